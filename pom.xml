@@ -54,6 +54,7 @@
         <parquet-floor.version>2.3</parquet-floor.version>
         <aircompressor.version>2.0.3</aircompressor.version>
         <micrometer.version>1.18.0</micrometer.version>
+        <hivemq-client.version>1.4.2</hivemq-client.version>
         <qpid-jms.version>2.9.0</qpid-jms.version>
         <selenium.version>4.35.0</selenium.version>
         <protonj2.version>1.5.0</protonj2.version>
@@ -289,6 +290,17 @@
                 <groupId>org.apache.qpid</groupId>
                 <artifactId>qpid-jms-client</artifactId>
                 <version>${qpid-jms.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>com.hivemq</groupId>
+                <artifactId>hivemq-mqtt-client</artifactId>
+                <version>${hivemq-client.version}</version>
+            </dependency>
+            <!-- The MQTT client and its RxJava name different versions. -->
+            <dependency>
+                <groupId>org.reactivestreams</groupId>
+                <artifactId>reactive-streams</artifactId>
+                <version>1.0.4</version>
             </dependency>
             <dependency>
                 <groupId>org.apache.qpid</groupId>

@@ -11,7 +11,7 @@
     </parent>
     <artifactId>cli-server</artifactId>
     <name>KingCobra :: cli-server</name>
-    <description>The commands that run and operate a group: replica, gateway, client, status, backup and others.</description>
+    <description>The commands that run and operate a group: replica, gateway, client, status, console, backup and others.</description>
 
     <properties>
         <module.name>org.kingcobra.cli</module.name>
@@ -80,6 +80,17 @@
             </exclusions>
         </dependency>
         <dependency>
+            <groupId>com.hivemq</groupId>
+            <artifactId>hivemq-mqtt-client</artifactId>
+            <!-- netty-handler brings all of Netty that it needs. -->
+            <exclusions>
+                <exclusion>
+                    <groupId>io.netty</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
             <groupId>software.amazon.cryptools</groupId>
             <artifactId>AmazonCorrettoCryptoProvider</artifactId>
             <classifier>linux-x86_64</classifier>
@@ -113,6 +124,11 @@
         <dependency>
             <groupId>org.apache.qpid</groupId>
             <artifactId>protonj2-client</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.seleniumhq.selenium</groupId>
+            <artifactId>selenium-chrome-driver</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>

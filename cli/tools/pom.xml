@@ -11,7 +11,7 @@
     </parent>
     <artifactId>cli-tools</artifactId>
     <name>KingCobra :: cli-tools</name>
-    <description>The commands that show and analyse: demo, console, fuse, flow, merit, equilibrium and the imports.</description>
+    <description>The commands that show and analyse: demo, fuse, flow, merit, equilibrium and the imports.</description>
 
     <properties>
         <module.name>org.kingcobra.tools</module.name>
@@ -52,11 +52,6 @@
         <dependency>
             <groupId>org.awaitility</groupId>
             <artifactId>awaitility</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.seleniumhq.selenium</groupId>
-            <artifactId>selenium-chrome-driver</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

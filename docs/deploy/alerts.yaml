@@ -124,3 +124,29 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is 85 % full. Enlarge it."
+      # The next rules need "kingcobra console --monitor" as one more target of the group's job.
+      # Anybody can open a channel or define a type. So only those whose owner is named in group.yaml raise a warning.
+      - alert: KingCobraStaleChannel
+        expr: max by (job, owner) (kingcobra_service_warnings{kind="stale_channel"}) > 0
+        for: 2m
+        labels: {severity: '{{ if eq $labels.owner "named" }}warning{{ else }}info{{ end }}'}
+        annotations:
+          summary: "Channels without a current value: {{ $value }}. The console names them. Check their sensors and bridges."
+      - alert: KingCobraTypeWithoutSellers
+        expr: max by (job, owner) (kingcobra_service_warnings{kind="type_without_sellers"}) > 0
+        for: 5m
+        labels: {severity: '{{ if eq $labels.owner "named" }}warning{{ else }}info{{ end }}'}
+        annotations:
+          summary: "Types that nobody can buy: {{ $value }}. The console names them. Start a seller, or delete the type."
+      - alert: KingCobraSilentArbiters
+        expr: max by (job, owner) (kingcobra_service_warnings{kind="silent_arbiter"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Silent arbiters: {{ $value }}. The console names them. Run kingcobra arbiter, or dismiss them."
+      - alert: KingCobraServicesNotWatched
+        expr: max by (job) (kingcobra_services_readable) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The console cannot read the group, so no rule on its services can fire. The console's page gives the reason."

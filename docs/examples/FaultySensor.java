@@ -1,3 +1,5 @@
+import java.math.BigDecimal;
+import java.time.*;
 import java.util.*;
 import org.kingcobra.bft.*;
 import org.kingcobra.fusion.*;
@@ -18,25 +20,19 @@ public class FaultySensor {
                 devices.add(new FusionClient(device));
             }
             int tau = 1; // how many sensors may be faulty
-            ChannelRules rules = new ChannelRules(
-                    new ChannelRules.Unit("Celsius", 0),
-                    sensors,
-                    tau,
-                    ReadingLimits.ANY,
-                    Estimator.BI_MIDPOINT,
-                    CloseRule.WHEN_COMPLETE,
-                    1);
+            BigDecimal halfWidth = BigDecimal.valueOf(2); // how far an honest one may be from the truth
+            ChannelRules rules =
+                    ChannelRules.periodic(new Unit("Cel", 0), Duration.ofMinutes(1), halfWidth, tau, sensors);
             FusionClient owner = new FusionClient(group.client(Identities.generate()));
-            FusionConfig channel = owner.create("hall", rules).join().orThrow();
+            owner.create("hall", rules).join().orThrow();
 
+            Instant now = Instant.now();
             for (int i = 0; i < names.length; i++) {
-                devices.get(i)
-                        .submit(channel, new Reading(1, degrees[i] - 2, degrees[i] + 2))
-                        .join()
-                        .orThrow();
+                SensorValue value = SensorValue.of(names[i], BigDecimal.valueOf(degrees[i]));
+                devices.get(i).submit("hall", List.of(value.at(now))).join().orThrow();
             }
 
-            ClosedRound round = owner.round("hall", 1).join().orThrow();
+            ClosedRound round = owner.latest("hall", 1).join().orThrow().get(0);
             if (round.result() instanceof FusionResult.Fused fused) {
                 System.out.println(fused.bounds().lo() + " to " + fused.bounds().hi()); // prints: 19 to 22
                 System.out.println(names[fused.accused().get(0).sensor()]); // prints: south

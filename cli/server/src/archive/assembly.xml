@@ -59,6 +59,7 @@
                 <exclude>com.google.errorprone:error_prone_annotations</exclude>
                 <exclude>com.google.j2objc:j2objc-annotations</exclude>
                 <exclude>com.google.guava:listenablefuture</exclude>
+                <exclude>org.jetbrains:annotations</exclude>
                 <exclude>org.jspecify:jspecify</exclude>
                 <!-- The server sends metrics as text, and this jar holds the binary format. -->
                 <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>

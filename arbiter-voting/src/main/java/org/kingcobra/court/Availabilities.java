@@ -9,15 +9,13 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
-/** The quality of service of each member, and how far it has served its requests. */
+/** The quality of service of each member. */
 final class Availabilities {
     /**
-     * @param newestRequested the {@link RequestTerms#number} of the last request to the member
-     * @param newestAnswered the highest such number among its replies
      * @param isDeclining whether it has declined a request since its last reply
      */
-    private record Activity(int qosMillionths, long newestRequested, long newestAnswered, boolean isDeclining) {
-        static final Activity NEW = new Activity(Qos.INITIAL_MILLIONTHS, 0, 0, /* isDeclining= */ false);
+    private record Activity(int qosMillionths, boolean isDeclining) {
+        static final Activity NEW = new Activity(Qos.INITIAL_MILLIONTHS, /* isDeclining= */ false);
     }
 
     private final Members members;
@@ -29,12 +27,6 @@ final class Availabilities {
         service.on(Members.MembershipChanged.class, (change, call) -> activities.remove(change.key()));
     }
 
-    void requested(RequestTerms terms) {
-        update(
-                terms.provider(),
-                old -> new Activity(old.qosMillionths, terms.number(), old.newestAnswered, old.isDeclining));
-    }
-
     void replied(RequestTerms terms, Invocation call) {
         long latencyMillis = TimeUnit.MICROSECONDS.toMillis(call.nowMicros() - terms.publishedAtMicros());
         long frameMillis =
@@ -42,26 +34,17 @@ final class Availabilities {
         update(
                 terms.provider(),
                 old -> new Activity(
-                        Qos.afterReply(old.qosMillionths, latencyMillis, frameMillis),
-                        old.newestRequested,
-                        Math.max(old.newestAnswered, terms.number()),
-                        /* isDeclining= */ false));
+                        Qos.afterReply(old.qosMillionths, latencyMillis, frameMillis), /* isDeclining= */ false));
     }
 
     /** A request has expired, or a dispute is lost. */
     void failed(ClientId seller) {
-        update(
-                seller,
-                old -> new Activity(
-                        Qos.afterFailure(old.qosMillionths), old.newestRequested, old.newestAnswered, old.isDeclining));
+        update(seller, old -> new Activity(Qos.afterFailure(old.qosMillionths), old.isDeclining));
     }
 
     /** Junk orders cost their buyer nothing, so a decline leaves the QoS as it is. */
     void declined(ClientId seller) {
-        update(
-                seller,
-                old -> new Activity(
-                        old.qosMillionths, old.newestRequested, old.newestAnswered, /* isDeclining= */ true));
+        update(seller, old -> new Activity(old.qosMillionths, /* isDeclining= */ true));
     }
 
     private void update(ClientId seller, UnaryOperator<Activity> change) {
@@ -78,14 +61,5 @@ final class Availabilities {
     int routingWeight(ClientId seller) {
         Activity activity = activities.getOrDefault(seller, Activity.NEW);
         return activity.isDeclining ? activity.qosMillionths / 2 : activity.qosMillionths;
-    }
-
-    long newestRequested(ClientId seller) {
-        return activities.getOrDefault(seller, Activity.NEW).newestRequested;
-    }
-
-    /** Whether the seller has replied to a later request than this one. It was then running, and could reach the group. */
-    boolean hasAnsweredAfter(ClientId seller, long requestNumber) {
-        return activities.getOrDefault(seller, Activity.NEW).newestAnswered > requestNumber;
     }
 }

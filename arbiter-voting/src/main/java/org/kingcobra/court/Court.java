@@ -63,6 +63,9 @@ public final class Court implements StandingRegistry, MarketCourt {
     private final Scores scores;
     private final Fees fees;
     private final PriceNotes notes;
+    private final Stakes stakes;
+    private final TrackRecords records;
+    private final DisputeWindows windows;
 
     private Court(Definition service, CourtRules rules, Capacity capacity) {
         this.rules = service.setting("rules", rules);
@@ -70,22 +73,30 @@ public final class Court implements StandingRegistry, MarketCourt {
         service.capacity(
                 Long.MAX_VALUE); // The CourtLimits bound the maps. A quota could keep a party from its defence.
         service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL);
+        service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
         treasury = new Treasury(service);
         members = new Members(service, rules, treasury, capacity.members());
         availabilities = new Availabilities(service, members);
-        verdicts = new Verdicts(service, rules.authority(), members, treasury);
+        stakes = new Stakes(service, members);
+        verdicts = new Verdicts(service, rules.authority(), members, treasury, stakes);
+        records = new TrackRecords(service, members, verdicts);
         scores = new Scores(service, verdicts::alarm);
         fees = new Fees(service, rules.feePerSeat(), members, treasury);
         notes = new PriceNotes(service, members);
         CaseList cases = new CaseList(service, rules.responseTime());
-        DisputeWindows windows =
-                new DisputeWindows(service, availabilities, scores, cases::size, capacity.tradesAndCases());
+        Penalties penalties = new Penalties(service, members, treasury);
+        windows = new DisputeWindows(
+                service,
+                new DisputeWindows.Parts(availabilities, scores, stakes, penalties, new TradeSamples(service, members)),
+                cases::size,
+                capacity.tradesAndCases());
         Procedure procedure = new Procedure(
                 service,
                 rules,
-                new Procedure.Parts(members, availabilities, scores, verdicts, windows, fees),
+                new Procedure.Parts(members, penalties, records, scores, verdicts, windows, fees),
                 cases,
                 capacity.questions());
+        var unusedDeclines = new DeclineNotes(service, members, notes);
         var unusedCitations = new Citations(service, members);
         var unusedTree = new ReportingLines(service, members, availabilities);
 
@@ -94,11 +105,14 @@ public final class Court implements StandingRegistry, MarketCourt {
         forServices.action(Offence.Prove.class, verdicts::prove);
         forServices.action(
                 Offence.Observe.class,
-                (seen, call) ->
-                        scores.observe(new ScoreKey(seen.key(), seen.offence(), Optional.empty()), seen.isBad(), call));
+                (seen, call) -> scores.observe(new ScoreKey(seen.key(), seen.offence()), seen.isBad(), call));
         forServices.command(Offence.Ask.class, procedure::ask);
         service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
         service.on(SensorAccused.class, this::onSensorAccused);
+        declareQueries(service);
+    }
+
+    private void declareQueries(Definition service) {
         service.query(LookUpRules.class, query -> rules);
         Function<ClientId, MemberRecord> chargedRecord = key -> {
             service.spend(STEPS_PER_RECORD);
@@ -167,8 +181,11 @@ public final class Court implements StandingRegistry, MarketCourt {
             String observed = "its readings kept missing the agreed region of the channel " + accused.channel()
                     + ", up to round " + accused.round();
             verdicts.alarm(
-                    new ScoreKey(accused.sensor(), Offence.named(Verdict.FALSE_READINGS), Optional.empty()),
-                    new Verdict.Alarm(ContractScore.TEST.thresholdBits(), observed),
+                    new ScoreKey(accused.sensor(), Offence.named(Verdict.FALSE_READINGS)),
+                    Verdict.Alarm.of(
+                            ContractScore.TEST,
+                            observed,
+                            "at most tau sensors are faulty, and an honest one misses the true value"),
                     call);
         }
     }
@@ -194,6 +211,16 @@ public final class Court implements StandingRegistry, MarketCourt {
         return availabilities.routingWeight(seller);
     }
 
+    @Override
+    public long coveredSales(ClientId seller) {
+        return members.bond(seller) / CourtRules.PENALTY_FACTOR;
+    }
+
+    @Override
+    public boolean admitsSale(ClientId seller, long price) {
+        return stakes.coversAnother(seller, price) && windows.hasCapacity(seller);
+    }
+
     /** The record of a key, which need not be a member. */
     public MemberRecord record(ClientId key) {
         return new MemberRecord(
@@ -201,9 +228,11 @@ public final class Court implements StandingRegistry, MarketCourt {
                 members.name(key),
                 standing(key),
                 members.bond(key),
+                stakes.staked(key),
                 members.leavesAt(key),
                 new MemberRecord.Availability(availabilities.qosMillionths(key), members.attendance(key)),
                 new MemberRecord.Integrity(members.sentence(key), scores.of(key)),
+                records.of(key),
                 notes.of(key));
     }
 

@@ -68,8 +68,20 @@ public record CourtCase(
             case SEAL -> arbiters(ballot -> ballot.seal().isEmpty());
             case REVEAL ->
                 arbiters(ballot -> ballot.seal().isPresent() && ballot.vote().isEmpty());
-            case APPEAL -> List.of(panel().outcome() == Verdict.Outcome.UPHELD ? matter.accused() : matter.claimant());
+            case APPEAL -> List.of(outcome().isForClaimant() ? matter.accused() : matter.claimant());
         };
+    }
+
+    /** The result of the last panel. */
+    Verdict.Outcome outcome() {
+        return matter.reply().isPresent() && 2 * panel().count(Panel.Vote.ABSTAIN) > panel().seats()
+                ? Verdict.Outcome.UNJUDGED
+                : panel().outcome();
+    }
+
+    /** Whether both parties have seeded the draw. Otherwise one of them could choose its panel, so the whole roll sits. */
+    boolean isByLot() {
+        return lot.size() > 1;
     }
 
     private List<ClientId> arbiters(Predicate<Panel.Ballot> condition) {

@@ -23,10 +23,19 @@ import org.kingcobra.request.RequestId;
 public final class CourtCommands {
     private CourtCommands() {}
 
-    /** Locks the bond and makes the client a member. A member tops up its bond, changes its name, and stays if it was leaving. */
-    public record Join(String name) implements Command<Done> {
+    /**
+     * Locks a bond and makes the client a member. A member tops up its bond, changes its name, and stays if it was leaving.
+     *
+     * @param bond the whole bond, if it is to exceed {@link CourtRules#bond}. It covers unsettled sales of half its value
+     */
+    public record Join(String name, Optional<Long> bond) implements Command<Done> {
         public Join {
             CourtLimits.checkName("a name", name);
+        }
+
+        /** Joins with the least bond. */
+        public Join(String name) {
+            this(name, Optional.empty());
         }
     }
 
@@ -59,20 +68,36 @@ public final class CourtCommands {
      * The buyer opens a case, pays the fee, and gets the case's number. The claim is poor goods after a reply, and denial
      * after an expiry.
      *
-     * @param commitment {@link CourtCase#commitment} of a secret nonce
+     * @param commitment {@link CourtCase#commitment} of a secret nonce, for a panel by lot. Without it the whole roll sits, the
+     *     fee is for all its seats, and the buyer has no further step
      */
-    public record Dispute(RequestId request, Digest commitment) implements Command<Long> {}
+    public record Dispute(RequestId request, Optional<Digest> commitment) implements Command<Long> {
+        /** Disputes before the whole roll. */
+        public Dispute(RequestId request) {
+            this(request, Optional.empty());
+        }
+
+        /** Disputes before a panel by lot. */
+        public Dispute(RequestId request, Digest commitment) {
+            this(request, Optional.of(commitment));
+        }
+    }
 
     /** The seller gives in to a dispute, or the loser of a first panel waives the appeal. */
     public record Concede(long caseNumber) implements Command<Done> {}
 
     /**
-     * The seller asks for a panel, and pays the fee. If its free coins do not suffice, its bond stands in for them.
+     * The seller asks for a panel, and owes the fee if it loses. A seller that does not answer in time contests without a nonce.
      *
-     * @param nonce unpredictable for the buyer
-     * @param appealIfAbsent whether the court appeals for a seller that loses and is then down for the time to appeal
+     * @param nonce unpredictable for the buyer. Without it the whole roll sits
+     * @param appealIfAbsent whether the court appeals for a seller that loses, and then lets the time to appeal pass
      */
-    public record Contest(long caseNumber, Digest nonce, boolean appealIfAbsent) implements Command<Done> {}
+    public record Contest(long caseNumber, Optional<Digest> nonce, boolean appealIfAbsent) implements Command<Done> {
+        /** Contests with a nonce. */
+        public Contest(long caseNumber, Digest nonce, boolean appealIfAbsent) {
+            this(caseNumber, Optional.of(nonce), appealIfAbsent);
+        }
+    }
 
     /** The buyer reveals its nonce, and the panel is drawn. */
     public record RevealNonce(long caseNumber, Digest nonce) implements Command<Done> {}
@@ -145,7 +170,7 @@ public final class CourtCommands {
     public record TurnDue(long caseNumber) {}
 
     /** The event that the price of a reply has left its escrow. Its subject is {@link #subject} of the seller. */
-    public record TradeSettled(RequestId request, long price, boolean isPaidToSeller) {}
+    public record TradeSettled(RequestId request, long price, boolean isPaidToSeller, long penalty) {}
 
     /** The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent. */
     public record ChildReported(ClientId child, long verdict, String offence, EvidenceClass evidenceClass) {}

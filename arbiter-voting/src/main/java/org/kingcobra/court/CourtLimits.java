@@ -2,7 +2,7 @@ package org.kingcobra.court;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-/** The limits of the court's state, which together bound it to about 800 MB of heap. */
+/** The limits of the court's state. */
 public final class CourtLimits {
     /**
      * The most members that can join. The authority can enrol {@link #ARBITERS} more, so bonds cannot keep arbiters
@@ -18,19 +18,27 @@ public final class CourtLimits {
      */
     public static final int TRADES_AND_CASES = 16_384;
 
-    /** A seller may have this many open requests and unobserved trades, however full the court is. */
+    /** A seller may have this many unsettled trades, however full the court is. */
     public static final int TRADES_OF_EACH_SELLER = 4;
 
     /** The most open questions of services. Disputes do not count. */
     public static final int QUESTIONS = 2_048;
 
     /**
-     * The most unobserved trades of one seller. At the limit, the market takes no disputable request for that seller.
+     * The most unsettled, and the most unobserved trades of one seller. At the limit, the market takes no disputable request for that seller.
      */
     public static final int UNOBSERVED_PER_SELLER = 2_048;
 
     /** The most unobserved trades of all sellers. */
     public static final int UNOBSERVED = 262_144;
+
+    /** The most orders that are remembered after a case. At the limit, a further one is forgotten once it is settled. */
+    public static final int DISPUTED_ORDERS = 1 << 20;
+
+    /** The newest events that followers can read, within {@link #EVENT_BYTES}. */
+    public static final int EVENTS = 100_000;
+
+    public static final int EVENT_BYTES = 64 << 20;
 
     /** The most scores above 0. At the limit, the score that has not changed for the longest time is forgotten. */
     public static final int SCORES = 65_536;

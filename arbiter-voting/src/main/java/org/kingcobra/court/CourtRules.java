@@ -13,7 +13,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param authority enrols arbiters and lifts sentences: {@link ClientId#AUTHORITY} for that of the group, or one key.
  *     Sensor alarms count only in its channels
  * @param arbiters the first roll
- * @param bond the amount that a member locks, in the ledger's unit of value
+ * @param bond the least amount that a member locks, in the ledger's unit of value
  * @param feePerSeat the amount that a party pays for each seat of a panel
  * @param responseTime how long a party or a panel has for each step of a case; at most a day
  * @param assumptions the model from which the error of a panel and the size of an appeal follow
@@ -33,6 +33,15 @@ public record CourtRules(
 
     /** How long a bond stays locked after its member has asked to leave. It outlasts every trade and case. */
     public static final Duration NOTICE = Duration.ofDays(30);
+
+    /** A seller that must refund poor goods also pays this many times their price. Its bond covers that for all unsettled sales. */
+    public static final int PENALTY_FACTOR = 2;
+
+    /** A claim of poor goods, won or lost, costs its buyer at least the price divided by this, rounded up. */
+    public static final int CLAIM_CHARGE_DIVISOR = 10;
+
+    /** How long one buyer, or one order, counts only once against a seller. */
+    public static final Duration MEMORY = Duration.ofDays(30);
 
     private static final long AMOUNT_MAX = 1L << 40;
 

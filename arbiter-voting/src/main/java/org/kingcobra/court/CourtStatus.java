@@ -10,6 +10,8 @@ public enum CourtStatus {
     AGREED_TIME_UNKNOWN,
     /** The key has not joined. For a citation it may also be leaving, or lack a full bond. */
     NOT_A_MEMBER,
+    /** The bond that the key asks for is below the least one, or below the one that it has. */
+    BOND_TOO_SMALL,
     /** The key is under a sentence. */
     SUSPENDED,
     /** The key has no sentence to lift. */

@@ -1,6 +1,7 @@
 package org.kingcobra.court;
 
 import com.google.common.math.LongMath;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +36,21 @@ import org.kingcobra.request.TypeId;
  * Only one open request of a buyer is watched at a seller, so one crash counts once.
  */
 final class DisputeWindows {
-    /** A request that has ended, with the position of its observation. */
-    record Trade(RequestId request, Matter matter, long price, Scores.Position position) {}
+    /** A request that has ended, with the position of its observation if a test observes it. */
+    record Trade(RequestId request, Matter matter, long price, Optional<Scores.Position> position) {
+        /** An expired request is refunded already. */
+        long escrowed() {
+            return matter.reply().isPresent() ? price : 0;
+        }
+
+        long claimCharge() {
+            return LongMath.divide(escrowed(), CourtRules.CLAIM_CHARGE_DIVISOR, RoundingMode.CEILING);
+        }
+    }
+
+    /** The parts of the court that a trade touches. */
+    record Parts(
+            Availabilities availabilities, Scores scores, Stakes stakes, Penalties penalties, TradeSamples samples) {}
 
     private record Window(Trade trade, TimerId end) {}
 
@@ -56,6 +70,9 @@ final class DisputeWindows {
 
     private final Availabilities availabilities;
     private final Scores scores;
+    private final Stakes stakes;
+    private final Penalties penalties;
+    private final TradeSamples samples;
     private final IntSupplier openCases;
     private final int tradesMax;
     private final ServiceMap<RequestId, Window> windows;
@@ -72,11 +89,13 @@ final class DisputeWindows {
      */
     private final Map<Integer, Cusum> tests = new TreeMap<>();
 
-    DisputeWindows(
-            Definition service, Availabilities availabilities, Scores scores, IntSupplier openCases, int tradesMax) {
+    DisputeWindows(Definition service, Parts court, IntSupplier openCases, int tradesMax) {
         this.tradesMax = tradesMax;
-        this.availabilities = availabilities;
-        this.scores = scores;
+        availabilities = court.availabilities;
+        scores = court.scores;
+        stakes = court.stakes;
+        penalties = court.penalties;
+        samples = court.samples;
         this.openCases = openCases;
         windows = service.map("windows", RequestId.class, Window.class);
         watches = service.map("watches", Pair.class, Watch.class);
@@ -85,23 +104,27 @@ final class DisputeWindows {
         service.on(RequestOpened.class, (opened, call) -> opened(opened.request(), call));
         service.on(RequestEnded.class, (end, call) -> {
             ended(end, call);
-            typeNames.remove(end.request().id());
+            typeNames
+                    .remove(end.request().id())
+                    .ifPresent(ofDisputable -> stakes.remove(
+                            end.request().provider(), end.request().terms().price()));
         });
-        service.action(AcceptGoods.class, (accept, call) -> undisputed(takeAsBuyer(accept.request(), call), call));
-        service.timer(WindowEnd.class, (end, call) -> undisputed(take(end.request, call), call));
+        service.action(
+                AcceptGoods.class,
+                (accept, call) -> settle(takeAsBuyer(accept.request(), call), Optional.empty(), call));
+        service.timer(WindowEnd.class, (end, call) -> settle(take(end.request, call), Optional.empty(), call));
         service.event(CourtCommands.TradeSettled.class);
     }
 
     private void opened(ServiceRequest request, Invocation call) {
         RequestTerms terms = request.terms();
-        availabilities.requested(terms);
+
         if (!terms.typeTerms().isDisputable()) {
             return;
         }
-        call.require(
-                hasCapacity(request.provider(), call),
-                MarketStatus.PROVIDER_BUSY,
-                "too many trades are within their dispute windows: accept goods, or order again later");
+        // The market has asked before, but a service may place several orders in one command.
+        call.require(stakes.coversAnother(request.provider(), terms.price()), MarketStatus.PROVIDER_BUSY);
+        stakes.add(request.provider(), terms.price());
         typeNames.put(
                 request.id(),
                 call.service(RequestService.class)
@@ -120,11 +143,12 @@ final class DisputeWindows {
      * A full court refuses the order. It must not end a window early, because a seller could then fill the court with its
      * own trades, and be paid for anything. Such a flood still leaves each other seller its share.
      */
-    private boolean hasCapacity(ClientId seller, Invocation call) {
-        int trades =
-                scores.unobserved(seller) + call.service(RequestService.class).openRequests(seller);
-        return trades <= CourtLimits.TRADES_OF_EACH_SELLER
-                || (scores.hasCapacity(seller) && windows.size() + openCases.getAsInt() < tradesMax);
+    boolean hasCapacity(ClientId seller) {
+        int trades = Math.max(stakes.trades(seller), scores.unobserved(seller));
+        return trades < CourtLimits.TRADES_OF_EACH_SELLER
+                || (trades < CourtLimits.UNOBSERVED_PER_SELLER
+                        && scores.hasCapacity()
+                        && windows.size() + openCases.getAsInt() < tradesMax);
     }
 
     /** A reply passes each earlier request once, and a seller has at most 1,024 open ones. */
@@ -154,13 +178,17 @@ final class DisputeWindows {
         if (request.state() == RequestState.REPLIED) {
             availabilities.replied(request.terms(), call);
             passEarlierRequests(request.terms(), call);
-            if (watch.isPresent()) {
+            if (watch.isPresent() && request.terms().price() > 0) {
                 scores.observe(denialScore(request), /* isBad= */ false, call);
             }
             if (request.terms().typeTerms().isDisputable()) {
                 open(
                         end,
-                        new ScoreKey(request.provider(), offence(Matter.POOR_GOODS, request), Optional.empty()),
+                        new ScoreKey(
+                                request.provider(),
+                                offence(Matter.POOR_GOODS, request),
+                                Optional.of(request.terms().type()),
+                                Optional.empty()),
                         call);
             }
             return;
@@ -173,13 +201,17 @@ final class DisputeWindows {
         } else if (request.state() == RequestState.DECLINED) {
             availabilities.declined(request.provider());
         }
-        if (isOverdue && watch.filter(Watch::isOvertaken).isPresent()) {
+        if (isOverdue && !end.isPassedOn() && watch.filter(Watch::isOvertaken).isPresent()) {
             open(end, denialScore(request), call);
         }
     }
 
     private ScoreKey denialScore(ServiceRequest request) {
-        return new ScoreKey(request.provider(), offence(Matter.DENIAL, request), Optional.of(request.buyer()));
+        return new ScoreKey(
+                request.provider(),
+                offence(Matter.DENIAL, request),
+                Optional.of(request.terms().type()),
+                Optional.of(request.buyer()));
     }
 
     private Offence offence(String name, ServiceRequest request) {
@@ -201,7 +233,14 @@ final class DisputeWindows {
                 Optional.of(type),
                 end.body(),
                 isReplied ? Optional.of(request.settlement().reply()) : Optional.empty());
-        Trade trade = new Trade(request.id(), matter, request.terms().price(), scores.reserve(score));
+        boolean isObserved = isReplied ? samples.take(request) : request.terms().price() > 0;
+        Trade trade = new Trade(
+                request.id(),
+                matter,
+                request.terms().price(),
+                isObserved ? Optional.of(scores.reserve(score)) : Optional.empty());
+        stakes.add(request.provider(), trade.escrowed());
+        penalties.open(trade);
         TimerId windowEnd =
                 call.afterMicros(request.terms().typeTerms().disputeWindowMicros(), new WindowEnd(request.id()));
         windows.put(request.id(), new Window(trade, windowEnd));
@@ -223,25 +262,36 @@ final class DisputeWindows {
         return window.trade;
     }
 
-    private void undisputed(Trade trade, Invocation call) {
-        settle(
-                trade,
-                /* toSeller= */ true,
-                trade.matter.reply().isPresent() ? Observation.GOOD : Observation.NONE,
-                call);
-    }
-
-    /** Gives the price of a reply to the winner, and the observation to the test. An expired request is refunded already. */
-    void settle(Trade trade, boolean toSeller, Observation observation, Invocation call) {
-        if (trade.matter.reply().isPresent()) {
-            boolean isPaid = trade.price == 0 ? toSeller : RequestService.settle(trade.request, toSeller, call);
+    /**
+     * Gives the price of a reply to the winner, takes the penalty, and gives the observation to the test.
+     *
+     * @param outcome empty if the trade was not disputed
+     */
+    void settle(Trade trade, Optional<Verdict.Outcome> outcome, Invocation call) {
+        Matter matter = trade.matter;
+        boolean isReplied = matter.reply().isPresent();
+        boolean toSeller = outcome.filter(Verdict.Outcome::isForClaimant).isEmpty();
+        Observation observation = toSeller || penalties.isNewLoss(trade)
+                ? outcome.map(Observation::of).orElse(isReplied ? Observation.GOOD : Observation.NONE)
+                : Observation.NONE;
+        boolean isPaid = trade.escrowed() == 0 ? toSeller : RequestService.settle(trade.request, toSeller, call);
+        long penalty = penalties.settle(trade, outcome, call);
+        stakes.remove(matter.accused(), trade.escrowed());
+        if (!toSeller) {
+            call.service(RequestService.class)
+                    .passOver(matter.type().orElseThrow(), matter.claimant(), matter.accused(), call);
+        }
+        if (isReplied) {
             call.publish(
-                    CourtCommands.subject(trade.matter.accused()),
-                    new CourtCommands.TradeSettled(trade.request, trade.price, isPaid));
-            if (!toSeller) {
-                availabilities.failed(trade.matter.accused());
+                    CourtCommands.subject(matter.accused()),
+                    new CourtCommands.TradeSettled(trade.request, trade.price, isPaid, penalty));
+            if (observation == Observation.BAD) {
+                availabilities.failed(matter.accused());
+            }
+            if (trade.position.isPresent()) {
+                samples.settled(matter, observation == Observation.BAD, call);
             }
         }
-        scores.settle(trade.position, observation, call);
+        trade.position.ifPresent(position -> scores.settle(position, observation, call));
     }
 }

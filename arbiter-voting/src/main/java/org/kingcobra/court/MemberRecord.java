@@ -15,17 +15,20 @@ import org.kingcobra.request.TypeId;
  * The court's record of one key. Silence and slowness touch only its availability, never its integrity.
  *
  * @param name chosen by the member, so it is untrusted and need not be unique; empty for a key that has not joined
+ * @param staked the part of the bond that covers unsettled sales
  * @param leavesAt when the bond goes back, if the member has asked to leave
- * @param notes advice on its prices, newest first. A note has no consequence
+ * @param notes advice on its prices and declines, newest first. A note has no consequence
  */
 public record MemberRecord(
         ClientId key,
         String name,
         Standing standing,
         long bond,
+        long staked,
         Optional<Instant> leavesAt,
         Availability availability,
         Integrity integrity,
+        TrackRecord track,
         List<Note> notes) {
     /**
      * How well a member responds.
@@ -62,6 +65,22 @@ public record MemberRecord(
     public record Integrity(Optional<Sentence> sentence, List<Score> scores) {}
 
     /**
+     * A member's past as an arbiter and as a complainant. Free trades do not count, and equal orders count once for an arbiter.
+     *
+     * @param votesWith its votes that agreed with the final verdict
+     * @param seatsIdle the cases in which it was absent, or abstained although a majority could judge
+     * @param namedFor those of {@link Verdict#WRONG_VOTES}, {@link Verdict#IDLE_SEATS} and {@link Verdict#FALSE_CLAIMS} whose score has
+     *     raised an alarm, and has not returned to 0
+     */
+    public record TrackRecord(
+            long votesWith,
+            long votesAgainst,
+            long seatsIdle,
+            long claimsWon,
+            long claimsLost,
+            List<String> namedFor) {}
+
+    /**
      * A suspension.
      *
      * @param verdict the number of the verdict that it stands on
@@ -80,15 +99,16 @@ public record MemberRecord(
     /**
      * The state of one sequential test.
      *
+     * @param type the request type, in the tests of a seller
      * @param victim the buyer, in the test for denial
      * @param points in sixteenths of a bit
      */
-    public record Score(String offence, Optional<ClientId> victim, Cusum test, int points) {}
+    public record Score(String offence, Optional<TypeId> type, Optional<ClientId> victim, Cusum test, int points) {}
 
     /**
-     * A remark on a member's prices.
+     * A remark on a member's prices or declines.
      *
-     * @param kind {@link #PRICE}, {@link #PARITY} or {@link #CYCLE}
+     * @param kind {@link #PRICE}, {@link #PARITY}, {@link #CYCLE} or {@link #DECLINES}
      */
     public record Note(String kind, TypeId type, Instant at, String observed) {
         /** The member keeps charging more than 1.25 times the median of its peers. */
@@ -99,5 +119,8 @@ public record MemberRecord(
 
         /** The member keeps being on a cycle of members who each pay the next more than the value. */
         public static final String CYCLE = "cycle";
+
+        /** The member keeps declining one buyer, and serves others. */
+        public static final String DECLINES = "declines";
     }
 }

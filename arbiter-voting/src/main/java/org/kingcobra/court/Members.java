@@ -78,8 +78,14 @@ final class Members {
     private void join(Join join, Invocation call) {
         ClientId key = call.client();
         call.require(!sentences.contains(key), CourtStatus.SUSPENDED);
-        treasury.collect(rules.bond() - bond(key), call);
-        admit(key, new Member(join.name(), rules.bond()), membersMax, call);
+        long least = Math.max(rules.bond(), bond(key));
+        long bond = join.bond().orElse(least);
+        call.require(
+                bond >= least,
+                CourtStatus.BOND_TOO_SMALL,
+                "expected a bond of at least " + least + ": only leaving frees a bond");
+        treasury.collect(bond - bond(key), "bond", call);
+        admit(key, new Member(join.name(), bond), membersMax, call);
     }
 
     private void admit(ClientId key, Member member, int sizeMax, Invocation call) {
@@ -153,8 +159,14 @@ final class Members {
                 .ifPresent(before -> roll.put(arbiter, new Attendance(before.lastSeen(), before.missedPanels() + 1)));
     }
 
+    /** Takes up to an amount from a seller's free coins, and then from its bond. Returns the amount that the treasury got. */
+    long charge(ClientId key, long amount, String reference, Invocation call) {
+        long paid = treasury.collectUpTo(key, amount, reference, call);
+        return paid + take(key, amount - paid, call);
+    }
+
     /** Takes up to an amount out of a bond, and returns the amount taken. The coins stay in the treasury. */
-    long take(ClientId key, long amountMax, Invocation call) {
+    private long take(ClientId key, long amountMax, Invocation call) {
         long taken = Math.min(amountMax, bond(key));
         if (taken > 0) {
             changeBond(key, -taken);

@@ -39,11 +39,12 @@ public record Offence(String name, Cusum test, Duration suspension) {
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if the name is blank or too long, or the suspension is not from a millisecond to
+     * @throws IllegalArgumentException if the name is blank, reserved or too long, or the suspension is not from a millisecond to
      *     a year
      */
     public Offence {
         CourtLimits.checkName("the name of an offence", name);
+        checkArgument(!Verdict.isOnlyNamed(name), "the court's track records use the name %s: choose another", name);
         checkArgument(
                 suspension.toMillis() > 0 && suspension.compareTo(SUSPENSION_MAX) <= 0,
                 "expected a suspension from a millisecond to a year, got %s",

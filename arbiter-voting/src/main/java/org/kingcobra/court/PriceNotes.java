@@ -159,18 +159,21 @@ final class PriceNotes {
         if (!members.contains(subject.key)) {
             return;
         } else if (TEST.isAlarm(points)) {
-            Stream<Note> others = of(subject.key).stream()
-                    .filter(note ->
-                            !(note.kind().equals(subject.kind) && note.type().equals(subject.type)));
-            Note note = new Note(subject.kind, subject.type, call.now(), observed);
-            notes.put(
-                    subject.key,
-                    new Notes(Stream.concat(Stream.of(note), others)
-                            .limit(CourtLimits.NOTES_PER_MEMBER)
-                            .toList()));
+            add(subject.key, new Note(subject.kind, subject.type, call.now(), observed));
         } else if (points > 0 && scores.withPrefix(subject.key).size() < CourtLimits.NOTES_PER_MEMBER) {
             scores.put(subject, points);
         }
+    }
+
+    /** Adds a note, in place of one of the same kind and type. */
+    void add(ClientId key, Note note) {
+        Stream<Note> others = of(key).stream()
+                .filter(old -> !(old.kind().equals(note.kind()) && old.type().equals(note.type())));
+        notes.put(
+                key,
+                new Notes(Stream.concat(Stream.of(note), others)
+                        .limit(CourtLimits.NOTES_PER_MEMBER)
+                        .toList()));
     }
 
     List<Note> of(ClientId key) {

@@ -8,7 +8,6 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.court.CourtCase.Phase;
 import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Concede;
@@ -34,25 +33,19 @@ import org.kingcobra.request.RequestId;
  *   <li>The loser may appeal once, to a panel with an error of at most 0.1 %.
  * </ol>
  *
- * <p>A service's question has no two parties who could seed a lot. So the whole roll votes on it, once.
+ * <p>A lot needs the nonces of two parties. If one gives none or the seller is absent, the whole roll votes, once. It does so on a
+ * service's question too.
  */
 final class Procedure {
     /** The parts of the court that a case touches. */
     record Parts(
             Members members,
-            Availabilities availabilities,
+            Penalties penalties,
+            TrackRecords records,
             Scores scores,
             Verdicts verdicts,
             DisputeWindows windows,
             Fees fees) {}
-
-    /**
-     * @param newestRequested the seller's newest request when its turn began
-     * @param isPresent whether the seller answered a later request in the first half of its turn
-     */
-    private record SellerTurn(long newestRequested, TimerId halfTime, boolean isPresent) {}
-
-    private record HalfTurn(long caseNumber) {}
 
     private final CourtRules rules;
     private final Parts court;
@@ -62,7 +55,7 @@ final class Procedure {
     private final Panels panels;
     private final ServiceMap<Long, Trade> trades;
     private final ServiceMap<Long, Offence> questions;
-    private final ServiceMap<Long, SellerTurn> sellerTurns;
+
     private final ServiceMap<Long, Done> appealsIfAbsent;
 
     Procedure(Definition service, CourtRules rules, Parts court, CaseList cases, int questionsMax) {
@@ -74,7 +67,6 @@ final class Procedure {
         panels = new Panels(service, rules.assumptions(), court.members);
         trades = service.map("disputed-trades", Long.class, Trade.class);
         questions = service.map("questions", Long.class, Offence.class);
-        sellerTurns = service.map("seller-turns", Long.class, SellerTurn.class);
         appealsIfAbsent = service.map("appeals-if-absent", Long.class, Done.class);
         service.command(Dispute.class, this::dispute);
         service.action(Concede.class, this::concede);
@@ -84,15 +76,15 @@ final class Procedure {
         service.action(RevealVote.class, this::revealVote);
         service.action(Appeal.class, this::appeal);
         service.timer(CaseList.PhaseEnd.class, (end, call) -> endPhase(cases.get(end.caseNumber()), call));
-        service.timer(HalfTurn.class, (half, call) -> checkPresence(half.caseNumber));
     }
 
     private long dispute(Dispute dispute, Invocation call) {
         Trade trade = court.windows.takeAsBuyer(dispute.request(), call);
         CourtCase open = newCase(trade.matter(), Optional.of(trade.request()), dispute.commitment(), call);
-        fees.collect(open, CourtRules.SEATS, call);
+        fees.collect(open, dispute.commitment().isPresent() ? CourtRules.SEATS : panels.rollSize(open.matter()), call);
+        fees.raiseTo(open, trade.claimCharge(), call);
         trades.put(open.number(), trade);
-        beginSellerTurn(open, Phase.ANSWER, call);
+        cases.begin(open, Phase.ANSWER, call);
         return open.number();
     }
 
@@ -107,8 +99,8 @@ final class Procedure {
                 Optional.empty(),
                 ask.evidence(),
                 Optional.empty());
-        CourtCase open =
-                newCase(matter, Optional.empty(), Digest.of(call.ordered().payload()), call);
+        CourtCase open = newCase(
+                matter, Optional.empty(), Optional.of(Digest.of(call.ordered().payload())), call);
         int seats = panels.rollSize(matter);
         fees.collect(open, seats, call);
         questions.put(open.number(), ask.offence());
@@ -116,26 +108,40 @@ final class Procedure {
         return open.number();
     }
 
-    private static CourtCase newCase(Matter matter, Optional<RequestId> request, Digest commitment, Invocation call) {
-        return new CourtCase(call.nextId(), matter, request, Phase.ANSWER, call.now(), List.of(commitment), List.of());
+    private static CourtCase newCase(
+            Matter matter, Optional<RequestId> request, Optional<Digest> commitment, Invocation call) {
+        return new CourtCase(
+                call.nextId(),
+                matter,
+                request,
+                Phase.ANSWER,
+                call.now(),
+                commitment.stream().toList(),
+                List.of());
     }
 
     private void concede(Concede concede, Invocation call) {
         CourtCase open = cases.takeTurn(concede.caseNumber(), call, Phase.ANSWER, Phase.APPEAL);
-        close(
-                open,
-                open.phase() == Phase.ANSWER ? Outcome.CONCEDED : open.panel().outcome(),
-                call);
+        close(open, open.phase() == Phase.ANSWER ? Outcome.CONCEDED : open.outcome(), call);
     }
 
     private void contest(Contest contest, Invocation call) {
         CourtCase open = cases.takeTurn(contest.caseNumber(), call, Phase.ANSWER);
-        endSellerTurn(open, call);
-        fees.collect(open, CourtRules.SEATS, call);
+        if (open.lot().isEmpty() || contest.nonce().isEmpty()) {
+            conveneWholeRoll(open, call);
+            return;
+        }
+        fees.putOnCredit(open, CourtRules.SEATS);
         if (contest.appealIfAbsent()) {
             appealsIfAbsent.put(open.number(), Done.DONE);
         }
-        cases.begin(open.withNonce(contest.nonce()), Phase.NONCE, call);
+        cases.begin(open.withNonce(contest.nonce().get()), Phase.NONCE, call);
+    }
+
+    private void conveneWholeRoll(CourtCase open, Invocation call) {
+        int seats = panels.rollSize(open.matter());
+        fees.putOnCredit(open, seats);
+        convene(open, seats, call);
     }
 
     private void revealNonce(RevealNonce reveal, Invocation call) {
@@ -179,16 +185,22 @@ final class Procedure {
     }
 
     private void appeal(Appeal appeal, Invocation call) {
-        CourtCase open = cases.takeTurn(appeal.caseNumber(), call, Phase.APPEAL);
-        endSellerTurn(open, call);
+        conveneAppeal(cases.takeTurn(appeal.caseNumber(), call, Phase.APPEAL), call);
+    }
+
+    private void conveneAppeal(CourtCase open, Invocation call) {
         int seats = panels.appealSeats(open.matter());
-        fees.collect(open, seats, call);
+        if (open.outcome().isForClaimant()) {
+            fees.putOnCredit(open, seats);
+        } else {
+            fees.collect(open, seats, call);
+        }
         convene(open, seats, call);
     }
 
     private void endPhase(CourtCase open, Invocation call) {
         switch (open.phase()) {
-            case ANSWER -> close(open, Outcome.DEFAULTED, call);
+            case ANSWER -> conveneWholeRoll(open, call);
             case NONCE -> close(open, Outcome.ABANDONED, call);
             case SEAL -> endSealing(open, call);
             case REVEAL -> count(open, call);
@@ -210,12 +222,8 @@ final class Procedure {
         panel.ballots().stream()
                 .filter(ballot -> ballot.vote().isEmpty())
                 .forEach(ballot -> court.members.missedPanel(ballot.arbiter()));
-        if (open.request().isEmpty()
-                || open.panels().size() > 1
-                || panels.appealSeats(open.matter()) <= panel.seats()) {
-            close(open, panel.outcome(), call);
-        } else if (panel.outcome() == Outcome.UPHELD) {
-            beginSellerTurn(open, Phase.APPEAL, call);
+        if (!open.isByLot() || open.panels().size() > 1 || panels.appealSeats(open.matter()) <= panel.seats()) {
+            close(open, open.outcome(), call);
         } else {
             cases.begin(open, Phase.APPEAL, call);
         }
@@ -223,45 +231,15 @@ final class Procedure {
 
     /** Five seats err too often for the test, so an outage must not cost the seller its appeal. */
     private void endTimeToAppeal(CourtCase open, Invocation call) {
-        boolean isAbsent =
-                endSellerTurn(open, call).filter(turn -> !turn.isPresent).isPresent();
-        if (isAbsent && appealsIfAbsent.contains(open.number())) {
-            int seats = panels.appealSeats(open.matter());
-            fees.chargeBond(open, seats);
-            convene(open, seats, call);
+        if (open.outcome().isForClaimant() && appealsIfAbsent.contains(open.number())) {
+            conveneAppeal(open, call);
         } else {
-            close(open, open.panel().outcome(), call);
+            close(open, open.outcome(), call);
         }
-    }
-
-    private void beginSellerTurn(CourtCase open, Phase phase, Invocation call) {
-        cases.begin(open, phase, call);
-        TimerId halfTime = call.after(rules.responseTime().dividedBy(2), new HalfTurn(open.number()));
-        sellerTurns.put(
-                open.number(),
-                new SellerTurn(
-                        court.availabilities.newestRequested(open.matter().accused()),
-                        halfTime,
-                        /* isPresent= */ false));
-    }
-
-    private void checkPresence(long number) {
-        SellerTurn turn = sellerTurns.get(number).orElseThrow();
-        boolean isPresent =
-                court.availabilities.hasAnsweredAfter(cases.get(number).matter().accused(), turn.newestRequested);
-        sellerTurns.put(number, new SellerTurn(turn.newestRequested, turn.halfTime, isPresent));
-    }
-
-    private Optional<SellerTurn> endSellerTurn(CourtCase open, Invocation call) {
-        Optional<SellerTurn> ended = sellerTurns.remove(open.number());
-        ended.ifPresent(turn -> call.cancel(turn.halfTime));
-        return ended;
     }
 
     private void close(CourtCase open, Outcome outcome, Invocation call) {
         Matter matter = open.matter();
-        boolean isSellerPresent =
-                endSellerTurn(open, call).filter(SellerTurn::isPresent).isPresent();
         appealsIfAbsent.remove(open.number());
         cases.remove(open.number(), call);
         settleFees(open, outcome, call);
@@ -277,29 +255,29 @@ final class Procedure {
                         decision),
                 call);
 
-        Observation observation = switch (outcome) {
-            case CONCEDED, UPHELD -> Observation.BAD;
-            case DEFAULTED -> isSellerPresent ? Observation.BAD : Observation.NONE;
-            case REJECTED, ABANDONED -> Observation.GOOD;
-            case UNDECIDED -> Observation.NONE;
-        };
-        trades.remove(open.number())
-                .ifPresent(trade -> court.windows.settle(trade, !outcome.isForClaimant(), observation, call));
+        Optional<Trade> trade = trades.remove(open.number());
+        if (trade.map(court.penalties::isNewCase).orElse(true)) {
+            court.records.panelsEnded(open.panels(), outcome, call);
+        }
+        if (trade.filter(disputed -> disputed.price() > 0).isPresent()) {
+            court.records.claimEnded(matter.claimant(), outcome, call);
+        }
+        trade.ifPresent(disputed -> court.windows.settle(disputed, Optional.of(outcome), call));
+        Observation observation = Observation.of(outcome);
         questions
                 .remove(open.number())
                 .filter(offence -> observation != Observation.NONE)
                 .ifPresent(offence -> court.scores.observe(
-                        new Scores.ScoreKey(matter.accused(), offence, Optional.empty()),
-                        observation == Observation.BAD,
-                        call));
+                        new Scores.ScoreKey(matter.accused(), offence), observation == Observation.BAD, call));
     }
 
     /** The asker of a question pays for any answer, so that the arbiters gain nothing by either. */
     private void settleFees(CourtCase open, Outcome outcome, Invocation call) {
         Matter matter = open.matter();
-        if (outcome != Outcome.UNDECIDED) {
+        if (outcome != Outcome.UNDECIDED && outcome != Outcome.UNJUDGED) {
             fees.payVoters(
                     open,
+                    outcome,
                     outcome.isForClaimant() && open.request().isPresent() ? matter.accused() : matter.claimant(),
                     call);
         }

@@ -11,6 +11,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.MemberRecord.Score;
+import org.kingcobra.request.TypeId;
 
 /**
  * The scores of the sequential test. An observation gets its position when the trade ends, and its value when the dispute
@@ -25,7 +26,21 @@ final class Scores {
     private static final int SCORES_SHOWN_PER_KEY = 8;
 
     /** @param victim present if the test watches one pair */
-    record ScoreKey(ClientId key, Offence offence, Optional<ClientId> victim) {}
+    record ScoreKey(ClientId key, Offence offence, Optional<TypeId> type, Optional<ClientId> victim) {
+        ScoreKey(ClientId key, Offence offence) {
+            this(key, offence, Optional.empty(), Optional.empty());
+        }
+
+        /** The event whose chance the test's premise bounds. */
+        String honestFault() {
+            if (type.isEmpty()) {
+                return "an observation of an honest key is bad";
+            }
+            return victim.isPresent()
+                    ? "an honest seller skips an order, which this one buyer chose,"
+                    : "an honest seller loses a case on an order, which its buyer chose,";
+        }
+    }
 
     /** The position of an observation in its test, from 1. */
     record Position(ScoreKey score, long number) {}
@@ -35,7 +50,15 @@ final class Scores {
         BAD,
         /** The trade says nothing about the seller. */
         NONE,
-        PENDING
+        PENDING;
+
+        static Observation of(Verdict.Outcome outcome) {
+            return switch (outcome) {
+                case CONCEDED, UPHELD -> BAD;
+                case REJECTED, ABANDONED -> GOOD;
+                case UNDECIDED, UNJUDGED -> NONE;
+            };
+        }
     }
 
     /** The observations since the score last was 0. */
@@ -88,12 +111,12 @@ final class Scores {
         service.timer(MoreObservations.class, (more, call) -> advance(more.score, call));
     }
 
-    /** Whether another trade of this key may queue. The requests that are open may still exceed the limits. */
-    boolean hasCapacity(ClientId key) {
-        return queued.size() < CourtLimits.UNOBSERVED && unobserved(key) < CourtLimits.UNOBSERVED_PER_SELLER;
+    /** Whether another trade may queue. The requests that are open may still exceed the limits. */
+    boolean hasCapacity() {
+        return queued.size() < CourtLimits.UNOBSERVED;
     }
 
-    /** How many observations of a key wait for the test. Each of its dispute windows and cases has one. */
+    /** How many observations of a key wait for the test. */
     int unobserved(ClientId key) {
         return queuedCounts.getOrDefault(key, 0);
     }
@@ -152,7 +175,7 @@ final class Scores {
             run = next.get().getValue() == Observation.BAD ? run.afterBad(test) : run;
             if (test.isAlarm(run.points)) {
                 String observed = run.bad + " of the last " + run.observations + " observations were bad";
-                listener.alarm(key, new Verdict.Alarm(test.thresholdBits(), observed), call);
+                listener.alarm(key, Verdict.Alarm.of(test, observed, key.honestFault()), call);
                 run = Run.EMPTY;
             }
         }
@@ -184,6 +207,7 @@ final class Scores {
                 .filter(entry -> entry.getValue().run.points > 0)
                 .map(entry -> new Score(
                         entry.getKey().offence.name(),
+                        entry.getKey().type,
                         entry.getKey().victim,
                         entry.getKey().offence.test(),
                         entry.getValue().run.points))

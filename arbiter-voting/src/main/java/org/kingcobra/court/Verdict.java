@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.RequestId;
 
@@ -31,6 +32,15 @@ public record Verdict(
     /** A sensor keeps missing the agreed region in a channel of the authority. */
     public static final String FALSE_READINGS = "false readings";
 
+    /** An arbiter keeps voting against the verdicts. */
+    public static final String WRONG_VOTES = "wrong votes";
+
+    /** An arbiter keeps abstaining or being absent. */
+    public static final String IDLE_SEATS = "idle seats";
+
+    /** A member keeps losing its claims. */
+    public static final String FALSE_CLAIMS = "false claims";
+
     /** The reason for a verdict. */
     public sealed interface Ground permits Proof, Alarm, Decision {}
 
@@ -46,15 +56,34 @@ public record Verdict(
     public record Proof(String subject, ByteString evidence, long forfeited, long compensation) implements Ground {}
 
     /**
-     * A sequential test has reached its threshold. The accused is suspended, and the bond stays locked.
+     * A sequential test has reached its threshold. If it {@linkplain Verdict#suspends suspends}, the bond stays locked.
      *
      * @param thresholdBits an honest key raises this alarm at most once in 2 to this power observations, on average
      * @param observed a description of the observations, for people
+     * @param premise the assumption without which the bound does not hold
      */
-    public record Alarm(int thresholdBits, String observed) implements Ground {}
+    public record Alarm(int thresholdBits, String observed, String premise) implements Ground {
+        /** Two to the power of a sixteenth: the factor of one point of a score. */
+        private static final BigDecimal POINT = new BigDecimal("1.044273782427414");
+
+        private static final int POINTS_MAX = 1_000;
+
+        /** The premise names the highest chance p for which p 2^(up/16) + (1 - p) 2^(down/16) is at most 1. */
+        static Alarm of(Cusum test, String observed, String honestFault) {
+            BigDecimal up = POINT.pow(Math.min(test.up(), POINTS_MAX), MathContext.DECIMAL64);
+            BigDecimal down = POINT.pow(Math.max(test.down(), -POINTS_MAX), MathContext.DECIMAL64);
+            BigDecimal chance =
+                    BigDecimal.ONE.subtract(down).divide(up.subtract(down), new MathContext(2, RoundingMode.DOWN));
+            return new Alarm(
+                    test.thresholdBits(),
+                    observed,
+                    honestFault + " with a chance of at most "
+                            + percent(chance.movePointRight(6).longValue()) + ", given any history");
+        }
+    }
 
     /**
-     * A case has ended. That decides who gets the price, and is one observation for the test. It suspends nobody.
+     * A case has ended. That decides who gets the price, and may be one observation for the test. It suspends nobody.
      *
      * @param lot the seed of the draws, as in {@link CourtCase#lot}
      * @param panels the last one has decided; none if the case ended before a draw
@@ -72,8 +101,8 @@ public record Verdict(
     public enum Outcome {
         /** The seller has conceded before a panel sat. */
         CONCEDED,
-        /** The seller has missed its deadline. That is observed only if it served a newer request meanwhile. */
-        DEFAULTED,
+        /** Most seats have abstained from the goods. Their seller has offered a type that cannot be judged, and loses. Nothing is observed. */
+        UNJUDGED,
         /** A majority of the seats has upheld the claim. */
         UPHELD,
         /** A majority of the seats has rejected the claim. */
@@ -85,7 +114,16 @@ public record Verdict(
 
         /** Whether the claimant has won. */
         public boolean isForClaimant() {
-            return this == CONCEDED || this == DEFAULTED || this == UPHELD;
+            return this == CONCEDED || this == UNJUDGED || this == UPHELD;
+        }
+
+        /** The vote that has decided the case, if one has. */
+        Optional<Panel.Vote> majority() {
+            return switch (this) {
+                case UPHELD -> Optional.of(Panel.Vote.UPHOLD);
+                case REJECTED -> Optional.of(Panel.Vote.REJECT);
+                case CONCEDED, UNJUDGED, ABANDONED, UNDECIDED -> Optional.empty();
+            };
         }
     }
 
@@ -95,6 +133,15 @@ public record Verdict(
             return EvidenceClass.PROOF;
         }
         return ground instanceof Alarm ? EvidenceClass.STATISTICAL : EvidenceClass.TESTIMONY;
+    }
+
+    /** Whether the verdict suspends the accused. A decision does not, and an alarm on votes, seats or claims only names a member. */
+    public boolean suspends() {
+        return !(ground instanceof Decision) && !isOnlyNamed(offence);
+    }
+
+    static boolean isOnlyNamed(String offence) {
+        return List.of(WRONG_VOTES, IDLE_SEATS, FALSE_CLAIMS).contains(offence);
     }
 
     /** The outcome of a case; empty for a proof or an alarm. */
@@ -113,7 +160,7 @@ public record Verdict(
         } else if (ground instanceof Alarm alarm) {
             return "Statistical alarm for " + offence + ": " + alarm.observed
                     + ". An honest key raises such an alarm at most once in 2^" + alarm.thresholdBits
-                    + " observations.";
+                    + " observations. The premise is that " + alarm.premise + ".";
         }
         return explanation((Decision) ground);
     }
@@ -123,7 +170,7 @@ public record Verdict(
         return claim
                 + switch (decision.outcome) {
                     case CONCEDED -> "is conceded.";
-                    case DEFAULTED -> "stands, because the seller has not answered it in time.";
+                    case UNJUDGED -> "stands, because most arbiters cannot judge what the seller has offered.";
                     case ABANDONED -> "fails, because the buyer has not revealed its nonce.";
                     case UPHELD -> "is upheld" + votes(decision) + error(decision);
                     case REJECTED -> "is rejected" + votes(decision) + error(decision);

@@ -30,9 +30,9 @@ final class Verdicts {
                     .orElse(new Forfeit(0, 0));
         }
 
-        /** Victims get at most half of a bond, because a victim may be the offender's own key. */
-        Forfeit plusBond(long bond) {
-            return new Forfeit(amount + bond, claimable + bond / 2);
+        /** Victims get at most half of a bond beyond its stakes, because a victim may be the offender's own key. */
+        Forfeit plusBond(long bond, long staked) {
+            return new Forfeit(amount + bond, claimable + (bond - staked) / 2);
         }
 
         Forfeit minus(long compensation) {
@@ -42,6 +42,7 @@ final class Verdicts {
 
     private final Members members;
     private final Treasury treasury;
+    private final Stakes stakes;
     private final ServiceMap<Long, Verdict> convictions;
     private final ServiceMap<Long, Verdict> decisions;
 
@@ -55,7 +56,8 @@ final class Verdicts {
 
     private final ServiceMap<Long, Lifted> lifts;
 
-    Verdicts(Definition service, ClientId authority, Members members, Treasury treasury) {
+    Verdicts(Definition service, ClientId authority, Members members, Treasury treasury, Stakes stakes) {
+        this.stakes = stakes;
         this.members = members;
         this.treasury = treasury;
         convictions = service.map("convictions", Long.class, Verdict.class);
@@ -95,7 +97,7 @@ final class Verdicts {
         ClientId key = charge.key();
         String offence = charge.offence().name();
         Optional<Sentence> earlier = members.sentence(key);
-        Forfeit available = Forfeit.of(earlier).plusBond(members.bond(key));
+        Forfeit available = Forfeit.of(earlier).plusBond(members.bond(key), stakes.staked(key));
         long compensation = Math.min(
                 available.claimable, charge.damage().map(Offence.Damage::amount).orElse(0L));
         boolean isRepeated = compensation == 0
@@ -170,6 +172,15 @@ final class Verdicts {
                         forfeit.claimable),
                 call);
 
+        keep(verdict, call);
+    }
+
+    /** Records an alarm without a sentence. */
+    void name(ClientId key, String offence, Verdict.Alarm alarm, Invocation call) {
+        keep(new Verdict(call.nextId(), call.now(), key, offence, Optional.empty(), alarm), call);
+    }
+
+    private void keep(Verdict verdict, Invocation call) {
         boolean isMember = members.contains(verdict.accused());
         ServiceMap<Long, Done> numbers = isMember ? ofMembers : ofStrangers;
         convictions.put(verdict.number(), verdict);

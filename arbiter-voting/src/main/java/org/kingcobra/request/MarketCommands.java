@@ -3,8 +3,10 @@ package org.kingcobra.request;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
@@ -62,6 +64,65 @@ public final class MarketCommands {
 
     /** At most {@link MarketLimits#LISTED_OFFERS} offers. */
     public record OfferPage(List<ServiceOffer> offers, boolean hasMore) {}
+
+    /** Asks for at most {@link MarketLimits#LISTED_TYPES} types, by number. */
+    public record ListTypes(Optional<TypeId> after) implements Query<List<TypeSupply>> {}
+
+    /**
+     * A type with its supply.
+     *
+     * @param providers those of its first {@link MarketLimits#LISTED_OFFERS} offers, whatever their standing
+     */
+    public record TypeSupply(TypeId type, String name, ClientId definer, List<ClientId> providers) {}
+
+    /**
+     * Orders a type without a schema, and pays the seller's price into escrow, with change. Each such command is a new order.
+     *
+     * @param seller if empty, the market chooses. It then passes the order on when a seller declines it or lets it expire
+     * @param timeFrame how long the buyer waits for each seller; if empty, as long as its offer says
+     */
+    public record Buy(TypeId type, long priceMax, String text, Optional<ClientId> seller, Optional<Duration> timeFrame)
+            implements Command<Trade> {
+        public Buy {
+            MarketArguments.price(priceMax);
+            MarketArguments.body(ByteString.copyFromUtf8(text));
+            timeFrame.map(TimeUnit.MICROSECONDS::convert).ifPresent(MarketArguments::timeFrame);
+        }
+
+        /** Orders from any seller. */
+        public Buy(TypeId type, long priceMax, String text) {
+            this(type, priceMax, text, Optional.empty(), Optional.empty());
+        }
+    }
+
+    /** As {@link ReplyToRequest}, with text, at the agreed price. */
+    public record Deliver(RequestId request, String text) implements Command<Trade> {
+        public Deliver {
+            MarketArguments.body(ByteString.copyFromUtf8(text));
+        }
+    }
+
+    /** As {@link LookUpRequest}, with text. */
+    public record LookUpTrade(RequestId request) implements Query<Trade> {}
+
+    /**
+     * A request in short.
+     *
+     * @param text the order while it is open, and then the goods or the reason for a decline; empty unless that is UTF-8
+     */
+    public record Trade(
+            RequestId request, ServiceRequest.RequestState state, ClientId seller, long price, Optional<String> text) {
+        static Trade of(ServiceRequest request) {
+            ByteString bytes =
+                    request.isOpen() ? request.body() : request.settlement().reply();
+            return new Trade(
+                    request.id(),
+                    request.state(),
+                    request.provider(),
+                    request.terms().price(),
+                    Optional.of(bytes).filter(ByteString::isValidUtf8).map(ByteString::toStringUtf8));
+        }
+    }
 
     /** Delivers the goods and collects the price: both or neither. */
     public record ReplyToRequest(RequestId request, long charge, ByteString goods) implements Command<ServiceRequest> {

@@ -41,6 +41,23 @@ public final class MarketLimits {
     /** When no more requests can be open, only a higher price displaces a request that is younger than this. */
     public static final long OPEN_REQUEST_GRACE_MICROS = HOUR_MICROS;
 
+    /** The most sellers that the market tries for one order. */
+    public static final int SELLERS_PER_ORDER = 8;
+
+    /** How long a seller ranks last after a decline, an expiry or a lost dispute. */
+    public static final long SETBACK_MICROS = HOUR_MICROS;
+
+    /** The most such setbacks that are remembered. */
+    public static final int SETBACKS = 65_536;
+
+    /** The most types in one answer. */
+    public static final int LISTED_TYPES = 256;
+
+    /** The newest events that followers can read, within {@link #EVENT_BYTES}. */
+    public static final int EVENTS = 100_000;
+
+    public static final int EVENT_BYTES = 64 << 20;
+
     public static final int COINS_PER_REQUEST = 256;
     public static final int DECLINE_REASON_CHARACTERS = 256;
     /** Message ids whose boot epoch is further ahead of agreed time are refused. */

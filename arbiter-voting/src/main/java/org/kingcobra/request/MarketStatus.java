@@ -29,12 +29,14 @@ public enum MarketStatus {
     SCHEMA_MISMATCH,
     /** The offer is above the highest price that the type allows. */
     PRICE_ABOVE_THE_LIMIT,
+    /** The type has a dispute window, and the seller's bond does not cover the penalty for one sale at this price. */
+    BOND_TOO_SMALL,
     /** The chosen provider does not offer this type. If the order names none, no provider matches it. */
     NOT_OFFERED,
     /** The provider is under a sentence, is leaving, or has no full bond. */
     PROVIDER_OUT_OF_SERVICE,
     BUYER_IS_THE_PROVIDER,
-    /** The order's price differs from the provider's quote. */
+    /** The provider's quote is above the order's price, or differs from it in an order with coins. */
     PRICE_IS_NOT_THE_QUOTE,
     /** The buyer allows less time than the provider's offer takes. */
     TIME_FRAME_TOO_SHORT,

@@ -41,6 +41,15 @@ public record MessageId(int node, long bootEpochMillis, long counter) implements
         checkArgument(counter >= 1 && counter <= COUNTER_MAX, "expected a counter of 1 to 2^42-1, got %s", counter);
     }
 
+    /** The id that the market gives to an order without one. No client can use its boot epoch, which lies far in the future. */
+    static MessageId assigned(long number) {
+        return new MessageId((int) (number / COUNTER_MAX), BOOT_EPOCH_MILLIS_MAX, 1 + number % COUNTER_MAX);
+    }
+
+    boolean isAssigned() {
+        return bootEpochMillis == BOOT_EPOCH_MILLIS_MAX;
+    }
+
     /** Parses the form of {@link #toString()}, or returns empty for any other text. */
     public static Optional<MessageId> parse(String text) {
         Matcher parts = TEXT.matcher(text);

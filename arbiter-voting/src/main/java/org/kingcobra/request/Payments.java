@@ -4,6 +4,8 @@ import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
@@ -12,6 +14,7 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
 /**
@@ -47,29 +50,38 @@ final class Payments {
     }
 
     /**
-     * Puts the buyer's coins into escrow. Refuses unless they are worth exactly the price and the ledger locks them.
+     * Puts the price into escrow, or refuses. Named coins must be worth exactly the price. Without them the ledger makes change,
+     * and waits a day longer, so that the market notices the deadline first and can pass the order on.
      */
     static void hold(Invocation call, RequestId id, RequestTerms terms, List<CoinId> coins) {
-        Ledger ledger = call.service(Ledger.class);
-        long worth = 0;
-        for (CoinId coin : coins) {
-            worth = Math.addExact(worth, ledger.value(coin)); // The limit on denominations prevents an overflow.
-        }
-        call.require(worth == terms.price(), MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth);
+        long disputeMicros = terms.typeTerms().isDisputable()
+                ? terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX
+                : 0;
+        long endMicros = terms.deadlineMicros() + disputeMicros;
         if (!coins.isEmpty()) {
-            long disputeMicros = terms.typeTerms().isDisputable()
-                    ? terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX
-                    : 0;
-            LedgerStatus held = ledger.hold(
-                    escrow(id), id.buyer(), terms.provider(), coins, terms.deadlineMicros() + disputeMicros);
+            Ledger ledger = call.service(Ledger.class);
+            long worth = coins.stream().mapToLong(ledger::value).reduce(0, Math::addExact);
+            call.require(worth == terms.price(), MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth);
+            LedgerStatus held = ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, endMicros);
             call.require(held.isDone(), MarketStatus.PAYMENT_NOT_HELD, held.name());
+        } else if (terms.price() > 0) {
+            Duration timeout = Duration.of(endMicros + MarketLimits.DAY_MICROS - call.nowMicros(), ChronoUnit.MICROS);
+            call.call(new Money.HoldFor(
+                    id.buyer(),
+                    new Money.Hold(
+                            terms.provider(),
+                            terms.price(),
+                            timeout,
+                            "order " + id.message(),
+                            Optional.of(escrow(id).name()))));
         }
     }
 
     /** Pays the provider. */
     static void release(Invocation call, ServiceRequest request) {
         if (request.terms().price() > 0) {
-            LedgerStatus released = call.service(Ledger.class).release(escrow(request.id()), call.ordered());
+            LedgerStatus released =
+                    call.service(Ledger.class).release(escrow(request.id()), call.ordered(), call.context());
             call.require(released.isDone(), MarketStatus.PAYMENT_NOT_RELEASED, released.name());
         }
     }

@@ -14,9 +14,10 @@ import org.kingcobra.request.MarketCommands.RequestType;
 /**
  * The command that publishes a request and pays its price into escrow. Sent again, it only answers with the request.
  *
- * @param provider the buyer's choice; if empty, the market chooses among the offers at this price
- * @param price the quote the buyer accepts
- * @param coins coins of the buyer that are worth exactly the price
+ * @param provider the buyer's choice; if empty, the market chooses
+ * @param price the most that the buyer pays; with coins, exactly the quote
+ * @param coins none, to pay by amount as {@link MarketCommands.Buy} does. Otherwise they are worth exactly the price, and the order is
+ *     never passed on to another seller
  * @param timeFrameMicros how long the buyer waits; 0 stands for the offer's time frame
  * @param schema the schema that the body follows; it must equal the {@link RequestType#schema()}
  */
@@ -52,5 +53,9 @@ public record PurchaseOrder(
     public static PurchaseOrder accepting(ServiceOffer offer, MessageId message, List<CoinId> coins, ByteString body) {
         return new PurchaseOrder(
                 message, offer.type(), Optional.of(offer.provider()), offer.price(), coins, 0, body, Optional.empty());
+    }
+
+    boolean allowsPrice(long quote) {
+        return coins.isEmpty() ? quote <= price : quote == price;
     }
 }

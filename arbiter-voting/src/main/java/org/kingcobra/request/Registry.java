@@ -16,10 +16,12 @@ import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.DeleteType;
 import org.kingcobra.request.MarketCommands.ListOffers;
+import org.kingcobra.request.MarketCommands.ListTypes;
 import org.kingcobra.request.MarketCommands.LookUpType;
 import org.kingcobra.request.MarketCommands.OfferPage;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.RequestType;
+import org.kingcobra.request.MarketCommands.TypeSupply;
 import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.MarketEvents.Removal;
 import org.kingcobra.request.RequestService.MarketCourt;
@@ -60,6 +62,26 @@ final class Registry {
         service.action(WithdrawOffer.class, this::withdraw);
         service.query(LookUpType.class, query -> types.require(query.type(), MarketStatus.TYPE_UNKNOWN));
         service.query(ListOffers.class, this::list);
+        service.query(
+                ListTypes.class,
+                query -> query.after()
+                        .map(types.all()::after)
+                        .orElse(types.all())
+                        .entries()
+                        .limit(MarketLimits.LISTED_TYPES)
+                        .map(type -> supply(type.getKey(), type.getValue()))
+                        .toList());
+    }
+
+    private TypeSupply supply(TypeId id, RequestType type) {
+        return new TypeSupply(
+                id,
+                type.name(),
+                type.definer(),
+                offersOf(id)
+                        .limit(MarketLimits.LISTED_OFFERS)
+                        .map(ServiceOffer::provider)
+                        .toList());
     }
 
     private void define(DefineType command, Invocation call) {
@@ -91,6 +113,14 @@ final class Registry {
                 command.price() <= type.terms().priceMax(),
                 MarketStatus.PRICE_ABOVE_THE_LIMIT,
                 "expected at most " + type.terms().priceMax());
+        if (type.terms().isDisputable()) {
+            long covered = call.service(MarketCourt.class).coveredSales(call.client());
+            call.require(
+                    command.price() <= covered,
+                    MarketStatus.BOND_TOO_SMALL,
+                    "your bond covers unsettled sales of " + covered
+                            + ": join again with a bond of twice your unsettled sales");
+        }
         ServiceOffer offer = new ServiceOffer(
                 command.type(),
                 call.client(),

@@ -116,7 +116,13 @@ final class RequestBook {
         return cheapest.request;
     }
 
-    ServiceRequest close(RequestId id, Settlement end, Invocation call) {
+    /** Gives an open request to another provider, which must have room for it. */
+    void replace(ServiceRequest next, TimerId deadline, Invocation call) {
+        unlist(next.id(), call);
+        check(open(next, deadline).isEmpty(), "%s displaces another request when it is passed on", next.id());
+    }
+
+    private ServiceRequest unlist(RequestId id, Invocation call) {
         StoredRequest stored = requests.get(id).orElseThrow();
         ServiceRequest open = stored.request();
         check(open.isOpen(), "%s ends twice, it is %s", id, open.state());
@@ -125,7 +131,11 @@ final class RequestBook {
         openByProvider.remove(OpenByProvider.of(open));
         openOfBuyers.giveBack(open.buyer());
         openOfProviders.giveBack(open.provider());
-        ServiceRequest closed = open.ended(end);
+        return open;
+    }
+
+    ServiceRequest close(RequestId id, Settlement end, Invocation call) {
+        ServiceRequest closed = unlist(id, call).ended(end);
         TimerId retention = call.afterMicros(MarketLimits.CLOSED_REQUEST_MICROS, new RetentionEnd(id));
         requests.put(id, new StoredRequest(closed, retention));
         closedByRank.put(ClosedByRank.of(closed), Done.DONE);
@@ -140,7 +150,7 @@ final class RequestBook {
         check(!stored.request().isOpen(), "%s is forgotten while it is open", id);
         call.cancel(stored.timer());
         closedByRank.remove(ClosedByRank.of(stored.request()));
-        if (!isBelowFloor(id)) {
+        if (!id.message().isAssigned() && !isBelowFloor(id)) {
             floors.put(floorNumber(id), id.message());
         }
     }

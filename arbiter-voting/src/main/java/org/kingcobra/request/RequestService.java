@@ -32,6 +32,7 @@ public final class RequestService {
 
     private final Registry registry;
     private final RequestBook book;
+    private final Router router;
     private final Requests requests;
 
     private RequestService(Definition service, ClientId suggestionAuthority) {
@@ -48,7 +49,9 @@ public final class RequestService {
                 MarketStatus.PAYMENT_NOT_RELEASED);
         registry = new Registry(service);
         book = new RequestBook(service);
-        requests = new Requests(service, book, registry);
+        router = new Router(service, book, registry);
+        requests = new Requests(service, book, registry, router);
+        service.retainEvents(MarketLimits.EVENTS, MarketLimits.EVENT_BYTES);
 
         var unusedTopics = new Topics(service);
         var unusedQueues = new Queues(service);
@@ -104,8 +107,9 @@ public final class RequestService {
      */
     public static boolean settle(RequestId id, boolean toSeller, Invocation call) {
         Ledger ledger = call.service(Ledger.class);
-        boolean isPaid =
-                toSeller && ledger.release(Payments.escrow(id), call.ordered()).isDone();
+        boolean isPaid = toSeller
+                && ledger.release(Payments.escrow(id), call.ordered(), call.context())
+                        .isDone();
         if (!isPaid) {
             var unusedIfClosed = ledger.refund(Payments.escrow(id));
         }
@@ -122,9 +126,9 @@ public final class RequestService {
         return registry.offer(type, provider);
     }
 
-    /** How many requests of any type wait for a provider's reply. */
-    public int openRequests(ClientId provider) {
-        return book.countOpenAt(provider);
+    /** Ranks a seller last for one buyer's orders, for {@link MarketLimits#SETBACK_MICROS}. The court calls this after a lost dispute. */
+    public void passOver(TypeId type, ClientId buyer, ClientId seller, Invocation call) {
+        router.add(new Router.Setback(type, Optional.of(buyer), seller), call);
     }
 
     /** The definition of a type, if it has one. */
@@ -136,8 +140,9 @@ public final class RequestService {
      * A request has ended in any way.
      *
      * @param body the order's body, which the closed request no longer holds
+     * @param isPassedOn whether it has ended only for this provider, and is now open at another under the same id
      */
-    public record RequestEnded(ServiceRequest request, ByteString body) implements DomainEvent {}
+    public record RequestEnded(ServiceRequest request, ByteString body, boolean isPassedOn) implements DomainEvent {}
 
     /**
      * The market's view of the court, which a typed service implements. The court receives
@@ -150,5 +155,11 @@ public final class RequestService {
          * prefers the highest, divided by the load.
          */
         int routingWeight(ClientId seller);
+
+        /** The total price of the unsettled sales with a dispute window that the seller's bond covers. */
+        long coveredSales(ClientId seller);
+
+        /** Whether the seller's bond and the court's limits allow one more such sale now. */
+        boolean admitsSale(ClientId seller, long price);
     }
 }

@@ -2,23 +2,29 @@ package org.kingcobra.request;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import java.util.Comparator;
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.Deliver;
 import org.kingcobra.request.MarketCommands.ListOpenRequests;
 import org.kingcobra.request.MarketCommands.LookUpRequest;
+import org.kingcobra.request.MarketCommands.LookUpTrade;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.Trade;
 import org.kingcobra.request.MarketEvents.RequestClosed;
 import org.kingcobra.request.MarketEvents.RequestOpened;
-import org.kingcobra.request.RequestService.MarketCourt;
 import org.kingcobra.request.RequestService.RequestEnded;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
@@ -31,30 +37,28 @@ import org.kingcobra.request.ServiceRequest.Settlement;
 final class Requests {
     private static final long MICROS_PER_MILLI = 1_000;
 
-    /** The cost of looking up one provider's sanction and load. A type with all offers still fits one command. */
-    private static final int CANDIDATE_STEPS = 64;
-
     private record RequestDeadline(RequestId request) {}
 
-    /** An offer, with its provider's quality of service and load. */
-    private record Candidate(int qosMillionths, int openRequests, ServiceOffer offer) {
-        Rational preference() {
-            return Rational.of(qosMillionths, 1L + openRequests);
-        }
-    }
+    /** An open order that may still go to another seller. */
+    private record Route(PurchaseOrder order, List<ClientId> tried) {}
 
-    private final Definition service;
     private final RequestBook book;
     private final Registry registry;
+    private final Router router;
+    private final ServiceMap<RequestId, Route> routes;
 
-    Requests(Definition service, RequestBook book, Registry registry) {
-        this.service = service;
+    Requests(Definition service, RequestBook book, Registry registry, Router router) {
+        this.router = router;
+        routes = service.map("routes", RequestId.class, Route.class);
         this.book = book;
         this.registry = registry;
 
         service.command(PurchaseOrder.class, this::publish);
         service.command(ReplyToRequest.class, this::reply);
         service.command(DeclineRequest.class, this::decline);
+        service.command(Buy.class, this::buy);
+        service.command(Deliver.class, this::deliver);
+        service.query(LookUpTrade.class, query -> Trade.of(book.require(query.request())));
         service.query(LookUpRequest.class, query -> book.require(query.request()));
         service.query(ListOpenRequests.class, query -> book.openAt(query.provider(), query.type()));
         service.timer(RequestDeadline.class, (deadline, call) -> expire(deadline.request(), call));
@@ -72,7 +76,50 @@ final class Requests {
             return known.get();
         }
         requireNew(id, call);
+        return place(id, order, content, call);
+    }
+
+    private Trade buy(Buy buy, Invocation call) {
+        call.require(call.nowMicros() > 0, MarketStatus.AGREED_TIME_UNKNOWN);
+        PurchaseOrder order = new PurchaseOrder(
+                MessageId.assigned(call.nextId()),
+                buy.type(),
+                buy.seller(),
+                buy.priceMax(),
+                List.of(),
+                buy.timeFrame().map(TimeUnit.MICROSECONDS::convert).orElse(0L),
+                ByteString.copyFromUtf8(buy.text()),
+                Optional.empty());
+        return Trade.of(place(
+                new RequestId(call.client(), order.message()),
+                order,
+                Digest.of(call.ordered().payload()),
+                call));
+    }
+
+    private Trade deliver(Deliver goods, Invocation call) {
+        long price = book.require(goods.request()).terms().price();
+        return Trade.of(reply(new ReplyToRequest(goods.request(), price, ByteString.copyFromUtf8(goods.text())), call));
+    }
+
+    private ServiceRequest place(RequestId id, PurchaseOrder order, Digest content, Invocation call) {
         ServiceOffer offer = acceptedOffer(order, call);
+        ServiceRequest request = requestOf(id, order, offer, content, call);
+        Optional<RequestId> displaced = book.open(request, deadline(request, call));
+        Payments.hold(call, id, request.terms(), order.coins());
+        displaced.ifPresent(cheapest -> {
+            routes.remove(cheapest);
+            expire(cheapest, call);
+        });
+        if (order.provider().isEmpty() && order.coins().isEmpty()) {
+            routes.put(id, new Route(order, List.of(offer.provider())));
+        }
+        announce(request, offer, call);
+        return request;
+    }
+
+    private ServiceRequest requestOf(
+            RequestId id, PurchaseOrder order, ServiceOffer offer, Digest content, Invocation call) {
         long frameMicros = order.timeFrameMicros() == 0 ? offer.leastTimeFrameMicros() : order.timeFrameMicros();
         RequestTerms terms = new RequestTerms(
                 order.type(),
@@ -83,13 +130,16 @@ final class Requests {
                 content,
                 call.nextId(),
                 registry.requireType(order.type(), order.schema()).terms());
-        ServiceRequest request = new ServiceRequest(id, terms, order.body(), Settlement.OPEN);
-        Optional<RequestId> displaced = book.open(request, call.afterMicros(frameMicros, new RequestDeadline(id)));
-        Payments.hold(call, id, terms, order.coins());
-        displaced.ifPresent(cheapest -> expire(cheapest, call));
+        return new ServiceRequest(id, terms, order.body(), Settlement.OPEN);
+    }
+
+    private static TimerId deadline(ServiceRequest request, Invocation call) {
+        return call.afterMicros(request.terms().deadlineMicros() - call.nowMicros(), new RequestDeadline(request.id()));
+    }
+
+    private void announce(ServiceRequest request, ServiceOffer offer, Invocation call) {
         registry.use(offer, call);
-        call.publish(MarketEvents.subject(order.type()), new RequestOpened(request));
-        return request;
+        call.publish(MarketEvents.subject(offer.type()), new RequestOpened(request));
     }
 
     /**
@@ -108,41 +158,21 @@ final class Requests {
 
     private ServiceOffer acceptedOffer(PurchaseOrder order, Invocation call) {
         registry.requireType(order.type(), order.schema());
-        ServiceOffer offer = order.provider()
-                .map(provider -> registry.offer(order.type(), provider))
-                .orElseGet(() -> route(order, call))
+        if (order.provider().isEmpty()) {
+            return router.choose(call.client(), order, List.of(), call);
+        }
+        ServiceOffer offer = registry.offer(order.type(), order.provider().get())
                 .orElseThrow(() -> new RefusedException(MarketStatus.NOT_OFFERED));
-        call.require(maySell(offer.provider(), call), MarketStatus.PROVIDER_OUT_OF_SERVICE);
+        call.require(Router.maySell(offer.provider(), call), MarketStatus.PROVIDER_OUT_OF_SERVICE);
         call.require(!offer.provider().equals(call.client()), MarketStatus.BUYER_IS_THE_PROVIDER);
-        call.require(order.price() == offer.price(), MarketStatus.PRICE_IS_NOT_THE_QUOTE);
+        call.require(order.allowsPrice(offer.price()), MarketStatus.PRICE_IS_NOT_THE_QUOTE);
         call.require(
                 order.timeFrameMicros() == 0 || order.timeFrameMicros() >= offer.timeFrameMicros(),
                 MarketStatus.TIME_FRAME_TOO_SHORT);
+        if (!router.hasCapacity(offer, call)) {
+            throw Router.busy();
+        }
         return offer;
-    }
-
-    /**
-     * Among the providers that may serve this buyer at this price: the best QoS per open request, then the oldest
-     * offer.
-     */
-    private Optional<ServiceOffer> route(PurchaseOrder order, Invocation call) {
-        MarketCourt court = call.context().findService(MarketCourt.class).orElse(seller -> 1);
-        List<ServiceOffer> atThisPrice = registry.offersOf(order.type())
-                .filter(offer -> offer.price() == order.price())
-                .toList();
-        service.spend((long) CANDIDATE_STEPS * atThisPrice.size());
-        return atThisPrice.stream()
-                .filter(offer -> !offer.provider().equals(call.client()) && maySell(offer.provider(), call))
-                .map(offer ->
-                        new Candidate(court.routingWeight(offer.provider()), book.countOpenAt(offer.provider()), offer))
-                .min(Comparator.comparing(Candidate::preference, Comparator.reverseOrder())
-                        .thenComparingLong(candidate -> candidate.offer.sinceSequence())
-                        .thenComparing(candidate -> candidate.offer.provider()))
-                .map(Candidate::offer);
-    }
-
-    private static boolean maySell(ClientId provider, Invocation call) {
-        return call.standing(provider) == Standing.GOOD;
     }
 
     private ServiceRequest reply(ReplyToRequest reply, Invocation call) {
@@ -159,8 +189,7 @@ final class Requests {
 
     private ServiceRequest decline(DeclineRequest decline, Invocation call) {
         ServiceRequest request = awaitingReply(decline.request(), call);
-        Payments.refund(call, request);
-        return close(request, Settlement.declined(call.nowMicros(), decline.reason()), call);
+        return fail(request, Settlement.declined(call.nowMicros(), decline.reason()), call);
     }
 
     /** Refuses unless the client may still reply. An overdue request stays open until its timer has had its turn. */
@@ -174,9 +203,54 @@ final class Requests {
     }
 
     private void expire(RequestId id, Invocation call) {
-        ServiceRequest request = book.get(id).orElseThrow();
+        fail(book.get(id).orElseThrow(), Settlement.expired(call.nowMicros()), call);
+    }
+
+    /**
+     * Refunds a request, and passes it on if the market chose its seller. Junk orders and short time frames cost their buyer nothing.
+     * So only a seller that misses its own time frame has a setback with other buyers too.
+     */
+    private ServiceRequest fail(ServiceRequest request, Settlement end, Invocation call) {
         Payments.refund(call, request);
-        close(request, Settlement.expired(call.nowMicros()), call);
+        Optional<Route> route = routes.get(request.id());
+        if (route.isPresent()) {
+            boolean isDown =
+                    end.state() == RequestState.EXPIRED && route.get().order.timeFrameMicros() == 0;
+            router.add(
+                    new Router.Setback(
+                            request.terms().type(),
+                            isDown ? Optional.empty() : Optional.of(request.buyer()),
+                            request.provider()),
+                    call);
+            if (route.get().tried.size() < MarketLimits.SELLERS_PER_ORDER && passOn(request, end, route.get(), call)) {
+                return request.ended(end);
+            }
+        }
+        return close(request, end, call);
+    }
+
+    /** Returns false if no other seller can take the order on the same terms of its type, or if the buyer cannot pay that seller. */
+    private boolean passOn(ServiceRequest failed, Settlement end, Route route, Invocation call) {
+        ServiceOffer offer;
+        ServiceRequest next;
+        try {
+            offer = router.choose(failed.buyer(), route.order, route.tried, call);
+            next = requestOf(failed.id(), route.order, offer, failed.terms().content(), call);
+            call.require(next.terms().typeTerms().equals(failed.terms().typeTerms()), MarketStatus.SCHEMA_MISMATCH);
+            Payments.hold(call, next.id(), next.terms(), List.of());
+        } catch (RefusedException impossible) {
+            return false;
+        }
+        book.replace(next, deadline(next, call), call);
+        routes.put(
+                next.id(),
+                new Route(
+                        route.order,
+                        Stream.concat(route.tried.stream(), Stream.of(offer.provider()))
+                                .toList()));
+        call.emit(new RequestEnded(failed.ended(end), failed.body(), /* isPassedOn= */ true));
+        announce(next, offer, call);
+        return true;
     }
 
     /** The ledger has refunded the price at the deadline. Nothing happens if the request has ended before. */
@@ -189,7 +263,8 @@ final class Requests {
 
     private ServiceRequest close(ServiceRequest request, Settlement end, Invocation call) {
         ServiceRequest closed = book.close(request.id(), end, call);
-        call.emit(new RequestEnded(closed, request.body()));
+        routes.remove(request.id());
+        call.emit(new RequestEnded(closed, request.body(), /* isPassedOn= */ false));
         call.publish(MarketEvents.subject(request.buyer()), new RequestClosed(closed));
         return closed;
     }

@@ -82,7 +82,7 @@ class AdviceTest {
     @Test
     void reliableMemberRisesToTheTopAndHearsOfItsChildren() {
         Party idle = court.seller("idle", 0);
-        Party reliable = court.seller("reliable", 0);
+        Party reliable = court.seller("reliable", 0, 200);
         List<ChildReported> heard = new ArrayList<>();
         reliable.client.on(ChildReported.class, CourtCommands.subject(reliable.key), heard::add);
         IntStream.range(0, 10).forEach(trade -> buyer.buy(reliable, GOOD));

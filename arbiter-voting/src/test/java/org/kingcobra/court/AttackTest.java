@@ -59,7 +59,7 @@ class AttackTest {
         int tradesMax = 8;
         CourtFixture court = new CourtFixture(
                 Collections.nCopies(5, HONEST), rules -> Court.mount(rules, new Court.Capacity(100, tradesMax, 100)));
-        Party cheat = court.seller("cheat", 0);
+        Party cheat = court.seller("cheat", 0, 1_000);
         Party honest = court.seller("honest", 0);
         Party puppet = court.party("puppet", 0);
         Party buyer = court.party("buyer", 100);

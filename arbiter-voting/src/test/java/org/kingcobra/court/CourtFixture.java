@@ -177,11 +177,15 @@ final class CourtFixture {
         }
 
         ServiceRequest order(TypeId type, Optional<ClientId> seller, long price) {
+            return order(type, seller, price, "order " + messages);
+        }
+
+        ServiceRequest order(TypeId type, Optional<ClientId> seller, long price, String body) {
             CoinId coin = authority.call(new LedgerQueries.NextSerial());
             authority.call(new Mint(price, 1, key));
             MessageId id = new MessageId(0, START_MICROS / 1_000, ++messages);
             return client.call(new PurchaseOrder(
-                    id, type, seller, price, List.of(coin), 0, ByteString.copyFromUtf8("order"), Optional.empty()));
+                    id, type, seller, price, List.of(coin), 0, ByteString.copyFromUtf8(body), Optional.empty()));
         }
 
         RequestId buy(Party seller, ByteString goods) {
@@ -207,10 +211,21 @@ final class CourtFixture {
         return new Party(name);
     }
 
+    /** A member, whose trades the test can observe. It has this much money left. */
+    Party member(String name, int money) {
+        Party member = party(name, money + 100);
+        member.client.call(new Join(name));
+        return member;
+    }
+
     /** A member that offers the goods, and has this much money left. */
     Party seller(String name, int money) {
-        Party seller = party(name, money + 100);
-        seller.client.call(new Join(name));
+        return seller(name, money, 100);
+    }
+
+    Party seller(String name, int money, int bond) {
+        Party seller = party(name, money + bond);
+        seller.client.call(new Join(name, Optional.of((long) bond)));
         seller.client.call(new RegisterOffer(GOODS, "goods", PRICE, micros(FRAME), Optional.empty()));
         return seller;
     }

@@ -26,7 +26,7 @@ import org.kingcobra.request.RequestId;
 /** An outage lowers the quality of service. Only a seller that serves others meanwhile can be accused of denial. */
 class DenialTest {
     private final CourtFixture court = withRoll(5, 0);
-    private final Party seller = court.seller("seller", 100);
+    private final Party seller = court.seller("seller", 100, 1_000);
     private final Party victim = court.party("victim", 200);
     private final Party other = court.party("other", 0);
 
@@ -87,7 +87,7 @@ class DenialTest {
 
     @Test
     void sellersThatDenyOneBuyerAreFoundAtHerSixthRequestAndListedTogether() {
-        Party partner = court.seller("partner", 100);
+        Party partner = court.seller("partner", 100, 1_000);
         for (int request = 0; request < 6; request++) {
             assertEquals(List.of(), court.convictions());
             deny(seller);

@@ -13,10 +13,11 @@ import static org.kingcobra.court.CourtFixture.withRoll;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -60,7 +61,7 @@ class DisputeTest {
 
     private final CourtFixture court = withRoll(5, 0);
     private final Party seller = court.seller("seller", 100);
-    private final Party buyer = court.party("buyer", 100);
+    private final Party buyer = court.member("buyer", 100);
 
     @AfterEach
     void theBooksAreRight() {
@@ -100,7 +101,7 @@ class DisputeTest {
         assertEquals(13 + 2, court.harness.sequence() - before, "and two clock readings");
         assertEquals(Outcome.UPHELD, court.outcome(number));
         assertEquals(
-                List.of(110L, 95L, 1L),
+                List.of(109L, 75L, 1L),
                 List.of(buyer.balance(), seller.balance(), court.ledger().balance(key("arbiter 0"))));
         assertEquals(58, seller.points(Matter.POOR_GOODS));
         assertEquals(Standing.GOOD, seller.record().standing());
@@ -120,13 +121,13 @@ class DisputeTest {
     }
 
     @Test
-    void concessionCostsOnlyThePrice() {
+    void concessionSavesTheFeeButNotThePenalty() {
         seller.follow(CONCEDING);
         long number = buyer.dispute(buyer.buy(seller, POOR));
         court.run();
         assertEquals(Outcome.CONCEDED, court.outcome(number));
         assertEquals(
-                List.of(110L, 100L, 58), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
+                List.of(109L, 80L, 58), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
     }
 
     @Test
@@ -142,20 +143,25 @@ class DisputeTest {
     }
 
     @Test
-    void missedAnswerIsObservedOnlyIfTheSellerServedMeanwhile() {
+    void theWholeRollJudgesTheGoodsOfAnAbsentSeller() {
+        IntStream.range(5, 9).forEach(court::enrolHonest);
         seller.stop();
-        long whileDown = buyer.dispute(buyer.buy(seller, GOOD));
-        court.pass(RESPONSE.minusMinutes(1));
-        buyer.client.call(new AcceptGoods(buyer.buy(seller, GOOD))); // It is back, but too late.
-        court.pass(Duration.ofMinutes(1));
-        assertEquals(Outcome.DEFAULTED, court.outcome(whileDown));
-        assertEquals(List.of(110L, 0), List.of(buyer.balance(), seller.points(Matter.POOR_GOODS)));
-
-        long ignored = buyer.dispute(buyer.buy(seller, POOR));
-        buyer.buy(seller, GOOD);
+        long ofPoor = buyer.dispute(buyer.buy(seller, POOR));
+        long ofGood = buyer.dispute(buyer.buy(seller, GOOD));
         court.pass(RESPONSE);
-        assertEquals(Outcome.DEFAULTED, court.outcome(ignored));
-        assertEquals(58, seller.points(Matter.POOR_GOODS));
+        assertEquals(9, court.openCase(ofGood).panel().seats());
+        court.run();
+        assertEquals(List.of(Outcome.UPHELD, Outcome.REJECTED), List.of(court.outcome(ofPoor), court.outcome(ofGood)));
+        assertEquals(List.of(100L + 9 - 5, 100L + 10 - 20 - 9), List.of(buyer.balance(), seller.balance()));
+    }
+
+    @Test
+    void disputeWithoutANonceNeedsNoFurtherStepAndPaysForTheWholeRoll() {
+        IntStream.range(5, 9).forEach(court::enrolHonest);
+        buyer.stop();
+        long number = buyer.client.call(new Dispute(buyer.buy(seller, GOOD)));
+        court.run();
+        assertEquals(List.of(Outcome.REJECTED, 91L), List.of(court.outcome(number), buyer.balance()));
     }
 
     @Test
@@ -226,21 +232,21 @@ class DisputeTest {
 
     @Test
     void sellerWithoutMoneyContestsOnItsBond() {
-        Party poor = court.seller("poor", 0);
+        Party poor = court.seller("poor", 0, 200);
         List<RequestId> bought =
                 Stream.generate(() -> buyer.buy(poor, GOOD)).limit(8).toList();
         bought.forEach(buyer::dispute);
 
         court.run();
         assertEquals(
-                List.of(80L, 100L, Standing.GOOD),
+                List.of(80L, 200L, Standing.GOOD),
                 List.of(poor.balance(), poor.record().bond(), poor.record().standing()));
 
         Party cheat = court.seller("cheat", 0);
         buyer.dispute(buyer.buy(cheat, POOR));
         court.run();
         assertEquals(
-                List.of(95L, Standing.UNBONDED),
+                List.of(75L, Standing.UNBONDED),
                 List.of(cheat.record().bond(), cheat.record().standing()));
     }
 
@@ -254,27 +260,29 @@ class DisputeTest {
 
     @Test
     void savedUpDefectsRaiseNoAlarmButSixInARowDo() {
-        seller.follow(CONCEDING);
-        List<RequestId> defects = new ArrayList<>();
+        court.seller("seller", 0, 200).follow(CONCEDING);
+        Map<RequestId, Party> defects = new TreeMap<>();
         for (int trade = 0; trade < 80; trade++) {
-            RequestId request = buyer.buy(seller, trade % 10 == 0 ? POOR : GOOD);
+            Party customer = court.member("customer " + trade, 100);
+            RequestId request = customer.buy(seller, trade % 10 == 0 ? POOR : GOOD);
             if (trade % 10 == 0) {
-                defects.add(request);
+                defects.put(request, customer);
             } else {
-                buyer.client.call(new AcceptGoods(request));
+                customer.client.call(new AcceptGoods(request));
             }
         }
-        defects.forEach(buyer::dispute);
+        defects.forEach((request, customer) -> customer.dispute(request));
         court.run();
         assertEquals(List.of(), court.convictions());
 
         for (int trade = 0; trade < 6; trade++) {
             assertEquals(Standing.GOOD, seller.record().standing());
-            buyer.dispute(buyer.buy(seller, POOR));
+            Party victim = court.member("victim " + trade, 100);
+            victim.dispute(victim.buy(seller, POOR));
             court.run();
         }
         assertEquals(
-                List.of(Standing.SUSPENDED, 100L),
+                List.of(Standing.SUSPENDED, 200L),
                 List.of(seller.record().standing(), seller.record().bond()));
         assertEquals(EvidenceClass.STATISTICAL, court.onlyConviction().evidenceClass());
     }

@@ -18,7 +18,7 @@ import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.court.client.Litigant;
 
-/** A rival buys all of an honest seller's goods and disputes them all, with a quarter of 64 arbiters on its side. */
+/** A rival buys all of an honest seller's goods and disputes them all, each under a new member's key, with a quarter of 64 arbiters on its side. */
 @Tag("full")
 class FramingTest {
     /** Without the appeals, the first panels' error of 14 % raises an alarm within this many trades. */
@@ -37,11 +37,12 @@ class FramingTest {
         CourtFixture court = new CourtFixture(IntStream.range(0, 64)
                 .mapToObj(i -> i < 16 ? CORRUPT : fallible)
                 .toList());
-        Party seller = court.seller("seller", 0);
+        Party seller = court.seller("seller", 1_000);
         seller.follow(defence);
-        Party rival = court.party("rival", 2_000);
-        rival.follow(NO_APPEAL);
+
         for (int trade = 0; trade < TRADES && seller.record().standing() != Standing.SUSPENDED; trade++) {
+            Party rival = court.member("rival " + trade, 100);
+            rival.follow(NO_APPEAL);
             rival.dispute(rival.buy(seller, GOOD));
             court.run();
         }
@@ -52,18 +53,23 @@ class FramingTest {
     @Test
     void rivalLosesItsMoneyAndSuspendsNobody() {
         CourtFixture court = siege(Litigant.Policy.DEFAULT);
-        assertEquals(List.of(), court.convictions());
-        assertEquals(2_000 - 5 * TRADES, court.ledger().balance(key("rival")));
-        assertEquals(PRICE * TRADES, court.ledger().balance(key("seller")));
+        assertEquals(List.of(), suspensions(court));
+        IntStream.range(0, TRADES)
+                .forEach(trade -> assertEquals(95, court.ledger().balance(key("rival " + trade))));
+        assertEquals(1_000 + PRICE * TRADES, court.ledger().balance(key("seller")));
         long appeals = court.verdicts.stream()
-                .filter(verdict ->
-                        ((Verdict.Decision) verdict.ground()).panels().size() == 2)
+                .filter(verdict -> verdict.ground() instanceof Verdict.Decision decision
+                        && decision.panels().size() == 2)
                 .count();
         assertTrue(appeals >= TRADES / 10, () -> "expected wrong first panels, got " + appeals);
     }
 
     @Test
     void sellerThatNeverAppealsCanBeFramed() {
-        assertEquals(1, siege(NO_APPEAL).convictions().size());
+        assertEquals(1, suspensions(siege(NO_APPEAL)).size());
+    }
+
+    private static List<Verdict> suspensions(CourtFixture court) {
+        return court.convictions().stream().filter(Verdict::suspends).toList();
     }
 }

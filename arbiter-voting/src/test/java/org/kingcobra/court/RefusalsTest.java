@@ -46,9 +46,9 @@ class RefusalsTest {
     private static Object bailiff(Definition service) {
         service.command(
                 Seize.class,
-                (seize, call) ->
-                        call.service(Ledger.class).release(RequestService.escrow(seize.request()), call.ordered())
-                                == LedgerStatus.DONE);
+                (seize, call) -> call.service(Ledger.class)
+                                .release(RequestService.escrow(seize.request()), call.ordered(), call.context())
+                        == LedgerStatus.DONE);
         return service;
     }
 

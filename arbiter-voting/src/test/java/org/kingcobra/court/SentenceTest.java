@@ -13,6 +13,7 @@ import static org.kingcobra.court.CourtFixture.key;
 import static org.kingcobra.court.CourtFixture.withRoll;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -194,6 +195,13 @@ class SentenceTest {
     void clientCannotTakeCoinsOutOfTheCourtsAccount() {
         assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Payout(eve.key, 100));
         assertRefused(LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.Burn(100));
+        ClientId account = Money.account(Court.TAG);
+        assertRefused(
+                LedgerStatus.ONLY_FOR_SERVICES, eve.client, new Money.PayFor(account, new Money.Pay(eve.key, 100)));
+        assertRefused(
+                LedgerStatus.ONLY_FOR_SERVICES,
+                eve.client,
+                new Money.HoldFor(account, new Money.Hold(eve.key, 100, MONTH)));
     }
 
     @Test
@@ -285,7 +293,7 @@ class SentenceTest {
                 1,
                 ReadingLimits.ANY,
                 Estimator.BI_MIDPOINT,
-                CloseRule.WHEN_COMPLETE,
+                CloseRule.every(Duration.ofMillis(100)),
                 1);
         return new FusionClient(court.harness.client(owner))
                 .create(name, rules)
@@ -294,7 +302,9 @@ class SentenceTest {
     }
 
     private void measure(FusionConfig channel, int rounds) {
-        for (long round = 1; round <= rounds; round++) {
+        long first =
+                channel.rules().closeRule().roundAt(Instant.ofEpochMilli(court.harness.agreedTimeMicros() / 1_000));
+        for (long round = first; round < first + rounds; round++) {
             for (int i = 0; i < 5; i++) {
                 long lo = i == 4 ? 5_000 : i;
                 court.harness.execute(
@@ -324,7 +334,15 @@ class SentenceTest {
                 ServiceHarness.groupId(),
                 victim.key,
                 channel,
-                new Reading(1, 500, 600));
+                new Reading(
+                        new FusionClient(victim.client)
+                                .latest("attic", 1)
+                                .join()
+                                .orThrow()
+                                .get(0)
+                                .round(),
+                        500,
+                        600));
         new FusionClient(victim.client).show(told).join().orThrow();
         Verdict verdict = court.onlyConviction();
         assertEquals(

@@ -63,6 +63,10 @@ final class GoldenCommands {
         put(commands, "enqueue", client -> client.queues().enqueue("work", bytes("dig")));
         put(commands, "claim", client -> client.queues().claim("work", 1_000_000));
         put(commands, "acknowledge", client -> client.queues().acknowledge("work", 4));
+        commands.put("buy", NamedRequest.payloadOf(new MarketCommands.Buy(TYPE, 30, "short, please")));
+        commands.put("deliver", NamedRequest.payloadOf(new MarketCommands.Deliver(REQUEST, "cut")));
+        commands.put("look-up-trade", NamedRequest.payloadOf(new MarketCommands.LookUpTrade(REQUEST)));
+        commands.put("types", NamedRequest.payloadOf(new MarketCommands.ListTypes(Optional.of(TYPE))));
         return commands;
     }
 

@@ -53,7 +53,7 @@ class RequestLifeTest {
         assertEquals(30, bench.balance(SALLY));
         assertEquals(0, bench.ledger().supply().escrowed());
         assertEquals(
-                List.of(new RequestService.RequestEnded(replied, open.body())),
+                List.of(new RequestService.RequestEnded(replied, open.body(), /* isPassedOn= */ false)),
                 bench.witness().heard(RequestService.RequestEnded.class));
     }
 

@@ -78,7 +78,7 @@ class RequestStatusTest {
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(MASSAGE, 99)));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(to(SIMON.id(), 30, 0, coins(1, 3))));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bench.client(SIMON).withdrawOffer(HAIRCUT));
-        bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(HAIRCUT, 31)));
+        bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(HAIRCUT, 29)));
     }
 
     @Test
@@ -110,7 +110,7 @@ class RequestStatusTest {
     void theCoinsMustBeWorthThePriceExactly() {
         bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(1, 2))));
         bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(1, 4))));
-        bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, List.of())));
+        bench.refused(MarketStatus.PRICE_IS_NOT_THE_QUOTE, () -> bella.request(to(SALLY.id(), 29, 0, List.of())));
         bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(900, 3))));
     }
 

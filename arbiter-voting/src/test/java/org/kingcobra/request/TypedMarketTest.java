@@ -24,6 +24,7 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.typed.RequestSchema;
@@ -89,7 +90,7 @@ class TypedMarketTest {
         bench.refused(MarketStatus.NOT_OFFERED, () -> buyer.buy(WEATHER, CHENNAI, 39));
         assertEquals(0, now(buyer.buy(WEATHER, CHENNAI, 40)).orThrow().celsius());
         assertEquals(30, bench.balance(BELLA));
-        bench.refused(TypedMarket.Refusal.NO_EXACT_COINS, () -> buyer.buy(WEATHER, CHENNAI, 40));
+        bench.refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> buyer.buy(WEATHER, CHENNAI, 40));
     }
 
     @Test

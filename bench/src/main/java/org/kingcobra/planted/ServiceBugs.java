@@ -277,26 +277,30 @@ final class ServiceBugs {
                                 "Deposit deposit = take(open, party);",
                                 "Deposit deposit = deposits.getOrDefault(new Payer(open.number(), party), Deposit.NONE);")),
                 bug(
-                        "seller-paid-after-a-default",
-                        "a seller that does not answer a dispute gets the price",
+                        "seller-paid-after-conceding",
+                        "a seller that concedes a dispute gets the price",
                         new Edit(
-                                COURT + "Procedure",
-                                "!outcome.isForClaimant(), observation",
-                                "!outcome.isForClaimant() || outcome == Outcome.DEFAULTED, observation")),
+                                COURT + "DisputeWindows",
+                                "outcome.filter(Verdict.Outcome::isForClaimant)",
+                                "outcome.filter(Verdict.Outcome.UPHELD::equals)")),
+                bug(
+                        "one-buyer-counted-twice",
+                        "the test observes each trade of one buyer",
+                        new Edit(COURT + "TradeSamples", "pausing.contains(pair)", "false")),
                 bug(
                         "observations-out-of-order",
                         "the test takes trades as they are settled, so a buyer can save up defects",
                         new Edit(
                                 COURT + "DisputeWindows",
-                                "scores.settle(trade.position, observation, call);",
-                                "scores.settle(trade.position, Observation.NONE, call);"
+                                "scores.settle(position, observation, call)",
+                                "{ scores.settle(position, Observation.NONE, call);"
                                         + " if (observation != Observation.NONE) {"
-                                        + " scores.observe(trade.position.score(), observation == Observation.BAD, call); }")),
+                                        + " scores.observe(position.score(), observation == Observation.BAD, call); } }")),
                 bug(
                         "suspended-seller-sells",
                         "the market gives orders to a suspended seller",
                         new Edit(
-                                REQUEST + "Requests",
+                                REQUEST + "Router",
                                 "call.standing(provider) == Standing.GOOD",
                                 "call.standing(provider) != Standing.UNBONDED")),
                 bug(

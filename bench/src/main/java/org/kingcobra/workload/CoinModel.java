@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -12,15 +13,20 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
 /**
  * A reference model of the ledger. It has an object for each coin, with its holder, its number of moves and its state.
+ * The ledger chooses the coins of a payment by amount. So the model then adopts the coins of payer and payee, and {@link AccountModel}
+ * checks their value.
  */
 final class CoinModel {
     /** The minimum time between two runs of the reaper. */
@@ -32,6 +38,7 @@ final class CoinModel {
         private ClientId holder;
         private int hop;
         private boolean retired;
+        private boolean isKnown = true;
 
         private Coin(long value, ClientId holder) {
             this.value = value;
@@ -48,9 +55,9 @@ final class CoinModel {
     private final List<Coin> coins = new ArrayList<>();
     private long sequence;
     private long minted;
-    private long retired;
-    private long reaped;
-    private int toReap;
+    private final List<CoinId> retired = new ArrayList<>();
+    private int reaped;
+    private boolean knowsAllCoins = true;
     private long nextReapMicros;
 
     CoinModel(ClientId mint) {
@@ -75,11 +82,67 @@ final class CoinModel {
     }
 
     long retired() {
-        return retired;
+        return value(retired);
     }
 
     long reaped() {
-        return reaped;
+        return value(retired.subList(0, reaped));
+    }
+
+    private long value(List<CoinId> ids) {
+        return ids.stream().mapToLong(id -> coin(id).value).sum();
+    }
+
+    /** Follows the commands whose effect on the coins it could not predict. */
+    void answered(Ordered command, Reply reply) {
+        if (reply.isDone()) {
+            ByteString payload = command.payload();
+            NamedRequest.decode(payload, Money.Pay.class).ifPresent(pay -> forget(List.of(command.client(), pay.to())));
+            NamedRequest.decode(payload, LedgerCommands.MergeCoins.class)
+                    .ifPresent(merge -> forget(List.of(command.client())));
+            NamedRequest.decode(payload, Retire.class)
+                    .map(asked -> new CoinId(asked.coins().get(0).serial()))
+                    .filter(id -> id.serial() > coins.size() || !coin(id).isKnown)
+                    .ifPresent(retired::add);
+        }
+    }
+
+    /** Change may involve the coins of these holders, and those that were handed in before. */
+    private void forget(List<ClientId> holders) {
+        knowsAllCoins = false;
+        for (int i = 0; i < coins.size(); i++) {
+            Coin coin = coins.get(i);
+            coin.isKnown &= coin.retired ? retired.contains(new CoinId(i + 1L)) : !holders.contains(coin.holder);
+        }
+    }
+
+    /** Takes over the state of the coins that it does not know. The function is empty beyond the last coin. */
+    void adopt(Function<CoinId, Optional<LedgerQueries.CoinState>> ledger) {
+        for (int i = 0; !knowsAllCoins; i++) {
+            if (i == coins.size() || !coins.get(i).isKnown) {
+                Optional<LedgerQueries.CoinState> state = ledger.apply(new CoinId(i + 1L));
+                knowsAllCoins = state.isEmpty();
+                if (state.isPresent()) {
+                    Coin coin = new Coin(
+                            state.get().denomination(), state.get().holder().orElse(mint));
+                    coin.hop = state.get().hop();
+                    coin.retired = state.get().holder().isEmpty();
+                    if (i == coins.size()) {
+                        coins.add(coin);
+                    } else {
+                        coins.set(i, coin);
+                    }
+                }
+            }
+        }
+    }
+
+    /** The value of a holder's coins. */
+    long heldBy(ClientId holder) {
+        return coins.stream()
+                .filter(coin -> !coin.retired && coin.holder.equals(holder))
+                .mapToLong(coin -> coin.value)
+                .sum();
     }
 
     /** The expected answer to a command that changes the state. Refusals and queries are not checked. */
@@ -109,10 +172,13 @@ final class CoinModel {
         if (!signer.equals(mint)) {
             return Optional.empty();
         }
+        minted += asked.denomination() * asked.count();
+        if (!knowsAllCoins) {
+            return Optional.empty();
+        }
         CoinId first = new CoinId(coins.size() + 1L);
         for (int i = 0; i < asked.count(); i++) {
             coins.add(new Coin(asked.denomination(), asked.receiver()));
-            minted += asked.denomination();
         }
         return Optional.of(done(new Minted(first, asked.count())));
     }
@@ -132,16 +198,14 @@ final class CoinModel {
                 held(asked.coins().get(0).serial(), asked.coins().get(0).hop(), signer);
         coin.ifPresent(going -> {
             going.retired = true;
-            retired += going.value;
-            toReap++;
+            retired.add(new CoinId(asked.coins().get(0).serial()));
         });
         return coin.map(gone -> done(Done.DONE));
     }
 
     private int reap() {
-        reaped = retired;
-        int count = toReap;
-        toReap = 0;
+        int count = retired.size() - reaped;
+        reaped = retired.size();
         return count;
     }
 
@@ -157,6 +221,6 @@ final class CoinModel {
         return serial < 1 || serial > coins.size()
                 ? Optional.empty()
                 : Optional.of(coins.get((int) serial - 1))
-                        .filter(coin -> !coin.retired && coin.hop == hop && coin.holder.equals(signer));
+                        .filter(coin -> coin.isKnown && !coin.retired && coin.hop == hop && coin.holder.equals(signer));
     }
 }

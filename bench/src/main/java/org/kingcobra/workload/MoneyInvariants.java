@@ -2,9 +2,11 @@ package org.kingcobra.workload;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.SimEvent;
@@ -16,14 +18,16 @@ import org.kingcobra.sim.check.Violations;
 
 /**
  * Checks two invariants after every batch. I4: each coin is with the receiver of its last spend. I5: each minted coin
- * is held or retired.
+ * is held or retired, and balances and statements follow from the payments.
  */
 final class MoneyInvariants implements Check {
     private final CoinModel model;
+    private final AccountModel accounts;
     private final Violations findings;
     private long checked;
 
-    MoneyInvariants(CoinModel model, Violations findings) {
+    MoneyInvariants(CoinModel model, AccountModel accounts, Violations findings) {
+        this.accounts = accounts;
         this.model = model;
         this.findings = findings;
     }
@@ -41,9 +45,20 @@ final class MoneyInvariants implements Check {
         if (event.sequence() == model.sequence() && event.sequence() > checked) {
             checked = event.sequence();
             Ledger ledger = event.host().service(Ledger.class);
+            model.adopt(coin -> stateOf(coin, event));
             conservation(event, ledger.supply());
             noDoubleSpend(event, ledger);
+            accounts.differenceFrom(ledger, model)
+                    .filter(difference -> findings.list().isEmpty()) // A misplaced coin makes the balances differ too.
+                    .ifPresent(difference -> add("I5", event, difference));
         }
+    }
+
+    private static Optional<LedgerQueries.CoinState> stateOf(CoinId coin, Executed event) {
+        LedgerQueries.HoldersOf query = new LedgerQueries.HoldersOf(List.of(coin));
+        return NamedRequest.answer(query, event.host().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
+                .value()
+                .map(states -> states.get(0));
     }
 
     private void conservation(Executed event, Supply supply) {

@@ -19,7 +19,7 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
-/** Coins that are minted, given away, given away twice, retired and reaped. The first client is the mint. */
+/** Coins that are minted, paid by amount, merged, given away, given away twice, retired and reaped. The first client is the mint. */
 public final class MoneyWorkload implements Workload {
     private static final long SUPPLY_CAP = 1_000_000;
 
@@ -64,6 +64,7 @@ public final class MoneyWorkload implements Workload {
         private final LedgerConfiguration configuration;
         private final List<ClientId> clients;
         private final CoinModel model;
+        private final AccountModel accounts = new AccountModel();
 
         Trade(ClientId mint, List<ClientId> clients) {
             this.configuration = LedgerConfiguration.usual(mint, SUPPLY_CAP);
@@ -90,6 +91,12 @@ public final class MoneyWorkload implements Workload {
                 }
 
                 @Override
+                public void answered(int service, Ordered command, Reply reply) {
+                    model.answered(command, reply);
+                    accounts.answered(service, command, reply);
+                }
+
+                @Override
                 public void onTime(long agreedTimeMicros) {
                     model.onTime(agreedTimeMicros);
                 }
@@ -98,7 +105,7 @@ public final class MoneyWorkload implements Workload {
 
         @Override
         public List<Check> invariants(Violations findings, Order order) {
-            return List.of(new MoneyInvariants(model, findings));
+            return List.of(new MoneyInvariants(model, accounts, findings));
         }
     }
 }

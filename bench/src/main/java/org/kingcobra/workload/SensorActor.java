@@ -2,16 +2,17 @@ package org.kingcobra.workload;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.FusionConfig;
-import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.Reading;
@@ -20,7 +21,7 @@ import org.kingcobra.sim.workload.Size;
 
 /**
  * A simulated sensor. It signs a true or a false reading in each round, and sometimes queries the result. The first
- * sensor owns the channel, and closes rounds in which others have not reported yet.
+ * sensor owns the channel.
  */
 final class SensorActor extends ServiceUser {
     private static final int OWNER = 0;
@@ -72,7 +73,7 @@ final class SensorActor extends ServiceUser {
     private Request<?> inquiry() {
         long earlier = 1L + random.below((int) round);
         if (me == OWNER && random.below(2) == 0) {
-            return new CloseRounds(config.channel(), List.of(earlier));
+            return new GetLatest(config.channel(), 2, Optional.of(earlier));
         }
         return random.below(2) == 0
                 ? new GetRound(config.channel(), earlier)

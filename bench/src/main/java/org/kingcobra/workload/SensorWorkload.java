@@ -1,5 +1,6 @@
 package org.kingcobra.workload;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
@@ -28,7 +29,8 @@ public final class SensorWorkload implements Workload {
     /** The range extends beyond the legal readings, so that some false readings are illegal. */
     private static final long REACH = 2 * Measurand.RANGE;
 
-    private static final long DEADLINE_MICROS = 1_000_000;
+    /** The first hundred rounds take readings at once. They fall due within a long run. */
+    private static final CloseRule ROUNDS = new CloseRule(Duration.ofMillis(50), Duration.ofSeconds(7));
 
     private final Size size;
 
@@ -73,7 +75,7 @@ public final class SensorWorkload implements Workload {
                 (ids.size() - 1) / 2,
                 new ReadingLimits(-REACH, REACH, 0, Measurand.WIDTH_MAX),
                 Estimator.BI_MIDPOINT,
-                CloseRule.completeOrAfter(DEADLINE_MICROS),
+                ROUNDS,
                 1);
     }
 

@@ -15,15 +15,17 @@ import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.workload.Size;
 
 /**
- * A client that gives coins away and retires some. Sometimes it spends a coin that it no longer has. The mint issues
+ * A client that pays amounts, gives coins away and retires some. Sometimes it spends a coin that it no longer has. The mint issues
  * new coins.
  */
 final class Trader extends ServiceUser {
@@ -68,7 +70,10 @@ final class Trader extends ServiceUser {
     }
 
     private RequestedOperation draw() {
-        int what = random.below(16);
+        int what = random.below(22);
+        if (what >= 16) {
+            return byAmount();
+        }
         if (what == 0 && !spent.isEmpty()) { // an attempt to spend a coin twice, or a coin that now has another holder
             Spend gone = random.pick(spent);
             return spend(gone.coin(), gone.hop() + random.below(2));
@@ -91,6 +96,16 @@ final class Trader extends ServiceUser {
         }
         Spend coin = coins.remove();
         return what <= 6 ? RequestedOperation.of(Retire.of(List.of(coin))) : spend(coin.coin(), coin.hop());
+    }
+
+    private RequestedOperation byAmount() {
+        return switch (random.below(6)) {
+            case 0 -> RequestedOperation.of(new LedgerQueries.StatementOf(all.get(me), random.below(8)));
+            case 1 -> RequestedOperation.of(new LedgerCommands.MergeCoins());
+            default ->
+                RequestedOperation.of(
+                        new Money.Pay(random.pick(all), 1L + random.below(9), "bill " + random.below(100)));
+        };
     }
 
     private RequestedOperation mint(ClientId receiver, int count) {

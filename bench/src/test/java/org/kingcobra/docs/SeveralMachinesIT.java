@@ -33,8 +33,8 @@ class SeveralMachinesIT {
             String client = "client --config group/group.yaml ";
             assertTrue(expect(0, folder, client + "--as authority mint 100 alice")
                     .contains("minted=100 to=alice coins=1-100"));
-            assertTrue(expect(0, folder, client + "--as alice send 30 bob").contains("sent=30 to=bob coins=1-30"));
-            assertTrue(expect(0, folder, client + "trail 1").contains("holder=bob how=TRANSFERRED"));
+            assertTrue(expect(0, folder, client + "--as alice send 30 bob").contains("sent=30 to=bob payment=2"));
+            assertTrue(expect(0, folder, client + "trail 1").contains("holder=bob how=SENT"));
 
             assertTrue(expect(1, folder, "reconfigure --config group/group.yaml remove 3")
                     .contains("the group refused"));
@@ -83,10 +83,11 @@ class SeveralMachinesIT {
         String client = "client --config group/group.yaml --as bob --receipt ";
         assertTrue(
                 expect(2, folder, client + "group/none/paid.cbor send 2 alice").contains("folder does not exist"));
-        assertTrue(expect(1, folder, client + "group/paid.cbor send 999 alice").contains("no receipt was saved"));
+        assertTrue(expect(1, folder, client + "group/paid.cbor reply alice/00000001-000000000001-00000000001 goods")
+                .contains("no receipt was saved"));
         assertTrue(expect(0, folder, client + "group/paid.cbor send 2 alice").contains("sent=2 to=alice"));
         String report = expect(0, folder, "verify group/paid.cbor --config group/group.yaml");
-        assertTrue(report.contains("went to alice") && report.contains("voters of configuration 1"), report);
+        assertTrue(report.contains("bob paid alice 2.") && report.contains("voters of configuration 1"), report);
     }
 
     private static String expect(int status, Path folder, String command) {

@@ -1,6 +1,7 @@
 package org.kingcobra.docs;
 
 import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.Closer;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TutorialsIT {
     private static final List<String> PAGES =
             List.of("first-service", "test-with-faults", "four-processes", "catch-a-faulty-node");
-    private static final List<String> PORTS = List.of("7400", "7401", "7402", "7403", "7404", "7680", "8035");
+    private static final List<String> PORTS = List.of("7400", "7401", "7402", "7403", "7404", "7680", "8035", "1884");
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
 
     /** Makes the stand-ins. The tutorials' two builds of KingCobra then have nothing left to do. */
@@ -58,6 +59,19 @@ class TutorialsIT {
     @Test
     void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException {
         follow(PAGES, home, () -> {});
+    }
+
+    @Test
+    void tenLinesLeadFromMqttToAFusedValueAndAFaultySensor(@TempDir Path home) throws IOException {
+        String page = Files.readString(ROOT.resolve("docs/tutorial/sensors.md"));
+        assertTrue(Pattern.compile("(?s)```sh\n(.*?)```")
+                        .matcher(page)
+                        .results()
+                        .flatMap(block -> block.group(1).lines())
+                        .count()
+                <= 10);
+        Mosquitto.assumeInstalled();
+        follow(List.of("sensors"), home, () -> {});
     }
 
     static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException {
@@ -100,7 +114,7 @@ class TutorialsIT {
     }
 
     /** The first of enough consecutive free ports. They are below the ephemeral ones, so they stay free during a restart. */
-    private static int firstFreePort() throws IOException {
+    static int firstFreePort() throws IOException {
         for (int attempt = 1; ; attempt++) {
             int first = ThreadLocalRandom.current().nextInt(20_000, 30_000);
             try (Closer held = Closer.create()) {

@@ -282,6 +282,7 @@ class ArchitectureTest {
             org.kingcobra.bft.internal.bftsmart | bft.internal.bftsmart bench.peer
             io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
             io.micrometer..                     | bft.metrics cli..
+            com.hivemq..                        | cli.mqtt
             ..parquet..                         | cli.table
             org.apache.hadoop..                 | cli.table
             net.jqwik..                         | sim.jqwik

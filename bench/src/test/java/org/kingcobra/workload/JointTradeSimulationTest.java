@@ -36,7 +36,7 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Goods;
 import org.kingcobra.mac.GoodsReceipt;
 import org.kingcobra.mac.JointTransaction;
-import org.kingcobra.mac.JointTransaction.Payment;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -304,7 +304,7 @@ class JointTradeSimulationTest {
         private void commit(JointTransaction trade, Ordered command, Reply reply) {
             List<Spend> spends = trade.parts().stream()
                     .flatMap(part -> part.payments().stream())
-                    .map(Payment::spend)
+                    .map(CoinPayment::spend)
                     .toList();
             List<String> uses = new ArrayList<>(List.of(trade.id().toString()));
             spends.forEach(spend -> uses.add(spend.coin() + " " + spend.hop()));

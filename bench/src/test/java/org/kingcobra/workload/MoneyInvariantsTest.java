@@ -24,7 +24,9 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.ReplicaState;
@@ -42,7 +44,8 @@ class MoneyInvariantsTest {
             ServiceHarness.with(Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)));
     private final CoinModel model = new CoinModel(MINT.id());
     private final Violations findings = new Violations();
-    private final MoneyInvariants invariants = new MoneyInvariants(model, findings);
+    private final AccountModel accounts = new AccountModel();
+    private final MoneyInvariants invariants = new MoneyInvariants(model, accounts, findings);
 
     private void order(Identity who, RequestedOperation command) {
         order(who, command, command);
@@ -63,6 +66,8 @@ class MoneyInvariantsTest {
         if (forLedger.equals(forModel)) {
             assertEquals(expected.orElse(reply), reply);
         }
+        model.answered(command, reply);
+        accounts.answered(forModel.service(), command, reply);
         Execution execution = new Execution(sequence, harness.chainHead(), List.of(), new MerkleTree(List.of()));
         invariants.on(new Executed(sequence, 2, List.of(), execution, harness.unwrap(BatchExecutor.class)));
     }
@@ -125,6 +130,20 @@ class MoneyInvariantsTest {
         order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, retire(1, 0));
         order(ALICE, RequestedOperation.of(new Reap()), RequestedOperation.of(new TotalSupply()));
+        assertEquals(List.of("I5"), found());
+    }
+
+    @Test
+    void aPaymentOfAnotherAmountIsFound() {
+        order(MINT, RequestedOperation.of(new Mint(10, 3, ALICE.id())));
+        order(ALICE, RequestedOperation.of(new Money.Pay(BOB, 13, "tea")));
+        order(ALICE, RequestedOperation.of(new Money.Pay(BOB, 18, "too dear")));
+        order(ALICE, RequestedOperation.of(new LedgerQueries.StatementOf(ALICE.id(), 0)));
+        assertEquals(List.of(), found());
+        order(
+                ALICE,
+                RequestedOperation.of(new Money.Pay(BOB, 4, "tea")),
+                RequestedOperation.of(new Money.Pay(BOB, 3, "tea")));
         assertEquals(List.of("I5"), found());
     }
 }

@@ -95,6 +95,7 @@ class SensorWorkloadTest {
         measure();
         assertEquals(List.of(), found(HONEST));
         List<ClosedRound> rounds = harness.events().stream()
+                .filter(event -> event.topic().equals(FusionService.topic("room")))
                 .map(event -> RecordCodec.of(ClosedRound.class)
                         .tryDecode(event.payload())
                         .orElseThrow())

@@ -36,7 +36,28 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
      * @param isConvicted whether its key has a conviction that was not lifted
      * @param isSkipped whether the rotation of leaders leaves it out. At most f voters are skipped
      */
-    public record Entry(int id, ClientId key, String party, Role role, boolean isConvicted, boolean isSkipped) {}
+    public record Entry(
+            int id,
+            ClientId key,
+            String party,
+            Role role,
+            boolean isConvicted,
+            boolean isSkipped,
+            Availability availability) {}
+
+    /**
+     * How often the group has heard from a replica. This is statistics, and convicts nobody: a broken link looks like a
+     * stopped replica, and a present one may still be faulty.
+     *
+     * @param present the intervals in which the group has ordered a reading of its clock. Standbys take over in this order
+     * @param intervals the intervals that have ended since its key was listed, up to the last {@value #INTERVALS_MAX}
+     */
+    public record Availability(int present, int intervals) {
+        /** The length of an interval, in agreed time. With the default clock period a replica reports at least once a minute. */
+        public static final int INTERVAL_MINUTES = 5;
+        /** The record covers one day. */
+        public static final int INTERVALS_MAX = 288;
+    }
 
     public FaultRecord {
         replicas = List.copyOf(replicas);

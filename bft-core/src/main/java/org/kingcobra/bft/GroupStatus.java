@@ -59,6 +59,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param history the id of its history; empty while it waits with an empty folder
      * @param foreignPeers the replicas that last announced another history to it
      * @param damagedFiles how many it has found and replaced since its start
+     * @param envelopes how many it has executed since its start
      * @param services its mounts and their versions, by ascending tag; empty until it has started
      * @param storage see {@link ReplicaMetrics#storage}
      */
@@ -72,6 +73,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Optional<Digest> history,
             List<Integer> foreignPeers,
             long damagedFiles,
+            long envelopes,
             List<ServiceStatus> services,
             SortedMap<String, Usage> storage) {
         public SelfReport {

@@ -35,7 +35,6 @@ final class TextGroup implements AutoCloseable {
     private final AddressBook names = new AddressBook(Maps.toMap(
             StandardServices.CLIENTS, name -> Identities.wellKnown(name).id()));
     private final Map<String, Client> clients = new TreeMap<>();
-    private final AtomicLong bootMillis = new AtomicLong(NOW_MILLIS);
     private final ReplicaGroup group;
 
     TextGroup() throws UsageException {
@@ -80,7 +79,7 @@ final class TextGroup implements AutoCloseable {
                 .filter(each -> each.id().equals(client.id()))
                 .findFirst()
                 .orElseThrow();
-        return new TextClient(client, identity, names, allowed, bootMillis::incrementAndGet);
+        return new TextClient(client, identity, names, allowed);
     }
 
     String run(String name, String command) {

@@ -35,7 +35,7 @@ final class Audit {
         long retired = 0;
         long reaped = 0;
         for (int coin = 1; coin <= state.coins.count(); coin++) {
-            long value = state.value(coin);
+            long value = state.coins.isExchanged(coin) ? 0 : state.value(coin);
             auditCoin(coin, promised.contains((long) coin));
             if (state.coins.isRetired(coin)) {
                 retired += value;
@@ -71,6 +71,9 @@ final class Audit {
                 state.coins.isEscrowed(coin) == promised,
                 "coin " + coin + " is locked without an escrow, or not locked");
         expect(!(promised && references == 0), "coin " + coin + " is retired and promised");
+        expect(
+                state.coins.isExchanged(coin) == (state.hops.kind(hop) == HopKind.EXCHANGED),
+                "coin " + coin + " and its trail differ on whether it was handed in");
         expect(state.hops.serial(hop) == coin, "coin " + coin + " has the hop of another");
         expect(state.hops.receiver(hop) == state.coins.holder(coin), "coin " + coin + " is not where its trail ends");
         for (int position = state.position(coin); position > 0; position--) {
@@ -80,7 +83,7 @@ final class Audit {
         HopKind origin = state.hops.kind(hop);
         long before = state.hops.previous(hop);
         boolean isMinted = origin == HopKind.MINTED && before == 0;
-        boolean isChange = origin == HopKind.CHANGED && state.coins.isRetired(state.hops.serial(before));
+        boolean isChange = origin == HopKind.CHANGED && state.hops.kind(before) == HopKind.EXCHANGED;
         expect(isMinted || isChange, "the trail of coin " + coin + " ends neither at the mint nor at a broken coin");
     }
 

@@ -15,17 +15,24 @@ import org.kingcobra.mac.ledger.HopKind;
  * @param deposit further coins that are locked meanwhile, and always return to the payer
  * @param isManaged whether only the service that opened it by {@link Money.Hold} may close it before its deadline
  */
-record Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros, List<Long> deposit, boolean isManaged) {
+record Escrow(
+        int payer,
+        ClientId payee,
+        List<Long> coins,
+        long deadlineMicros,
+        List<Long> deposit,
+        boolean isManaged,
+        String reference) {
     Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros) {
-        this(payer, payee, coins, deadlineMicros, List.of(), /* isManaged= */ false);
+        this(payer, payee, coins, deadlineMicros, List.of(), /* isManaged= */ false, "");
     }
 
     Escrow with(List<Long> moreLocked) {
-        return new Escrow(payer, payee, coins, deadlineMicros, moreLocked, isManaged);
+        return new Escrow(payer, payee, coins, deadlineMicros, moreLocked, isManaged, reference);
     }
 
-    Escrow withoutFirst(int count) {
-        return new Escrow(payer, payee, coins.subList(count, coins.size()), deadlineMicros, deposit, isManaged);
+    Escrow withCoins(List<Long> others) {
+        return new Escrow(payer, payee, others, deadlineMicros, deposit, isManaged, reference);
     }
 
     HopKind hopKind() {

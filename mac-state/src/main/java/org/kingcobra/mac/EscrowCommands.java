@@ -1,11 +1,17 @@
 package org.kingcobra.mac;
 
+import static org.kingcobra.mac.LedgerState.stamp;
+
 import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
@@ -31,8 +37,8 @@ final class EscrowCommands {
     /** The most escrows that one advance of time refunds. The others wait for the next. */
     static final int REFUNDS_PER_TICK_MAX = 64;
     /**
-     * The longest time for which coins can be set aside for a slip. In two days a coin moves at most about 360,000
-     * times, which bounds the search for a double spend.
+     * The longest time for which coins can be set aside for a slip. It also limits how far a coin moves
+     * before the search for a double spend.
      */
     static final long SLIP_MICROS_MAX = 2 * 86_400_000_000L;
     /** One advance of time begins no further refund after this many coins. */
@@ -41,11 +47,15 @@ final class EscrowCommands {
     private final LedgerState state;
     private final TransferRule rule;
     private final Escrows escrows;
+    private final CoinIndex index;
+    private final PaymentBook book;
 
-    EscrowCommands(LedgerState state, TransferRule rule, Escrows escrows) {
+    EscrowCommands(LedgerState state, TransferRule rule, Escrows escrows, CoinIndex index, PaymentBook book) {
         this.state = state;
         this.rule = rule;
         this.escrows = escrows;
+        this.index = index;
+        this.book = book;
     }
 
     /** Handles a payer's own command. */
@@ -137,91 +147,88 @@ final class EscrowCommands {
     }
 
     /** Handles a service's call. */
-    LedgerStatus release(EscrowId id, Ordered cause) {
+    LedgerStatus release(EscrowId id, Invocation call) {
         Optional<Escrow> found = escrows.find(id);
         if (found.isEmpty()) {
             return LedgerStatus.ESCROW_UNKNOWN;
         }
         Escrow escrow = found.get();
-        if (escrow.deadlineMicros() <= cause.agreedTimeMicros()) {
+        if (escrow.deadlineMicros() <= call.nowMicros()) {
             return LedgerStatus.DEADLINE_PASSED;
         }
         if (!state.hasCapacity(escrow.coins().size(), escrow.payee())) {
             return LedgerStatus.LEDGER_FULL;
         }
-        escrows.release(id, escrow, new Stamp(cause.sequence(), cause.index()));
+        Stamp stamp = stamp(call);
+        book.add(
+                escrow.payer(),
+                escrows.release(id, escrow, stamp),
+                escrow.coins().size(),
+                escrow.reference(),
+                call);
+        if (escrow.isManaged()) {
+            index.receive(state.participants.number(escrow.payee()), escrow.coins(), stamp);
+        }
         return LedgerStatus.DONE;
     }
 
-    /** Handles a service's call. */
-    LedgerStatus releasePart(EscrowId id, ClientId payee, int count, Ordered cause) {
-        Escrow escrow = escrows.find(id).orElse(null);
-        if (escrow == null) {
-            return LedgerStatus.ESCROW_UNKNOWN;
+    /** Pays the coins that a function selects among those of the caller's escrow. */
+    Payment releasePart(Money.ReleasePart part, Function<List<Long>, ChangeMaker.Selection> selector, Invocation call) {
+        EscrowId id = part.escrow();
+        Escrow escrow = escrows.all().require(id, LedgerStatus.ESCROW_UNKNOWN);
+        call.require(isIssuer(id, call), LedgerStatus.HELD_BY_A_SERVICE);
+        call.require(escrow.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
+        long held = escrows.refund(id, escrow);
+        call.require(held >= part.amount(), LedgerStatus.INSUFFICIENT_FUNDS, "the escrow holds " + held);
+        ChangeMaker.Selection selection = selector.apply(escrow.coins());
+        call.require(state.value(selection.coins()) == part.amount(), LedgerStatus.AMOUNT_NOT_PAYABLE);
+        Set<Long> paid = new TreeSet<>(selection.coins());
+        List<Long> rest = Stream.concat(escrow.coins().stream(), selection.change().stream())
+                .filter(coin -> !paid.contains(coin) && !state.coins.isExchanged(coin.intValue()))
+                .toList();
+        if (!rest.isEmpty()) {
+            escrows.reopen(id, escrow.withCoins(rest));
         }
-        if (escrow.deadlineMicros() <= cause.agreedTimeMicros()) {
-            return LedgerStatus.DEADLINE_PASSED;
-        }
-        if (isForSlips(escrow)) {
-            return LedgerStatus.SET_ASIDE_FOR_SLIPS;
-        }
-        if (count < 1 || count > escrow.coins().size()) {
-            return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
-        }
-        int mark = state.mark();
-        if (count == escrow.coins().size()) {
-            escrows.refund(id, escrow);
-        } else {
-            escrows.shrink(id, escrow, count);
-        }
-        LedgerStatus status = pay(escrow.payer(), payee, escrow.coins().subList(0, count), cause, escrow.hopKind());
-        if (!status.isDone()) {
-            state.undoTo(mark);
-        }
-        return status;
+        return pay(escrow.payer(), part.to(), selection.coins(), escrow.reference(), call);
     }
 
-    /** Handles a service's call. */
-    LedgerStatus pay(ClientId payer, ClientId payee, List<CoinId> coins, Ordered cause) {
-        return pay(state.participants.number(payer), payee, serials(coins), cause, HopKind.RELEASED);
-    }
-
-    LedgerStatus pay(int payer, ClientId payee, List<Long> coins, Ordered cause, HopKind kind) {
-        if (coins.isEmpty() || coins.size() > Escrows.COINS_MAX) {
-            return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
-        }
-        if (!state.hasCapacity(coins.size(), payee)) {
-            return LedgerStatus.LEDGER_FULL;
-        }
+    /** Pays with free coins, all or none. It works even if the table of escrows is full. */
+    Payment pay(int payer, ClientId payee, List<Long> coins, String reference, Invocation call) {
+        call.require(!coins.isEmpty() && coins.size() <= Escrows.COINS_MAX, LedgerStatus.COIN_COUNT_OUT_OF_RANGE);
+        call.require(state.hasCapacity(coins.size(), payee), LedgerStatus.LEDGER_FULL);
+        state.books.balance();
         int mark = state.mark();
-        LedgerStatus status = lock(payer, payee, coins, newestHops(coins)); // It finds a coin that is named twice.
+        lock(payer, payee, coins, newestHops(coins)).orRefuse(); // It finds a coin that is named twice.
         state.undoTo(mark);
-        if (status.isDone()) {
-            escrows.pay(payer, payee, coins, new Stamp(cause.sequence(), cause.index()), kind);
-        }
-        return status;
+        escrows.pay(payer, payee, coins, stamp(call), call.caller().isPresent() ? HopKind.PAID : HopKind.SENT);
+        Payment payment = book.add(payer, state.value(coins), coins.size(), reference, call);
+        index.receive(state.participants.number(payee), coins, stamp(call));
+        return payment;
     }
 
     /** Handles a service's call. */
     LedgerStatus refund(EscrowId id) {
         Optional<Escrow> found = escrows.find(id);
-        found.ifPresent(escrow -> escrows.refund(id, escrow));
+        found.ifPresent(escrow -> {
+            escrows.refund(id, escrow);
+            listAgain(escrow);
+        });
         return found.isPresent() ? LedgerStatus.DONE : LedgerStatus.ESCROW_UNKNOWN;
     }
 
     /** Handles a release by the payer, or by the service that opened the escrow. */
     Done release(Money.Release release, Invocation call) {
         EscrowId id = release.escrow();
-        if (isIssuer(id, call)) {
-            release(id, call.ordered()).orRefuse();
-            return Done.DONE;
-        }
         Escrow escrow = escrows.all().require(id, LedgerStatus.ESCROW_UNKNOWN);
-        call.require(!escrow.isManaged(), LedgerStatus.HELD_BY_A_SERVICE);
-        call.require(payer(escrow).equals(call.client()), LedgerStatus.NOT_THE_PAYER);
-        call.require(!isForSlips(escrow), LedgerStatus.SET_ASIDE_FOR_SLIPS);
-        release(id, call.ordered()).orRefuse();
-        call.emit(new EscrowReleased(id, payer(escrow), escrow.payee(), escrows.value(escrow)));
+        if (!isIssuer(id, call)) {
+            call.require(!escrow.isManaged(), LedgerStatus.HELD_BY_A_SERVICE);
+            call.require(payer(escrow).equals(call.client()), LedgerStatus.NOT_THE_PAYER);
+            call.require(!isForSlips(escrow), LedgerStatus.SET_ASIDE_FOR_SLIPS);
+        }
+        release(id, call).orRefuse();
+        if (!isIssuer(id, call)) {
+            call.emit(new EscrowReleased(id, payer(escrow), escrow.payee(), escrows.value(escrow)));
+        }
         return Done.DONE;
     }
 
@@ -281,7 +288,15 @@ final class EscrowCommands {
 
     private void refundAndEmit(EscrowId id, Escrow escrow, boolean atDeadline, Context context) {
         long value = escrows.refund(id, escrow);
+        listAgain(escrow);
         context.emit(new EscrowRefunded(id, payer(escrow), escrow.payee(), value, atDeadline));
+    }
+
+    /** Coins that a client has named itself stay out of the index, so they are never merged. */
+    private void listAgain(Escrow refunded) {
+        if (refunded.isManaged()) {
+            index.restore(refunded.payer(), refunded.coins());
+        }
     }
 
     private boolean isForSlips(Escrow escrow) {

@@ -104,6 +104,10 @@ final class Escrows {
     void open(EscrowId id, Escrow escrow) {
         long locked = locked(escrow);
         check(admits(id, locked).isDone(), "escrow %s cannot be opened", id);
+        add(id, escrow, locked);
+    }
+
+    private void add(EscrowId id, Escrow escrow, long locked) {
         open.put(id, escrow);
         deadlines.put(new Due(escrow.deadlineMicros(), id), Done.DONE);
         state.books.moveToEscrow(escrow.payer(), locked);
@@ -132,12 +136,10 @@ final class Escrows {
         state.books.credit(payee, value);
     }
 
-    /** Frees the first {@code count} coins, which must not be all. The escrow stays open and keeps its deposit. */
-    void shrink(EscrowId id, Escrow escrow, int count) {
-        Escrow rest = escrow.withoutFirst(count);
-        escrow.coins().subList(0, count).forEach(coin -> state.coins.free(coin.intValue()));
-        open.put(id, rest);
-        state.books.moveToEscrow(escrow.payer(), value(rest) - value(escrow));
+    /** Locks free coins under the id of an escrow that this command has closed. It keeps its place, however full the table is. */
+    void reopen(EscrowId id, Escrow escrow) {
+        escrow.locked().forEach(coin -> state.coins.escrow((int) coin));
+        add(id, escrow, locked(escrow));
     }
 
     /** Unlocks the coins without adding a hop, and returns their value. */

@@ -91,12 +91,13 @@ public final class HopReader implements Iterator<HopReader.CoinMove> {
             int serial = hop.serial();
             ClientId payee = receivers.get(hop.receiver());
             if (hop.position() == 0) {
-                holders.add(hop.kind() == HopKind.CHANGED ? payee : mint);
+                holders.add(mint);
                 checkState(serial == holders.size(), "expected the issue of coin %s, got %s", holders.size(), serial);
                 values = Longs.ensureCapacity(values, serial, serial / 2);
                 values[serial - 1] = hop.value();
             }
-            ClientId payer = holders.set(serial - 1, payee);
+            ClientId before = holders.set(serial - 1, payee);
+            ClientId payer = hop.kind() == HopKind.CHANGED ? payee : before;
             page.add(new CoinMove(
                     ++fetched,
                     hop.sequence(),

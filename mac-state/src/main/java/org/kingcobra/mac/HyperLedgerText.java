@@ -164,7 +164,7 @@ public record HyperLedgerText(List<Entry> entries, List<Refusal> refused) {
                     .map(Goods::commodity)
                     .findFirst()
                     .orElse("payment");
-            for (JointTransaction.Payment payment : part.payments()) {
+            for (JointTransaction.CoinPayment payment : part.payments()) {
                 CoinText coin = new CoinText(payment.spend().coin().uuid(mint), payment.denomination());
                 entries.add(new Entry(
                         commodity,

@@ -48,14 +48,14 @@ public final class JointTransaction {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra joint transaction 1");
 
     /** A coin and its value, which the ledger checks: the receiver can rely on it. */
-    public record Payment(Spend spend, long denomination) {
+    public record CoinPayment(Spend spend, long denomination) {
         /**
          * Checks the values.
          *
          * @throws IllegalArgumentException unless the denomination is from 1 to
          *     {@link LedgerConfiguration#DENOMINATION_MAX}
          */
-        public Payment {
+        public CoinPayment {
             checkArgument(
                     denomination >= 1 && denomination <= LedgerConfiguration.DENOMINATION_MAX,
                     "expected a denomination of 1 to %s, got %s",
@@ -88,7 +88,11 @@ public final class JointTransaction {
      * @param deadlineMicros agreed time at which the signer's consent ends; new receipts must not expire before it
      */
     public record Part(
-            ClientId signer, String reference, long deadlineMicros, List<Payment> payments, List<Delivery> deliveries) {
+            ClientId signer,
+            String reference,
+            long deadlineMicros,
+            List<CoinPayment> payments,
+            List<Delivery> deliveries) {
         /**
          * Checks the values.
          *
@@ -267,7 +271,7 @@ public final class JointTransaction {
         return parts.stream().mapToLong(Part::deadlineMicros).min().orElseThrow();
     }
 
-    List<Payment> payments() {
+    List<CoinPayment> payments() {
         return parts.stream().flatMap(part -> part.payments.stream()).toList();
     }
 
@@ -280,7 +284,7 @@ public final class JointTransaction {
         return others(party)
                 .flatMap(part -> part.payments.stream())
                 .filter(payment -> payment.spend.receiver().equals(party))
-                .mapToLong(Payment::denomination)
+                .mapToLong(CoinPayment::denomination)
                 .sum();
     }
 

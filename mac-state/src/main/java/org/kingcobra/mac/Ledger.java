@@ -62,6 +62,7 @@ public final class Ledger implements Service, StakeRegistry {
     /** The cost of finding a receiver by its key, and of assigning it a number. */
     private static final int RECEIVER_STEPS = 192;
 
+    private final Definition service;
     private final LedgerState state;
     private final StateRootProofs rootProofs;
     private final SpendColumns columns = new SpendColumns();
@@ -79,6 +80,7 @@ public final class Ledger implements Service, StakeRegistry {
 
     /** Creates a ledger with another transfer rule. Tests plant their bugs here. */
     Ledger(LedgerConfiguration configuration, Definition service, TransferRule.Factory rules) {
+        this.service = service;
         StateSpace space = service.space();
         service.capacity(Long.MAX_VALUE); // The configuration's budget bounds the maps.
         state = new LedgerState(service.setting("configuration", configuration), space);
@@ -86,15 +88,18 @@ public final class Ledger implements Service, StakeRegistry {
         TransferRule rule = rules.create(state);
         transfers = new Transfers(state, rule, columns);
         escrows = new Escrows(state, service);
-        escrowCommands = new EscrowCommands(state, rule, escrows);
+        ChangeMaker change = new ChangeMaker(state, space);
+        CoinIndex index = new CoinIndex(state, change, service);
+        PaymentBook book = new PaymentBook(state, service);
+        escrowCommands = new EscrowCommands(state, rule, escrows, index, book);
         ReceiptBook receipts = new ReceiptBook(state, escrows, service);
         transactionCommands = new TransactionCommands(state, rule, receipts, service);
         reaper = new Reaper(state, rule, space);
-        ChangeMaker change = new ChangeMaker(state, reaper);
-        queries = new QueryHandler(state, escrows, rootProofs);
-        ServicePayments payments = new ServicePayments(state, escrowCommands, change, reaper);
+        queries = new QueryHandler(state, escrows, book, rootProofs);
+        PaymentCommands payments = new PaymentCommands(state, escrowCommands, index, change, reaper);
 
         service.temporaryRefusals(
+                LedgerStatus.AMOUNT_NOT_PAYABLE,
                 LedgerStatus.COIN_IN_ESCROW,
                 LedgerStatus.COIN_MOVED_TOO_OFTEN,
                 LedgerStatus.TOO_MANY_ESCROWS,
@@ -104,21 +109,33 @@ public final class Ledger implements Service, StakeRegistry {
                 LedgerStatus.HOP_GONE_BY,
                 LedgerStatus.ALREADY_TRANSFERRED);
         service.governedBy(configuration.mint(), LedgerStatus.NOT_THE_MINT)
-                .command(Mint.class, balancing(new Minting(state)::mint));
+                .command(Mint.class, balancing(new Minting(state, book)::mint));
         service.command(Retire.class, balancing(reaper::retire));
         service.command(Reap.class, (reap, call) -> reaper.reap());
         service.command(OpenEscrow.class, balancing(escrowCommands::hold));
         service.command(Money.Release.class, balancing(escrowCommands::release));
         service.command(Money.Refund.class, balancing(escrowCommands::refund));
+        service.command(Money.ReleasePart.class, balancing(payments::releasePart));
+        service.command(LedgerCommands.MergeCoins.class, (merge, call) -> payments.merge(call));
         service.command(Money.Pay.class, balancing(payments::pay));
         service.command(Money.PayCoins.class, balancing(payments::pay));
+        service.command(Money.PayFor.class, balancing(payments::payFor));
+        service.command(Money.HoldFor.class, balancing(payments::holdFor));
         service.command(Money.Payout.class, balancing(payments::payOut));
         service.command(Money.Burn.class, balancing(payments::burn));
         service.command(Money.Hold.class, balancing(payments::hold));
         service.command(Money.HoldCoins.class, balancing(payments::hold));
-        service.command(Redeem.class, balancing(new SlipCommands(state, rule, escrows, Ed25519.fastest())::redeem));
+        service.command(
+                Redeem.class, balancing(new SlipCommands(state, rule, escrows, book, Ed25519.fastest())::redeem));
         service.command(Commit.class, balancing(transactionCommands::commit));
         service.command(ProveTrail.class, queries::proveTrail);
+        defineQueries(book, receipts);
+    }
+
+    private void defineQueries(PaymentBook book, ReceiptBook receipts) {
+        service.query(LedgerQueries.StatementOf.class, book::statement);
+        service.query(LedgerQueries.PaymentOf.class, book::find);
+        service.query(LedgerQueries.RecentPayments.class, book::recent);
 
         service.query(BalancesOf.class, queries::balances);
         service.query(HoldersOf.class, queries::holders);
@@ -128,7 +145,7 @@ public final class Ledger implements Service, StakeRegistry {
         service.query(TrailOf.class, queries::trail);
         service.query(OutcomeOf.class, transactionCommands::outcome);
         service.query(ReceiptsOf.class, receipts::page);
-        service.query(HopCount.class, query -> new HopTotal(state.hops.size(), configuration.mint()));
+        service.query(HopCount.class, query -> new HopTotal(state.hops.size(), state.configuration.mint()));
         service.query(HopsAfter.class, queries::hops);
     }
 
@@ -220,21 +237,8 @@ public final class Ledger implements Service, StakeRegistry {
     }
 
     /** Pays an escrow's coins to its payee. From the deadline on, it returns {@link LedgerStatus#DEADLINE_PASSED}. */
-    public LedgerStatus release(EscrowId id, Ordered cause) {
-        return balanced(escrowCommands.release(id, cause));
-    }
-
-    /**
-     * Pays the first {@code coins} coins of an escrow to any payee, all or none. The rest stays in escrow, however
-     * little it is worth. So a service that calls this must limit the number of its escrows.
-     */
-    public LedgerStatus releasePart(EscrowId id, ClientId payee, int coins, Ordered cause) {
-        return balanced(escrowCommands.releasePart(id, payee, coins, cause));
-    }
-
-    /** As {@link #hold} and {@link #release} in one step, which works even if the table of escrows is full. */
-    public LedgerStatus pay(ClientId payer, ClientId payee, List<CoinId> coins, Ordered cause) {
-        return balanced(escrowCommands.pay(payer, payee, coins, cause));
+    public LedgerStatus release(EscrowId id, Ordered cause, Context context) {
+        return balanced(escrowCommands.release(id, service.invocation(cause, context)));
     }
 
     /**
@@ -271,8 +275,7 @@ public final class Ledger implements Service, StakeRegistry {
     /** The value of a client's coins, including those in escrow. */
     @Override
     public long stake(ClientId client) {
-        int number = state.participants.number(client);
-        return number == 0 ? 0 : state.participants.balance(number) + state.participants.escrowed(number);
+        return state.stake(state.participants.number(client));
     }
 
     /** The value of a coin, or 0 if it does not exist. */

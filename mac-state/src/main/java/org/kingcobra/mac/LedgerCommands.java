@@ -14,7 +14,7 @@ import org.kingcobra.mac.wire.Transfer;
 
 /**
  * The ledger's commands; {@link MacClient} sends them for you. Transfers are payloads for {@link Ledger#TAG}, and all others
- * are records. {@link Money} has those for services, and the release and refund of an escrow.
+ * are records. {@link Money} has the payment by amount, the commands for services, and the release and refund of an escrow.
  */
 public final class LedgerCommands {
     private LedgerCommands() {}
@@ -101,6 +101,12 @@ public final class LedgerCommands {
             return new Retire(CoinAt.of(spends));
         }
     }
+
+    /**
+     * Exchanges about 4,096 small coins of the client for larger ones, and answers how many fewer it holds. Only coins that arrived by
+     * serial number or from the mint need this. Repeat it until the answer is 0.
+     */
+    public record MergeCoins() implements Command<Integer> {}
 
     /** Runs the reaper now, and answers with the number of retired coins that it has reaped. */
     public record Reap() implements Command<Integer> {}

@@ -1,12 +1,21 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
+import java.util.HexFormat;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
-/** The events that the ledger emits to the services mounted above it. See also {@link JointTransaction.Committed}. */
+/** The events of the ledger. Clients see only {@link Received}, and the services above see all. See also {@link JointTransaction.Committed}. */
 public final class LedgerEvents {
     private LedgerEvents() {}
+
+    /** A key has received a payment. The ledger retains this event, and only that key may read it. */
+    public record Received(Payment payment) {
+        /** The subject of a payee's events, which is its key in hexadecimal. */
+        public static String subject(ClientId payee) {
+            return HexFormat.of().formatHex(payee.key().toByteArray());
+        }
+    }
 
     /**
      * A payer signed a payment slip for a coin and gave the coin to somebody else.

@@ -15,6 +15,9 @@ public final class LedgerQueries {
     /** The most coins or participants in one query, and the most coins in one page. */
     public static final int ASKED_MAX = 8_192;
 
+    /** The most payments in one answer, which then fits into an unordered read. */
+    public static final int PAGE_PAYMENTS = 50;
+
     private LedgerQueries() {}
 
     private static void checkAsked(List<?> asked) {
@@ -34,6 +37,39 @@ public final class LedgerQueries {
      * @param participant the number by which a transfer may name it; 0 if it never had a coin
      */
     public record Balance(long value, int participant) {}
+
+    /**
+     * Asks for the next {@value #PAGE_PAYMENTS} lines of an account's statement, oldest first.
+     *
+     * @param after 0, or the number of the last payment that the reader has
+     */
+    public record StatementOf(ClientId account, long after) implements Query<Statement> {}
+
+    /**
+     * A page of a statement. It has no lines once the reader has caught up.
+     *
+     * @param lineCount how many lines the account has ever had
+     * @param balance the value of the account's coins now, including those in escrow
+     */
+    public record Statement(List<StatementLine> lines, long lineCount, long balance) {}
+
+    /**
+     * A payment from or to an account.
+     *
+     * @param line counts the account's payments from 1, so a gap shows that the ledger has forgotten some
+     * @param balance the value of the account's coins after the payment, including those in escrow
+     */
+    public record StatementLine(long line, Payment payment, long balance) {}
+
+    /** Asks for a payment by its number. */
+    public record PaymentOf(long number) implements Query<Payment> {}
+
+    /**
+     * Asks for {@value #PAGE_PAYMENTS} payments of one account or of all, newest first.
+     *
+     * @param before 0 for the newest, or the number of the last payment of the previous page
+     */
+    public record RecentPayments(Optional<ClientId> account, long before) implements Query<List<Payment>> {}
 
     /** Answers with one state for each coin. It is refused if one of them does not exist. */
     public record HoldersOf(List<CoinId> coins) implements Query<List<CoinState>> {
@@ -121,6 +157,8 @@ public final class LedgerQueries {
         /** The coin has no holder, and waits for the reaper. */
         RETIRED,
         /** The reaper has taken the coin out of circulation permanently. */
-        REAPED
+        REAPED,
+        /** The coin was handed in for change. It has no holder until the ledger issues it as change again. */
+        EXCHANGED
     }
 }

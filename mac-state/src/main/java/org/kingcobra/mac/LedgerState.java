@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -88,7 +89,8 @@ final class LedgerState {
         return count;
     }
 
-    private int movesSoFar(long newest) {
+    /** How often a coin with this newest hop has moved in this period. */
+    int movesSoFar(long newest) {
         return Coins.movesSince(newest, periodHop.get());
     }
 
@@ -99,6 +101,11 @@ final class LedgerState {
     /** The holder, or empty if the coin is retired. */
     Optional<ClientId> owner(int serial) {
         return coins.isRetired(serial) ? Optional.empty() : Optional.of(participants.id(coins.holder(serial)));
+    }
+
+    /** The value of a participant's coins, including those in escrow; 0 for the number 0. */
+    long stake(int participant) {
+        return participant == 0 ? 0 : participants.balance(participant) + participants.escrowed(participant);
     }
 
     /** The value of existing coins. */
@@ -147,6 +154,10 @@ final class LedgerState {
             group = Optional.of(OfflineVerifier.groupOf(command));
         }
         return group.orElseThrow();
+    }
+
+    static HopHistory.Stamp stamp(Invocation call) {
+        return new HopHistory.Stamp(call.ordered().sequence(), call.ordered().index());
     }
 
     LedgerRoots roots() {

@@ -32,7 +32,7 @@ public enum LedgerStatus implements Status {
     ALREADY_TRANSFERRED(104),
     /** The coin has left the signed hop by another payment. */
     HOP_GONE_BY(106),
-    /** The coin is retired. */
+    /** The coin is retired, or was handed in for change. */
     COIN_RETIRED(107),
     /** The coin is locked until its escrow is released or refunded. */
     COIN_IN_ESCROW(108),
@@ -80,7 +80,7 @@ public enum LedgerStatus implements Status {
     /** The coins are set aside for a payment slip. Until the deadline, only a slip can free them. */
     SET_ASIDE_FOR_SLIPS(139),
 
-    // payments by services
+    // payments by amount, and by services
     /** Only a service sends this request. A client pays through {@link MacClient}. */
     ONLY_FOR_SERVICES(170),
     /** A service holds this escrow, and only that service releases or refunds it. */
@@ -90,6 +90,8 @@ public enum LedgerStatus implements Status {
     INSUFFICIENT_FUNDS(173),
     /** The payer has the value, but no 4,096 coins that may move now make up the amount, even with change. */
     AMOUNT_NOT_PAYABLE(174),
+    /** No payment has this number, or the ledger has forgotten it. */
+    PAYMENT_UNKNOWN(175),
 
     // payment slips
     /** The slip lacks its payer's signature, or belongs to another group. */

@@ -16,6 +16,8 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.LedgerCommands.Commit;
@@ -43,7 +45,7 @@ import org.kingcobra.mac.wire.TransferReply;
  * One identity's access to a group's ledger. It is thread-safe. Futures complete as those of {@link Client} do, and a
  * refusal is an {@link Answer} too. Queries are linearizable reads.
  *
- * <p>All payments through one {@link Client} share its {@link Wallet}. A program that uses its coins only through this
+ * <p>All payments with named coins through one {@link Client} share its {@link Wallet}. A program that uses its coins only through this
  * class cannot be convicted of a double spend, even with two devices or after a crash. A method that throws has sent
  * nothing and never will. {@link #coins} then returns new handles for its coins.
  */
@@ -81,6 +83,34 @@ public final class MacClient {
 
     private CompletableFuture<Answer<CoinId>> mint(Mint mint) {
         return client.submit(mint).thenApply(answer -> answer.map(Minted::first));
+    }
+
+    /**
+     * Pays an amount, with change. The ledger chooses the coins, so handles from {@link #coins} may become outdated.
+     *
+     * @throws IllegalArgumentException for a reference that {@link Money} does not allow
+     */
+    public CompletableFuture<Answer<Payment>> pay(ClientId to, long amount, String reference) {
+        return client.submit(new Money.Pay(to, amount, reference));
+    }
+
+    /**
+     * As {@link #pay(ClientId, long, String)}, under a {@linkplain RequestIds request id}. It is safe to repeat, also after a crash.
+     *
+     * @throws IllegalArgumentException for an invalid id or reference
+     */
+    public CompletableFuture<Answer<Payment>> payOnce(String id, ClientId to, long amount, String reference) {
+        return RequestIds.submit(client, id, new Money.Pay(to, amount, reference));
+    }
+
+    /** The next page of this client's statement, after the payment with this number. The first page comes after 0. */
+    public CompletableFuture<Answer<LedgerQueries.Statement>> statement(long after) {
+        return client.submit(new LedgerQueries.StatementOf(id(), after));
+    }
+
+    /** Follows the payments to this client, from a position that the caller can store. Close the follower after use. */
+    public EventFollower<LedgerEvents.Received> received() {
+        return EventFollower.of(client, Ledger.NAME, LedgerEvents.Received.subject(id()), LedgerEvents.Received.class);
     }
 
     Digest groupId() {
@@ -217,7 +247,7 @@ public final class MacClient {
                 .thenApply(Answer::done);
     }
 
-    CompletableFuture<Reply> pay(List<Spend> spends, ByteString payment) {
+    CompletableFuture<Reply> transfer(List<Spend> spends, ByteString payment) {
         return wallet.send(client, Ledger.TAG, spends.stream().map(Spend::coin).toList(), payment);
     }
 

@@ -12,9 +12,9 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
-import org.kingcobra.mac.JointTransaction.Payment;
 
 /**
  * One party's side of a transaction: what it gives, and what it expects in return. It is not thread-safe.
@@ -105,8 +105,8 @@ public final class MacTransaction {
      */
     public JointTransaction propose(String reference, long deadlineMicros) {
         checkNotProposed();
-        List<Payment> payments = IntStream.range(0, coins.size())
-                .mapToObj(i -> new Payment(spends.get(i), coins.get(i).denomination()))
+        List<CoinPayment> payments = IntStream.range(0, coins.size())
+                .mapToObj(i -> new CoinPayment(spends.get(i), coins.get(i).denomination()))
                 .toList();
         Part part = new Part(owner.id(), reference, deadlineMicros, payments, deliveries);
         JointTransaction proposal = JointTransaction.of(owner.groupId(), List.of(part));
@@ -159,7 +159,7 @@ public final class MacTransaction {
         checkState(
                 proposed.isEmpty() && deliveries.isEmpty() && expectedGoods.isEmpty() && expectedValue == 0,
                 "expected a plain payment; with goods or demands, call propose, sign and commit");
-        CompletableFuture<Reply> reply = owner.pay(spends, payment);
+        CompletableFuture<Reply> reply = owner.transfer(spends, payment);
         end();
         return reply.thenApply(this::movesOf);
     }

@@ -17,9 +17,11 @@ final class Minting {
     static final int COINS_MAX = 1 << 19;
 
     private final LedgerState state;
+    private final PaymentBook book;
 
-    Minting(LedgerState state) {
+    Minting(LedgerState state, PaymentBook book) {
         this.state = state;
+        this.book = book;
     }
 
     Minted mint(Mint mint, Invocation call) {
@@ -34,15 +36,16 @@ final class Minting {
         }
         int denomination = state.configuration.denominations().indexOf(mint.denomination());
         int holder = state.participants.register(mint.receiver());
-        HopHistory.Stamp stamp = new HopHistory.Stamp(command.sequence(), command.index());
+        long value = mint.denomination() * mint.count();
+        state.books.mint(value);
+        state.books.credit(holder, value);
+        book.addMinted(holder, value, mint.count(), call);
+        HopHistory.Stamp stamp = LedgerState.stamp(call);
         HopHistory.Link link = new HopHistory.Link(0, 0, HopKind.MINTED);
         for (int i = 0; i < mint.count(); i++) {
             long hop = state.hops.append(first + i, holder, stamp, i, link);
             state.coins.mint(denomination, holder, hop);
         }
-        long value = mint.denomination() * mint.count();
-        state.books.mint(value);
-        state.books.credit(holder, value);
         return new Minted(new CoinId(first), mint.count());
     }
 

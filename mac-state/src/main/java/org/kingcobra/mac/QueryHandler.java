@@ -60,11 +60,13 @@ final class QueryHandler {
 
     private final LedgerState state;
     private final Escrows escrows;
+    private final PaymentBook book;
     private final StateRootProofs rootProofs;
 
-    QueryHandler(LedgerState state, Escrows escrows, StateRootProofs rootProofs) {
+    QueryHandler(LedgerState state, Escrows escrows, PaymentBook book, StateRootProofs rootProofs) {
         this.state = state;
         this.escrows = escrows;
+        this.book = book;
         this.rootProofs = rootProofs;
     }
 
@@ -90,7 +92,9 @@ final class QueryHandler {
     }
 
     private CoinCondition condition(int coin) {
-        if (state.coins.isRetired(coin)) {
+        if (state.coins.isExchanged(coin)) {
+            return CoinCondition.EXCHANGED;
+        } else if (state.coins.isRetired(coin)) {
             return state.coins.isReaped(coin) ? CoinCondition.REAPED : CoinCondition.RETIRED;
         }
         return state.coins.isEscrowed(coin) ? CoinCondition.IN_ESCROW : CoinCondition.FREE;
@@ -142,6 +146,7 @@ final class QueryHandler {
         long steps = (long) OPENING_STEPS
                 + state.coins.count()
                 + state.participants.size()
+                + book.digestSteps()
                 + (long) ESCROW_STEPS * escrows.all().size();
         state.work.spend(Math.min(steps, StateRootProofs.STEPS_MAX));
         Trail trail = trail(new TrailOf(command.coin(), command.fromHop()));

@@ -37,12 +37,14 @@ final class SlipCommands {
     private final LedgerState state;
     private final TransferRule rule;
     private final Escrows escrows;
+    private final PaymentBook book;
     private final SignatureCheck signatures;
 
-    SlipCommands(LedgerState state, TransferRule rule, Escrows escrows, SignatureCheck signatures) {
+    SlipCommands(LedgerState state, TransferRule rule, Escrows escrows, PaymentBook book, SignatureCheck signatures) {
         this.state = state;
         this.rule = rule;
         this.escrows = escrows;
+        this.book = book;
         this.signatures = signatures;
     }
 
@@ -64,7 +66,7 @@ final class SlipCommands {
                     .filter(escrow -> escrow.payee().equals(slip.payer()))
                     .ifPresent(escrow -> escrows.refund(id, escrow));
         }
-        LedgerStatus status = move(slip, new Stamp(command.sequence(), command.index()));
+        LedgerStatus status = move(slip, call);
         if (status.isDone()) {
             return new Redeemed.Paid();
         }
@@ -73,7 +75,8 @@ final class SlipCommands {
                 accusation(slip, call.context()).orElseThrow(() -> new RefusedException(status)));
     }
 
-    private LedgerStatus move(PaymentSlip slip, Stamp stamp) {
+    private LedgerStatus move(PaymentSlip slip, Invocation call) {
+        Stamp stamp = LedgerState.stamp(call);
         int payer = state.participants.number(slip.payer());
         int known = state.participants.number(slip.receiver());
         List<Spend> spends = slip.spends();
@@ -94,6 +97,7 @@ final class SlipCommands {
         }
         state.books.debit(payer, value);
         state.books.credit(state.participants.number(slip.receiver()), value);
+        book.add(payer, value, spends.size(), "", call);
         return LedgerStatus.DONE;
     }
 

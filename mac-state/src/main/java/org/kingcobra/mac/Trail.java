@@ -14,7 +14,7 @@ import org.kingcobra.mac.ledger.RecordProof;
  * A coin's holders, newest first. Each step has a Merkle proof, so none can be altered. Each links to the one before,
  * so none can be omitted. The trail does not prove that its first step is the newest: f+1 replicas vouch for that.
  *
- * <p>The trail of a coin that was issued as change ends at a hop that links to the newest hop of the broken coin.
+ * <p>The trail of a coin that was first issued as change ends at a hop that links to a coin that was handed in for it.
  *
  * @param steps {@code steps[0]} is the newest
  * @param nextHop the number of the hop at which the trail continues, or 0 if it reaches the coin's origin
@@ -87,8 +87,8 @@ public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
         if (step.receiver().index() + 1 != hop.receiver()) {
             return "expected participant " + hop.receiver() + " as the holder";
         }
-        boolean isFirst = hop.kind() == HopKind.MINTED || hop.kind() == HopKind.CHANGED;
-        if (isFirst != (hop.position() == 0)) {
+        boolean isFirst = hop.position() == 0;
+        if (hop.kind() != HopKind.CHANGED && isFirst != (hop.kind() == HopKind.MINTED)) {
             return "expected the coin's origin at position 0 and nowhere else";
         }
         long next = i + 1 < steps.size() ? steps.get(i + 1).facts().number() : nextHop;

@@ -13,10 +13,10 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
-import org.kingcobra.mac.JointTransaction.Payment;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerQueries.OutcomeOf;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
@@ -108,7 +108,7 @@ final class TransactionCommands {
         int element = 0;
         for (Part part : transaction.parts()) {
             int payer = state.participants.number(part.signer());
-            for (Payment payment : part.payments()) {
+            for (CoinPayment payment : part.payments()) {
                 LedgerStatus status = pay(payer, payment, stamp, element++);
                 if (!status.isDone()) {
                     String again = status == LedgerStatus.COIN_MOVED_TOO_OFTEN
@@ -120,7 +120,7 @@ final class TransactionCommands {
         }
     }
 
-    private LedgerStatus pay(int payer, Payment payment, Stamp stamp, int element) {
+    private LedgerStatus pay(int payer, CoinPayment payment, Stamp stamp, int element) {
         Spend spend = payment.spend();
         int known = state.participants.number(spend.receiver());
         LedgerStatus status = rule.check(payer, spend.coin().serial(), spend.hop(), known);
@@ -186,7 +186,7 @@ final class TransactionCommands {
         boolean isInTime = timeMicros.get() < transaction.deadlineMicros();
         boolean isOver = !isInTime;
         boolean isNotCommitted = transaction.deadlineMicros() > forgottenMicros.get();
-        for (Payment payment : transaction.payments()) {
+        for (CoinPayment payment : transaction.payments()) {
             long serial = payment.spend().coin().serial();
             boolean hasMoved = state.exists(serial)
                     && state.position((int) serial) > payment.spend().hop();
@@ -208,7 +208,7 @@ final class TransactionCommands {
     /** Whether one of its coins, which have all moved, left the signed hop for another receiver. */
     private boolean hasPaidElsewhere(JointTransaction transaction) {
         int hopsLeft = HOPS_READ_MAX;
-        for (Payment payment : transaction.payments()) {
+        for (CoinPayment payment : transaction.payments()) {
             Spend spend = payment.spend();
             int coin = (int) spend.coin().serial();
             int hops = state.position(coin) - spend.hop();

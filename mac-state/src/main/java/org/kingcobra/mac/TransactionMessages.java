@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
-import org.kingcobra.mac.JointTransaction.Payment;
 import org.kingcobra.mac.wire.CoinLeg;
 import org.kingcobra.mac.wire.GoodsLeg;
 import org.kingcobra.mac.wire.GoodsMessage;
@@ -47,7 +47,7 @@ final class TransactionMessages {
                 .setSigner(part.signer().key())
                 .setReference(part.reference())
                 .setDeadlineMicros(part.deadlineMicros());
-        for (Payment payment : part.payments()) {
+        for (CoinPayment payment : part.payments()) {
             Spend spend = payment.spend();
             message.addPayments(CoinLeg.newBuilder()
                     .setCoin(spend.coin().serial())
@@ -85,8 +85,8 @@ final class TransactionMessages {
                         .toList());
     }
 
-    private static Payment decode(CoinLeg leg) {
-        return new Payment(
+    private static CoinPayment decode(CoinLeg leg) {
+        return new CoinPayment(
                 new Spend(new CoinId(leg.getCoin()), leg.getHop(), new ClientId(leg.getReceiver())),
                 leg.getDenomination());
     }

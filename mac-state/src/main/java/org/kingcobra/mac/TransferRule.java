@@ -90,8 +90,8 @@ class TransferRule {
         if (signer == 0 || state.hops.receiver(state.hops.previous(next)) != signer) {
             return LedgerStatus.NOT_THE_OWNER;
         }
-        // A coin that a service took is not the signer's payment, even if it has the same receiver.
-        return received == receiver && state.hops.kind(next).isSpentByHolder()
+        // A coin that the ledger or a service chose is not this transfer, even if it has the same receiver.
+        return received == receiver && state.hops.kind(next).isNamedByHolder()
                 ? LedgerStatus.ALREADY_TRANSFERRED
                 : LedgerStatus.HOP_GONE_BY;
     }

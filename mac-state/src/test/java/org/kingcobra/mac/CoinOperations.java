@@ -1,6 +1,8 @@
 package org.kingcobra.mac;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -12,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
@@ -27,6 +30,7 @@ import org.kingcobra.mac.LedgerModel.Condition;
 import org.kingcobra.mac.LedgerModel.Promise;
 import org.kingcobra.mac.Step.Kind;
 import org.kingcobra.mac.Step.Slip;
+import org.kingcobra.mac.ledger.HopKind;
 import org.opentest4j.AssertionFailedError;
 
 /** Runs random steps on a ledger and on the model, and compares every answer and every coin touched. */
@@ -255,38 +259,64 @@ final class CoinOperations {
         LedgerStatus ifCovered =
                 amount <= model.movable(payer, step.receiver()) ? LedgerStatus.DONE : LedgerStatus.AMOUNT_NOT_PAYABLE;
         LedgerStatus expected = amount <= model.balance(payer) ? ifCovered : LedgerStatus.INSUFFICIENT_FUNDS;
-        long before = model.value(Condition.FREE, -1);
+        long[] balances =
+                IntStream.range(0, Step.PARTICIPANTS).mapToLong(model::balance).toArray();
         Money.Pay pay = new Money.Pay(PEOPLE.get(step.receiver()), amount);
-        Reply reply = ledger.executeAsService(PEOPLE.get(payer), pay);
-        answered(expected, reply);
-        if (expected.isDone()) {
-            followChange(payer);
-            long paid = 0;
-            for (CoinId id : NamedRequest.answer(pay, reply).orThrow()) {
-                int serial = (int) id.serial();
-                Coin coin = model.coin(serial);
-                assertEquals(LedgerStatus.DONE, model.judge(payer, serial, coin.moves(), step.receiver()));
-                coin.paidAt.add(coin.moves());
-                model.move(serial, step.receiver());
-                paid += coin.value;
-            }
-            assertEquals(List.of(amount, before), List.of(paid, model.value(Condition.FREE, -1)));
+        if (!expected.isDone()) {
+            answered(expected, execute(PEOPLE.get(payer), pay));
+            return;
         }
+        long hopsBefore = ask(new LedgerQueries.HopCount()).hops();
+        answered(
+                expected,
+                amount % 2 == 0 ? ledger.executeAsService(PEOPLE.get(payer), pay) : execute(PEOPLE.get(payer), pay));
+        balances[payer] -= amount;
+        balances[step.receiver()] += amount;
+        if (step.joined()) {
+            answered(LedgerStatus.DONE, execute(PEOPLE.get(step.receiver()), new LedgerCommands.MergeCoins()));
+        }
+        int count = (int) (ask(new LedgerQueries.HopCount()).hops() - hopsBefore);
+        follow(ask(new LedgerQueries.HopsAfter(hopsBefore, count)), payer);
+        assertArrayEquals(
+                balances,
+                IntStream.range(0, Step.PARTICIPANTS).mapToLong(model::balance).toArray());
     }
 
-    /** Issues the pieces of a coin that the ledger has broken, and retires that coin. */
-    private void followChange(int payer) {
-        for (int serial = 1; ledger.ledger.value(new CoinId(serial)) > 0; serial++) {
-            CoinId id = new CoinId(serial);
-            if (serial > model.coins.size()) {
-                model.issue(ledger.ledger.value(id), payer);
+    private <R> R ask(Query<R> query) {
+        return NamedRequest.answer(query, ledger.execute(MINT, query)).orThrow();
+    }
+
+    /** Checks each hop that the ledger has chosen, and makes it in the model. */
+    private void follow(LedgerQueries.HopPage page, int payer) {
+        long handedIn = 0;
+        long worn = 0;
+        HopKind before = HopKind.MINTED;
+        for (LedgerQueries.HopRow hop : page.hops()) {
+            int receiver = PEOPLE.indexOf(page.receivers().get(hop.receiver()));
+            if (hop.position() == 0) {
+                assertTrue(model.coins.stream()
+                        .noneMatch(coin -> coin.condition == Condition.EXCHANGED && coin.value == hop.value()));
+                model.issue(hop.value(), receiver);
             }
-            Coin coin = model.coin(serial);
-            if (coin.condition == Condition.FREE
-                    && coin.holder() == payer
-                    && ledger.ledger.owner(id).isEmpty()) {
-                coin.condition = Condition.RETIRED;
+            Coin coin = model.coin(hop.serial());
+            if (hop.kind() == HopKind.EXCHANGED) {
+                assertEquals(List.of(Condition.FREE, receiver), List.of(coin.condition, coin.holder()));
+                handedIn = (before == HopKind.EXCHANGED ? handedIn : 0) + coin.value;
+                worn = (before == HopKind.EXCHANGED ? worn : 0) + coin.value * coin.worn;
+                coin.condition = Condition.EXCHANGED;
+            } else if (hop.kind() != HopKind.CHANGED) {
+                assertEquals(LedgerStatus.DONE, model.judge(payer, hop.serial(), coin.moves(), receiver));
             }
+            if (hop.position() > 0) {
+                coin.paidAt.add(coin.moves());
+                model.move(hop.serial(), receiver);
+            }
+            if (hop.kind() == HopKind.CHANGED) {
+                assertTrue(hop.position() == 0 || coin.condition == Condition.EXCHANGED);
+                coin.condition = Condition.FREE;
+                coin.worn = (int) ((worn + handedIn - 1) / handedIn);
+            }
+            before = hop.kind();
         }
     }
 
@@ -316,7 +346,8 @@ final class CoinOperations {
     }
 
     private void compareCoin(int serial) {
-        Optional<Integer> holder = serial <= model.coins.size() && model.coin(serial).condition != Condition.RETIRED
+        Optional<Integer> holder = serial <= model.coins.size()
+                        && List.of(Condition.FREE, Condition.ESCROWED).contains(model.coin(serial).condition)
                 ? Optional.of(model.coin(serial).holder())
                 : Optional.empty();
         assertEquals(holder.map(PEOPLE::get), ledger.ledger.owner(new CoinId(serial)), () -> "owner of coin " + serial);

@@ -35,9 +35,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Outcome;
 import org.kingcobra.mac.JointTransaction.Part;
-import org.kingcobra.mac.JointTransaction.Payment;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Redeem;
@@ -251,8 +251,8 @@ class JointTransactionTest {
     @Test
     void theLargestTransactionCommits() {
         cast.done(MINT, new Mint(1, JointTransaction.COINS_MAX, ALICE.id()));
-        List<Payment> payments = IntStream.range(4, 4 + JointTransaction.COINS_MAX)
-                .mapToObj(coin -> new Payment(spend(coin, 0, CAROL), 1))
+        List<CoinPayment> payments = IntStream.range(4, 4 + JointTransaction.COINS_MAX)
+                .mapToObj(coin -> new CoinPayment(spend(coin, 0, CAROL), 1))
                 .toList();
         cast.done(
                 BOB,

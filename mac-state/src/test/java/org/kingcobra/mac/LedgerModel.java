@@ -12,13 +12,14 @@ final class LedgerModel {
     enum Condition {
         FREE,
         ESCROWED,
-        RETIRED
+        RETIRED,
+        EXCHANGED
     }
 
     static final class Coin {
         final long value;
         final List<Integer> trail = new ArrayList<>();
-        /** The hops at which a service took it from its holder. */
+        /** The hops at which the ledger or a service took it from its holder. */
         final Set<Integer> paidAt = new TreeSet<>();
 
         Condition condition = Condition.FREE;
@@ -95,7 +96,7 @@ final class LedgerModel {
                         ? LedgerStatus.DONE
                         : LedgerStatus.COIN_MOVED_TOO_OFTEN;
             case ESCROWED -> LedgerStatus.COIN_IN_ESCROW;
-            case RETIRED -> LedgerStatus.COIN_RETIRED;
+            case RETIRED, EXCHANGED -> LedgerStatus.COIN_RETIRED;
         };
     }
 

@@ -22,12 +22,12 @@ final class Listener {
     /** The service's call to the ledger in its next command. */
     @FunctionalInterface
     interface Call {
-        Object on(Ledger ledger, Ordered cause);
+        Object on(Ledger ledger, Ordered cause, Context context);
     }
 
     private final List<DomainEvent> heard = new ArrayList<>();
     private boolean refuses;
-    Call next = (ledger, cause) -> "";
+    Call next = (ledger, cause, context) -> "";
 
     /** The command on which the service sends this request for its client. */
     static ByteString calling(Request<?> request) {
@@ -53,7 +53,8 @@ final class Listener {
             if (!command.payload().isEmpty()) {
                 return context.call(command.payload());
             }
-            String answer = next.on(context.service(Ledger.class), command).toString();
+            String answer =
+                    next.on(context.service(Ledger.class), command, context).toString();
             return answer.equals("refuse") ? Reply.refused(LedgerStatus.ESCROW_UNKNOWN) : Reply.done(answer);
         }
 

@@ -9,6 +9,7 @@ import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.MINT;
 import static org.kingcobra.mac.Cast.spend;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,7 +85,11 @@ class MoneyTest {
 
     @Test
     void anAmountIsPaidExactlyWithChange() {
-        List<CoinId> paid = viaShop(BOB, new Money.Pay(CAROL.id(), 37));
+        Payment payment = viaShop(BOB, new Money.Pay(CAROL.id(), 37));
+        List<CoinId> paid =
+                cast.answer(BOB, new LedgerQueries.HopsAfter(payment.firstHop() - 1, payment.coins())).hops().stream()
+                        .map(hop -> new CoinId(hop.serial()))
+                        .toList();
         assertEquals(List.of(20L, 63L, 37L), balances());
         assertEquals(37, paid.stream().mapToLong(cast.ledger()::value).sum());
         assertEquals(
@@ -96,7 +101,7 @@ class MoneyTest {
                         .get(0)
                         .facts()
                         .kind());
-        assertEquals(List.of(), viaShop(BOB, new Money.Pay(CAROL.id(), 0)));
+        assertEquals(0, viaShop(BOB, new Money.Pay(CAROL.id(), 0)).coins());
     }
 
     @Test
@@ -126,12 +131,12 @@ class MoneyTest {
         cast.done(MINT, new Mint(1, 9_000, CAROL.id()));
         refused(LedgerStatus.AMOUNT_NOT_PAYABLE, () -> viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)));
         cast.done(MINT, new Mint(100, 1, CAROL.id()));
-        assertEquals(4_051, viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)).size());
+        assertEquals(4_051, viaShop(CAROL, new Money.Pay(BOB.id(), 4_150)).coins());
     }
 
     @Test
     void aClientCannotActAsAServiceEvenThroughARelay() {
-        Money.Pay pay = new Money.Pay(CAROL.id(), 1);
+        Money.Hold pay = new Money.Hold(CAROL.id(), 1, MINUTE);
         refused(LedgerStatus.ONLY_FOR_SERVICES, () -> cast.harness.client(BOB).call(pay));
         assertTrue(cast.harness.execute(BOB, RELAY, NamedRequest.payloadOf(pay)).is(LedgerStatus.ONLY_FOR_SERVICES));
     }
@@ -178,5 +183,27 @@ class MoneyTest {
         assertEquals(Optional.of(CAROL.id()), cast.ledger().owner(new CoinId(3)));
         cast.refused(LedgerStatus.HOP_GONE_BY, ALICE, new Redeem(slip));
         cast.refused(LedgerStatus.HOP_GONE_BY, BOB, LedgerCommands.transfer(List.of(spend(3, 0, CAROL))));
+    }
+
+    @Test
+    void anEscrowIsReleasedInPartsWithChangeAndItsReference() {
+        ByteString name = ByteString.copyFromUtf8("order 7");
+        EscrowId escrow = viaShop(BOB, new Money.Hold(CAROL.id(), 100, MINUTE, "tea", Optional.of(name)))
+                .escrow();
+        assertEquals(name, escrow.name());
+        refused(
+                LedgerStatus.ONLY_FOR_SERVICES,
+                () -> cast.harness.client(BOB).call(new Money.ReleasePart(escrow, BOB.id(), 1)));
+        viaShop(CAROL, new Money.ReleasePart(escrow, ALICE.id(), 37));
+        assertEquals(List.of(57L, 0L, 0L), balances());
+        refused(LedgerStatus.INSUFFICIENT_FUNDS, () -> viaShop(CAROL, new Money.ReleasePart(escrow, ALICE.id(), 64)));
+        viaShop(CAROL, new Money.Release(escrow));
+        assertEquals(List.of(57L, 0L, 63L), balances());
+        assertEquals(
+                List.of("37 tea leaves 63", "63 tea leaves 0"),
+                cast.answer(BOB, new LedgerQueries.StatementOf(BOB.id(), 2)).lines().stream()
+                        .map(line -> line.payment().amount() + " "
+                                + line.payment().reference().orElseThrow() + " leaves " + line.balance())
+                        .toList());
     }
 }

@@ -62,7 +62,7 @@ final class PureLedger {
         public void publish(String topic, ByteString payload) {}
     };
 
-    private final Journal journal = new Journal();
+    final Journal journal = new Journal();
     private final StateSpace space = new StateSpace(Ledger.NAME, journal);
     private final LedgerConfiguration configuration;
     private final TransferRule.Factory rules;

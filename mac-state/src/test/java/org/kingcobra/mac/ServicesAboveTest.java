@@ -30,17 +30,17 @@ class ServicesAboveTest {
     void aServiceHoldsAndReleasesWhatThePayerNamed() {
         assertEquals("DONE", hold(BOB.id(), 1, 2));
         assertEquals(0, cast.ledger().balance(ALICE.id()));
-        assertEquals("DONE", call((ledger, cause) -> ledger.release(ESCROW, cause)));
+        assertEquals("DONE", call((ledger, cause, context) -> ledger.release(ESCROW, cause, context)));
         assertEquals(120, cast.ledger().balance(BOB.id()));
-        assertEquals("ESCROW_UNKNOWN", call((ledger, cause) -> ledger.release(ESCROW, cause)));
+        assertEquals("ESCROW_UNKNOWN", call((ledger, cause, context) -> ledger.release(ESCROW, cause, context)));
     }
 
     @Test
     void aServiceRefunds() {
         hold(BOB.id(), 1);
-        assertEquals("DONE", call((ledger, cause) -> ledger.refund(ESCROW)));
+        assertEquals("DONE", call((ledger, cause, context) -> ledger.refund(ESCROW)));
         assertEquals(20, cast.ledger().balance(ALICE.id()));
-        assertEquals("ESCROW_UNKNOWN", call((ledger, cause) -> ledger.refund(ESCROW)));
+        assertEquals("ESCROW_UNKNOWN", call((ledger, cause, context) -> ledger.refund(ESCROW)));
     }
 
     @Test
@@ -69,9 +69,9 @@ class ServicesAboveTest {
     @Test
     void aServicesChangesAreUndoneWhenItsCommandIsRefused() {
         var root = cast.harness.stateRoots().get(Ledger.NAME);
-        assertEquals("", call((ledger, cause) -> {
+        assertEquals("", call((ledger, cause, context) -> {
             ledger.hold(ESCROW, ALICE.id(), CAROL.id(), List.of(new CoinId(1)), DEADLINE_MICROS);
-            ledger.pay(ALICE.id(), CAROL.id(), List.of(new CoinId(2)), cause).orRefuse();
+            ledger.release(ESCROW, cause, context).orRefuse();
             return "refuse";
         }));
         assertEquals(root, cast.harness.stateRoots().get(Ledger.NAME));
@@ -141,7 +141,7 @@ class ServicesAboveTest {
     private String hold(ClientId payee, long... serials) {
         List<CoinId> coins =
                 java.util.Arrays.stream(serials).mapToObj(CoinId::new).toList();
-        return call((ledger, cause) -> ledger.hold(ESCROW, ALICE.id(), payee, coins, DEADLINE_MICROS));
+        return call((ledger, cause, context) -> ledger.hold(ESCROW, ALICE.id(), payee, coins, DEADLINE_MICROS));
     }
 
     private String call(Listener.Call call) {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
-import org.kingcobra.mac.JointTransaction.Payment;
 
 /** Joint transactions as a cheat may build them, without the checks of {@link MacTransaction}. */
 final class Trades {
@@ -24,7 +24,7 @@ final class Trades {
     private Trades() {}
 
     static Part paying(Identity payer, Spend spend, long denomination) {
-        return new Part(payer.id(), "", DEADLINE, List.of(new Payment(spend, denomination)), List.of());
+        return new Part(payer.id(), "", DEADLINE, List.of(new CoinPayment(spend, denomination)), List.of());
     }
 
     static Part issuing(Goods goods, Identity receiver, String reference, int count) {

@@ -2,6 +2,7 @@ package org.kingcobra.request.typed;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,9 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -39,9 +42,7 @@ public final class TypedMarket {
 
     /** The reasons beside a {@link MarketStatus} for which {@link #buy} has no goods. */
     public enum Refusal {
-        /** No free coins of the buyer add up to the price. The ledger gives no change. */
-        NO_EXACT_COINS,
-        /** The seller has declined, and the explanation has its reason. The buyer has the price back. */
+        /** The last seller has declined, and the explanation has its reason. The buyer has the price back. */
         DECLINED,
         /** The seller was paid for bytes that do not follow the schema. The buyer may dispute that. */
         MALFORMED_GOODS
@@ -154,31 +155,59 @@ public final class TypedMarket {
     }
 
     /**
-     * Orders from the cheapest other seller, pays with the client's coins, and answers with the goods. A refusal is a
+     * Orders as {@link org.kingcobra.request.MarketCommands.Buy} does, and answers with the goods. It accepts goods that follow the
+     * schema, which ends their dispute window: use {@link #purchase} to check them first. A refusal is the ledger's, a
      * {@link Refusal} or a {@link MarketStatus}: {@code NOT_OFFERED} if nobody sells for at most this price, and
      * {@code DEADLINE_PASSED} after a refund. If the future fails, {@link MarketClient#settle} finds out about the order.
      *
      * @throws IllegalArgumentException if the order cannot be encoded, or is too large
      */
     public <O, G> CompletableFuture<Answer<G>> buy(RequestSchema<O, G> schema, O order, long priceMax) {
-        return purchase(schema, order, priceMax)
-                .thenApply(bought -> bought.value()
-                        .map(Purchase::goods)
-                        .orElseGet(() -> Answer.refused(bought.status(), bought.explanation())));
+        return purchase(schema, order, priceMax).thenCompose(this::accepted);
+    }
+
+    /** As {@link #buy(RequestSchema, Object, long)}, from one seller only. */
+    public <O, G> CompletableFuture<Answer<G>> buy(
+            RequestSchema<O, G> schema, O order, long priceMax, ClientId seller) {
+        return purchase(schema, order, priceMax, seller).thenCompose(this::accepted);
+    }
+
+    /** If the acceptance fails, the end of the window has the same effect. So the buyer gets the goods anyway. */
+    private <G> CompletableFuture<Answer<G>> accepted(Answer<Purchase<G>> bought) {
+        Answer<G> goods = bought.value()
+                .map(Purchase::goods)
+                .orElseGet(() -> Answer.refused(bought.status(), bought.explanation()));
+        return goods.isDone() && bought.orThrow().request().terms().typeTerms().isDisputable()
+                ? CompletableFuture.completedFuture(new CourtCommands.AcceptGoods(
+                                bought.orThrow().request().id()))
+                        .thenCompose(accept -> client.submit(accept))
+                        .handle((done, failure) -> goods)
+                : CompletableFuture.completedFuture(goods);
     }
 
     /**
-     * As {@link #buy}, with the request, which a {@link Litigant} can dispute. It refuses only if no request was placed. If
+     * As {@link #buy}, with the request, which the buyer then accepts or disputes. It refuses only if no request was placed. If
      * the schema has terms, it first checks that the market's type has the same.
      */
     public <O, G> CompletableFuture<Answer<Purchase<G>>> purchase(RequestSchema<O, G> schema, O order, long priceMax) {
+        return place(schema, order, priceMax, Optional.empty());
+    }
+
+    /** As {@link #purchase(RequestSchema, Object, long)}, from one seller only. */
+    public <O, G> CompletableFuture<Answer<Purchase<G>>> purchase(
+            RequestSchema<O, G> schema, O order, long priceMax, ClientId seller) {
+        return place(schema, order, priceMax, Optional.of(seller));
+    }
+
+    private <O, G> CompletableFuture<Answer<Purchase<G>>> place(
+            RequestSchema<O, G> schema, O order, long priceMax, Optional<ClientId> seller) {
         ByteString body = schema.encode(schema.orders(), order);
         if (schema.definition().terms().equals(TypeTerms.NONE)) {
-            return buyer.buy(schema, body, priceMax);
+            return buyer.buy(schema, body, priceMax, seller);
         }
         return isDefined(schema)
                 .thenCompose(isSame -> isSame
-                        ? buyer.buy(schema, body, priceMax)
+                        ? buyer.buy(schema, body, priceMax, seller)
                         : CompletableFuture.completedFuture(Answer.refused(
                                 Statuses.of(MarketStatus.SCHEMA_MISMATCH),
                                 "the market does not define " + schema.name() + " with these records and terms")));

@@ -39,7 +39,8 @@ public final class FlowJob {
     private static final String TRAILS = """
             SELECT coin, count(*) AS hops, max_by(payee, time) AS holder, count_if(gap) AS gaps
             FROM (SELECT coin, time, payee,
-                         position <> lag(position, 1, -1) OVER trail + 1 OR payer <> lag(payee) OVER trail AS gap
+                         position <> lag(position, 1, -1) OVER trail + 1
+                             OR (payer <> lag(payee) OVER trail AND NOT (kind <=> 'CHANGED')) AS gap
                   FROM hops WHERE coin IS NOT NULL WINDOW trail AS (PARTITION BY coin ORDER BY time))
             GROUP BY coin""";
     private static final String TAX = """

@@ -26,6 +26,7 @@ import org.kingcobra.workload.market.Participant.Role;
  */
 final class CourtActivity implements Activity {
     private static final int ONE_IN_POLLS = 8;
+    private static final long BOND = 12;
     private static final int ONE_IN_CITATIONS = 16;
 
     private final Role role;
@@ -67,15 +68,16 @@ final class CourtActivity implements Activity {
     }
 
     void dispute(RequestId request) {
-        role.expect(litigant.dispute(request));
+        role.expect(
+                random.below(4) == 0 ? client.submit(new CourtCommands.Dispute(request)) : litigant.dispute(request));
     }
 
-    /** The roll makes every client a member. Only a cheat also locks a bond, because only a proof takes one. */
+    /** The roll makes every client a member, but only a bond covers sales. */
     @Override
     public void go() {
-        if (role.isCheat()) {
-            role.once("bond", () -> client.submit(new Join("cheat")).thenApply(Answer::isDone));
-        }
+        role.once(
+                "bond",
+                () -> client.submit(new Join("member", Optional.of(BOND))).thenApply(Answer::isDone));
         if (random.below(ONE_IN_POLLS) == 0) {
             takeTurns();
         }

@@ -1,6 +1,8 @@
 package org.kingcobra.workload.market;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -15,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -24,6 +27,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Rational;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.LookUpCase;
@@ -56,17 +60,24 @@ final class CourtModel {
 
     /** A reply of a type with a dispute window. */
     private static final class Trade {
-        final ClientId seller;
+        final EqualOrders order;
         final long windowEndMicros;
         boolean isDisputed;
         boolean isSettled;
+
+        /** Whether the test observes it; empty if that depends on the order within a batch, or on a pause that may have ended. */
+        Optional<Boolean> isSampled = Optional.empty();
+
         Optional<Outcome> outcome = Optional.empty();
 
-        Trade(ClientId seller, long windowEndMicros) {
-            this.seller = seller;
+        Trade(EqualOrders order, long windowEndMicros) {
+            this.order = order;
             this.windowEndMicros = windowEndMicros;
         }
     }
+
+    /** The workload has one type and one price. */
+    private record EqualOrders(ClientId seller, ByteString body) {}
 
     private record CaseStep(long caseNumber, int panels, CourtCase.Phase phase) {}
 
@@ -83,7 +94,7 @@ final class CourtModel {
     /** In the order of their replies, until the test has taken them. */
     private final Map<RequestId, Trade> trades = new LinkedHashMap<>();
 
-    /** The scores that each seller may have. There can be several, because a default may or may not be observed. */
+    /** The scores that each seller may have. There can be several, because the model does not always know whether a trade is observed. */
     private final Map<ClientId, Set<Integer>> scores = new TreeMap<>();
 
     private final Map<ClientId, Long> suspendedUntilMicros = new TreeMap<>();
@@ -91,6 +102,15 @@ final class CourtModel {
     private final Set<Long> openCases = new TreeSet<>();
     private final Map<CaseStep, Long> deadlinesMicros = new HashMap<>(); // never iterated
     private final Set<OpenedSeal> openedSeals = new HashSet<>(); // never iterated
+    private final Map<RequestId, ByteString> bodies = new TreeMap<>();
+    private final Map<List<ClientId>, Long> firstSampleMicros = new HashMap<>(); // never iterated
+    private final Set<EqualOrders> lostOrders = new HashSet<>(); // never iterated
+    private final Map<EqualOrders, Long> firstReplyMicros = new HashMap<>(); // never iterated
+    private final Set<EqualOrders> paidOrders = new HashSet<>(); // never iterated
+
+    /** The replies whose batch may have convicted their buyer. */
+    private final ListMultimap<ClientId, Trade> newReplies = ArrayListMultimap.create();
+
     private long newestRequest;
 
     CourtModel(ActivityCounts tally) {
@@ -129,12 +149,23 @@ final class CourtModel {
         if (request.terms().number() > newestRequest && isSuspended(request.provider(), nowMicros)) {
             broken(request.provider() + " is suspended, and gets an order");
         }
+        bodies.putIfAbsent(request.id(), request.body());
         newestRequest = Math.max(newestRequest, request.terms().number());
     }
 
     void replied(ServiceRequest request, long nowMicros) {
         long windowEndMicros = nowMicros + request.terms().typeTerms().disputeWindowMicros();
-        trades.put(request.id(), new Trade(request.provider(), windowEndMicros));
+        Trade trade = new Trade(
+                new EqualOrders(request.provider(), bodies.getOrDefault(request.id(), ByteString.EMPTY)),
+                windowEndMicros);
+        Long first = firstSampleMicros.putIfAbsent(List.of(request.provider(), request.buyer()), nowMicros);
+        if (!suspendedUntilMicros.containsKey(request.buyer())
+                && (first == null || nowMicros - first < MarketLimits.DAY_MICROS)) {
+            trade.isSampled = Optional.of(first == null);
+        }
+        firstReplyMicros.putIfAbsent(trade.order, nowMicros);
+        newReplies.put(request.buyer(), trade);
+        trades.put(request.id(), trade);
     }
 
     private boolean isSuspended(ClientId key, long nowMicros) {
@@ -149,7 +180,10 @@ final class CourtModel {
         if (verdict.ground() instanceof Verdict.Decision decision) {
             decided(verdict.number(), decision);
             return;
+        } else if (!verdict.suspends()) {
+            return;
         }
+        newReplies.get(verdict.accused()).forEach(trade -> trade.isSampled = Optional.empty());
         suspendedUntilMicros.put(verdict.accused(), micros(verdict.at().plus(CourtRules.SUSPENSION)));
         if (verdict.ground() instanceof Verdict.Proof) {
             proven.add(verdict.accused());
@@ -191,15 +225,42 @@ final class CourtModel {
     }
 
     /** Ends a trade, and returns whether its verdict, or the lack of one, gives the price to the seller. */
-    boolean settle(RequestId request) {
+    boolean settle(CourtCommands.TradeSettled event, long nowMicros) {
+        RequestId request = event.request();
         Optional<Trade> open = trade(request).filter(trade -> !trade.isSettled);
         if (open.filter(trade -> trade.isDisputed == trade.outcome.isPresent()).isEmpty()) {
             broken("the price of " + request + " leaves its escrow twice, or before its verdict");
         }
-        open.ifPresent(trade -> trade.isSettled = true);
+        open.ifPresent(trade -> {
+            trade.isSettled = true;
+            checkPenalty(trade, event, nowMicros);
+        });
         return open.flatMap(trade -> trade.outcome)
                 .filter(Outcome::isForClaimant)
                 .isEmpty();
+    }
+
+    /** A penalty needs a lost case on that order, and a second one also needs a payment for it. */
+    private void checkPenalty(Trade trade, CourtCommands.TradeSettled event, long nowMicros) {
+        boolean isLost = trade.outcome.filter(Outcome::isForClaimant).isPresent();
+        boolean isRepeated = isLost && !lostOrders.add(trade.order);
+        boolean isRemembered = isRepeated
+                && nowMicros - firstReplyMicros.getOrDefault(trade.order, 0L)
+                        < TimeUnit.MICROSECONDS.convert(CourtRules.MEMORY);
+        if (!isLost) {
+            paidOrders.add(trade.order);
+        } else if (isRepeated) {
+            trade.isSampled = isRemembered ? Optional.of(false) : Optional.empty();
+        }
+        boolean isFree = !lostOrders.contains(trade.order) || (isRemembered && !paidOrders.contains(trade.order));
+        if (event.penalty() > (isFree ? 0 : CourtRules.PENALTY_FACTOR * event.price())) {
+            broken(trade.order.seller + " pays too high a penalty: " + event);
+        }
+    }
+
+    /** The seller of a trade that the test has not taken yet. */
+    Optional<ClientId> seller(RequestId request) {
+        return trade(request).map(trade -> trade.order.seller);
     }
 
     /** Compares a replica's court with the model. Both have seen the same batches. */
@@ -210,21 +271,23 @@ final class CourtModel {
             broken("the court's account holds " + held + ", and the court owes " + court.liabilities());
         }
         openCases.forEach(number -> checkDeadline(number, host));
-        Set<ClientId> waiting = new TreeSet<>();
+        newReplies.clear();
+        ListMultimap<ClientId, Trade> waiting = ArrayListMultimap.create();
         for (Iterator<Trade> oldest = trades.values().iterator(); oldest.hasNext(); ) {
             Trade trade = oldest.next();
+            ClientId seller = trade.order.seller;
             if (!trade.isSettled && !trade.isDisputed && trade.windowEndMicros <= host.agreedTimeMicros()) {
-                broken("a dispute window of " + trade.seller + " is open after " + trade.windowEndMicros);
+                broken("a dispute window of " + seller + " is open after " + trade.windowEndMicros);
             }
-            if (trade.isSettled && !waiting.contains(trade.seller)) {
-                observe(trade);
+            Set<Integer> before = scores.computeIfAbsent(seller, first -> Set.of(0));
+            if (trade.isSettled && !waiting.containsKey(seller)) {
+                scores.put(seller, observe(trade, before));
                 oldest.remove();
-            } else {
-                scores.putIfAbsent(trade.seller, Set.of(0));
-                waiting.add(trade.seller);
+            } else if (trade.isSampled.orElse(true)) {
+                waiting.put(seller, trade);
             }
         }
-        scores.replaceAll((seller, possible) -> checkScore(court.record(seller), possible));
+        scores.replaceAll((seller, possible) -> checkScore(court.record(seller), possible, waiting.get(seller)));
     }
 
     /** Each phase ends at its deadline, and begins once for each panel. So every case ends. */
@@ -251,22 +314,33 @@ final class CourtModel {
         }
     }
 
-    private void observe(Trade trade) {
+    private static Set<Integer> observe(Trade trade, Set<Integer> before) {
         Set<Integer> after = new TreeSet<>();
         Outcome outcome = trade.outcome.orElse(Outcome.REJECTED);
-        for (int score : scores.getOrDefault(trade.seller, Set.of(0))) {
-            if (outcome == Outcome.UNDECIDED || outcome == Outcome.DEFAULTED) {
+        for (int score : before) {
+            if (outcome == Outcome.UNDECIDED || !trade.isSampled.orElse(false)) {
                 after.add(score);
             }
-            if (outcome != Outcome.UNDECIDED) {
+            if (outcome != Outcome.UNDECIDED && trade.isSampled.orElse(true)) {
                 int next = TEST.next(score, outcome.isForClaimant());
                 after.add(TEST.isAlarm(next) ? 0 : next);
             }
         }
-        scores.put(trade.seller, after);
+        return after;
     }
 
-    private Set<Integer> checkScore(MemberRecord seller, Set<Integer> possible) {
+    /** The test waits at the first unsettled trade that it observes. It may have passed those that the model is unsure of. */
+    private Set<Integer> checkScore(MemberRecord seller, Set<Integer> taken, List<Trade> waiting) {
+        Set<Integer> possible = new TreeSet<>(taken);
+        Set<Integer> ahead = taken;
+        for (Trade trade : waiting) {
+            if (trade.isSettled) {
+                ahead = observe(trade, ahead);
+                possible.addAll(ahead);
+            } else if (trade.isSampled.isPresent()) {
+                break;
+            }
+        }
         int points = seller.integrity().scores().stream()
                 .filter(score -> score.offence().equals(Matter.POOR_GOODS))
                 .mapToInt(MemberRecord.Score::points)
@@ -274,7 +348,7 @@ final class CourtModel {
         if (!possible.contains(points)) {
             miscounted(seller.key() + " has a score of " + points + ", and its trades in order give " + possible);
         }
-        return Set.of(points);
+        return waiting.isEmpty() ? Set.of(points) : taken;
     }
 
     private static long micros(Instant time) {

@@ -1,6 +1,9 @@
 package org.kingcobra.workload.market;
 
 import com.google.common.collect.ImmutableList;
+import java.time.Duration;
+import java.time.Instant;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.sim.workload.Setting;
 
 /**
@@ -12,6 +15,7 @@ final class MarketClock {
     private static final ImmutableList<Long> RATES = ImmutableList.of(1L, 600L, 86_400L);
 
     private static final int ROUNDS_PER_READING = 4;
+    private static final int PERIOD_MILLIS_MIN = 25;
 
     private final Setting setting;
     private final long rate;
@@ -30,9 +34,15 @@ final class MarketClock {
         return epochMicros(setting.passedMicros().getAsLong());
     }
 
-    /** Sensor rounds are numbered by time. A few of them lie between two clock readings. */
+    /** A few sensor rounds lie between two clock readings, and each waits for two more readings. */
+    CloseRule rounds() {
+        Duration period = Duration.ofMillis(Math.max(PERIOD_MILLIS_MIN, readingMicros() / 1_000 / ROUNDS_PER_READING));
+        return new CloseRule(period, period.multipliedBy(2L * ROUNDS_PER_READING));
+    }
+
+    /** The round of one clock reading ago. Agreed time has usually reached it. */
     long round() {
-        return 1 + ROUNDS_PER_READING * (nowMicros() - BEGINS_MICROS) / readingMicros();
+        return rounds().roundAt(Instant.ofEpochMilli((nowMicros() - readingMicros()) / 1_000));
     }
 
     /** The time between two clock readings. */

@@ -21,6 +21,7 @@ import org.kingcobra.court.CourtCommands.Contest;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.TradeSettled;
+import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
@@ -33,6 +34,7 @@ import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketEvents;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
@@ -58,6 +60,7 @@ final class MarketModel implements Model {
     private final List<Settled> settled = new ArrayList<>();
     private final List<String> wrong = new ArrayList<>();
     private final QueueModel queue = new QueueModel(wrong);
+    private final RoutingModel routing = new RoutingModel(wrong);
     private final RoundModel rounds = new RoundModel();
     private final FraudModel cheats = new FraudModel();
     private final CourtModel court;
@@ -66,7 +69,7 @@ final class MarketModel implements Model {
     /** The escrows of replies that the court must settle. */
     private final Set<EscrowId> withTheCourt = new TreeSet<>();
 
-    /** The court takes a bond or a fee from any free coins, also from those that a client has just received. */
+    /** A bond, a fee, a penalty or an order by amount comes from any free coins, also from those that a client has just received. */
     private final Set<ClientId> courtPayers = new TreeSet<>();
 
     private long nowMicros;
@@ -78,6 +81,10 @@ final class MarketModel implements Model {
 
     SortedMap<EscrowId, Deal> open() {
         return open;
+    }
+
+    RoutingModel routing() {
+        return routing;
     }
 
     RoundModel rounds() {
@@ -239,7 +246,9 @@ final class MarketModel implements Model {
     private void ordered(PurchaseOrder order, ServiceRequest request, ClientId signer) {
         tally.count(Kind.ORDERS);
         court.ordered(request, nowMicros);
-        if (request.state() == RequestState.OPEN) { // else an old order was sent again
+        if (order.coins().isEmpty()) {
+            routing.ordered(request.id(), order);
+        } else if (request.state() == RequestState.OPEN) { // else an old order was sent again
             Deal deal = new Deal(
                     signer, request.provider(), order.coins(), request.terms().deadlineMicros());
             open.putIfAbsent(RequestService.escrow(request.id()), deal);
@@ -251,7 +260,10 @@ final class MarketModel implements Model {
         TypeTerms terms = request.terms().typeTerms();
         EscrowId id = RequestService.escrow(request.id());
         Deal deal = open.get(id);
-        if (deal == null || !terms.isDisputable()) {
+        if (routing.knows(request.id()) && terms.isDisputable()) {
+            court.replied(request, nowMicros);
+            return;
+        } else if (deal == null || !terms.isDisputable()) {
             ended(request.id(), Deal::payee, "by a reply");
             return;
         }
@@ -261,20 +273,42 @@ final class MarketModel implements Model {
         court.replied(request, nowMicros);
     }
 
+    void heard(MarketEvents.RequestOpened event) {
+        routing.opened(event.request());
+        if (routing.knows(event.request().id())) {
+            courtPayers.add(event.request().buyer());
+        }
+    }
+
+    void heard(Verdict verdict) {
+        court.heard(verdict);
+        if (verdict.outcome().filter(Verdict.Outcome::isForClaimant).isPresent()) {
+            courtPayers.addAll(List.of(verdict.accused(), verdict.victim().orElseThrow()));
+        }
+    }
+
     /** Events come after all commands of their batch. So it is unknown whether a deadline in that batch came first. */
     void heard(TradeSettled event) {
-        boolean isForSeller = court.settle(event.request());
+        boolean isForSeller = court.settle(event, nowMicros);
+        routing.settled(event.request());
+        if (event.isPaidToSeller() && !isForSeller) {
+            wrong.add("the court pays a seller that has lost: " + event);
+        }
+        court.seller(event.request()).filter(seller -> event.penalty() > 0).ifPresent(courtPayers::add);
         EscrowId id = RequestService.escrow(event.request());
         withTheCourt.remove(id);
         if (open.containsKey(id)) {
             ended(event.request(), isForSeller ? Deal::payee : Deal::payer, "by the court");
-            if (event.isPaidToSeller() != isForSeller) {
+            if (isForSeller && !event.isPaidToSeller()) {
                 wrong.add("the court reports " + event + " against its verdict");
             }
         }
     }
 
     private void ended(RequestId request, Function<Deal, ClientId> owner, String how) {
+        if (routing.knows(request)) {
+            return;
+        }
         EscrowId id = RequestService.escrow(request);
         Optional.ofNullable(open.get(id))
                 .ifPresentOrElse(

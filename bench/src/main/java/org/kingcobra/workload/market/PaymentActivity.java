@@ -18,7 +18,7 @@ final class PaymentActivity implements Activity {
     /** The only denomination, so that any coin pays for anything. */
     static final long VALUE = 1;
 
-    private static final int COINS_EACH = 24;
+    private static final int COINS_EACH = 36;
     private static final int READINGS_MAX = 4;
     private static final int KINDS = 12;
 

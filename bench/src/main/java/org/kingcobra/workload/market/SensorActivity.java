@@ -8,7 +8,6 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
-import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionClient;
@@ -77,7 +76,7 @@ final class SensorActivity implements Activity {
                 (sensors.size() - 1) / 2,
                 new ReadingLimits(-RANGE, RANGE, 0, WIDTH_MAX / (1 + random.below(3))),
                 random.pick(Estimator.class),
-                CloseRule.completeOrAfter(role.calendar().readingMicros()),
+                role.calendar().rounds(),
                 1);
     }
 

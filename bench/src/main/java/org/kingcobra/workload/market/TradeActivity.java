@@ -107,9 +107,10 @@ final class TradeActivity implements Activity {
                 TYPE,
                 random.below(4) > 0 ? Optional.of(seller()) : Optional.empty(),
                 PaymentActivity.VALUE,
-                List.of(coin.id()),
+                random.below(2) == 0 ? List.of(coin.id()) : List.of(),
                 0,
-                ByteString.EMPTY,
+                ByteString.copyFromUtf8(
+                        random.below(3) == 0 ? "the usual" : "text " + coin.id().serial()),
                 Optional.empty());
         role.expect(market.request(order)
                 .thenAccept(answer -> answer.value().ifPresent(request -> bought.add(request.id()))));

@@ -2,20 +2,16 @@ package org.kingcobra.bench.cost;
 
 import com.google.protobuf.ByteString;
 import java.util.Collections;
-import java.util.List;
-import java.util.stream.LongStream;
 import org.kingcobra.bench.cost.ServiceCosts.Asked;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
@@ -47,10 +43,7 @@ public final class ExchangeCosts {
                 int matches = StockExchange.MATCHES_MAX;
                 replica.executeTogether(EVE, NamedRequest.TAG, Collections.nCopies(matches, order(false, 1)))
                         .forEach(Reply::orThrow);
-                replica.execute(
-                                BOB,
-                                Ledger.TAG,
-                                LedgerCommands.transfer(List.of(new Spend(new CoinId(matches), 0, EVE.id()))))
+                replica.execute(BOB, new Money.Pay(EVE.id(), TICKS - matches + 1L))
                         .orThrow();
                 return new Asked(BOB, NamedRequest.TAG, Collections.nCopies(256, order(true, matches)));
             });
@@ -65,10 +58,7 @@ public final class ExchangeCosts {
     }
 
     private static ByteString order(boolean buys, int quantity) {
-        List<CoinId> coins = LongStream.rangeClosed(1, buys ? quantity : 0)
-                .mapToObj(CoinId::new)
-                .toList();
         return NamedRequest.payloadOf(
-                new PlaceOrder("KC", buys ? Side.BUY : Side.SELL, 1, quantity, TimeInForce.GOOD_TILL_CANCELLED, coins));
+                new PlaceOrder("KC", buys ? Side.BUY : Side.SELL, 1, quantity, TimeInForce.GOOD_TILL_CANCELLED));
     }
 }

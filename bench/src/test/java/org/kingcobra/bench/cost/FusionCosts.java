@@ -2,6 +2,9 @@ package org.kingcobra.bench.cost;
 
 import static org.kingcobra.bench.cost.ServiceCosts.Asked.often;
 
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -29,8 +32,10 @@ import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.Reading;
+import org.kingcobra.fusion.service.SensorValue;
 import org.kingcobra.fusion.service.SignedReading;
 
 /** The fusion service's rows: Eve owns as many channels as one may, with as many sensors as there may be. */
@@ -76,9 +81,28 @@ public final class FusionCosts {
                 return often(EVE, new SubmitReadings(config, readings(ROUNDS, 6)));
             })
             .add("submit, completes", replica -> {
-                FusionConfig config = create(replica, FEW_SENSORS, CloseRule.WHEN_COMPLETE);
+                FusionConfig config = create(replica, FEW_SENSORS, new CloseRule(Duration.ofMillis(20), Duration.ZERO));
                 fill(replica, config, FEW_SENSORS - 1);
                 return commands(sensor(FEW_SENSORS - 1), 1, i -> new SubmitReadings(config, readings(ROUNDS, 5)));
+            })
+            .add("submit values, completes", replica -> {
+                List<Sensor> sensors = IntStream.range(0, SENSORS)
+                        .mapToObj(i -> new Sensor(EVE.id(), "s" + i, /* bridged= */ true))
+                        .toList();
+                create(
+                        replica,
+                        "c0",
+                        ChannelRules.periodic(
+                                new ChannelRules.Unit("Cel", 1), Duration.ofSeconds(1), BigDecimal.ONE, 1, sensors));
+                return commands(
+                        EVE,
+                        5,
+                        second -> new SubmitValues(
+                                "c0",
+                                sensors.stream()
+                                        .map(sensor -> SensorValue.of(sensor.name(), BigDecimal.TEN)
+                                                .at(Instant.ofEpochSecond(second)))
+                                        .toList()));
             })
             .add("close", replica -> {
                 fill(replica, create(replica, FEW_SENSORS, CloseRule.BY_OWNER), FEW_SENSORS);

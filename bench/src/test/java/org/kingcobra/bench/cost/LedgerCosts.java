@@ -33,6 +33,7 @@ import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
 import org.kingcobra.mac.LedgerQueries.HoldersOf;
 import org.kingcobra.mac.LedgerQueries.HoldingsOf;
@@ -40,6 +41,7 @@ import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 
@@ -91,6 +93,37 @@ public final class LedgerCosts {
                 moveOn(replica, 1_000);
                 List<Spend> goneBy = Collections.nCopies(400, spend(0, 0, BOB.id()));
                 return often(EVE, Ledger.TAG, LedgerCommands.transferBatch(goneBy));
+            })
+            .add("pay, with change", replica -> {
+                replica.execute(MINT, new Mint(5_000, 1_000, EVE.id())).orThrow();
+                return requests(
+                        EVE, 1_000, i -> new Money.Pay(BOB.id(), 1L + i, "x".repeat(Payment.REFERENCE_BYTES_MAX)));
+            })
+            .add("pay, with the most coins", replica -> {
+                million(replica);
+                return often(EVE, new Money.Pay(BOB.id(), 4_000));
+            })
+            .add("pay, refused after a scan", replica -> {
+                million(replica);
+                return often(EVE, new Money.Pay(BOB.id(), COINS));
+            })
+            .add("trail with proof, after each payment", replica -> {
+                replica.execute(MINT, new Mint(5_000, 1, EVE.id())).orThrow();
+                Money.Pay pay = new Money.Pay(BOB.id(), 1);
+                done(eachAlone(replica, EVE, Collections.nCopies(900, NamedRequest.payloadOf(pay))));
+                return requests(EVE, 200, i -> i % 2 == 0 ? pay : new ProveTrail(new CoinId(1), 0));
+            })
+            .add("merge", replica -> {
+                million(replica);
+                return often(EVE, new LedgerCommands.MergeCoins());
+            })
+            .add("statement", replica -> {
+                done(eachAlone(
+                        replica,
+                        MINT,
+                        Collections.nCopies(
+                                LedgerQueries.PAGE_PAYMENTS, NamedRequest.payloadOf(new Mint(1, 1, EVE.id())))));
+                return often(EVE, new LedgerQueries.StatementOf(EVE.id(), 0));
             })
             .add("redeem", replica -> {
                 million(replica);

@@ -18,9 +18,9 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Goods;
 import org.kingcobra.mac.JointTransaction;
+import org.kingcobra.mac.JointTransaction.CoinPayment;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
-import org.kingcobra.mac.JointTransaction.Payment;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -90,13 +90,13 @@ public final class TransactionCosts {
 
     /** Each coin goes to a new key. */
     private static JointTransaction ofManyCoins(int number) {
-        List<Payment> payments = LongStream.rangeClosed(1, JointTransaction.COINS_MAX)
+        List<CoinPayment> payments = LongStream.rangeClosed(1, JointTransaction.COINS_MAX)
                 .map(i -> (long) number * JointTransaction.COINS_MAX + i)
                 .mapToObj(coin -> new Spend(
                         new CoinId(coin),
                         0,
                         new ClientId(Digest.hasher().add(coin).digest().bytes())))
-                .map(spend -> new Payment(spend, 1))
+                .map(spend -> new CoinPayment(spend, 1))
                 .toList();
         return signed(List.of(EVE), List.of(new Part(EVE.id(), "", DEADLINE_MICROS, payments, List.of())));
     }

@@ -35,6 +35,7 @@ import org.kingcobra.bft.service.Services;
  *   <li>An outcome is always the reply of the command that ran. No client can supply one.
  *   <li>An id holds for the retention. Time in which the group stands still does not count.
  *   <li>A key may hold twice as many bytes as remain free of the budget. Beyond that, its new ids are refused.
+ *   <li>For a key with money, the budget is an eighth larger.
  * </ul>
  *
  * <p>Applications call {@link RequestIds}.

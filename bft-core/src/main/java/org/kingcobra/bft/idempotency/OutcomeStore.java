@@ -47,6 +47,9 @@ final class OutcomeStore {
     /** A key may hold this many times the free bytes: the dynamic threshold of Choudhury and Hahne (1998). */
     private static final int HELD_PER_FREE = 2;
 
+    /** Keys with money may exceed the budget by this part of it. So keys that cost nothing cannot keep them from paying safely. */
+    private static final int STAKE_PARTS = 8;
+
     /** The default budget is this part of the group's storage. */
     private static final int STORAGE_PARTS = 2;
 
@@ -145,7 +148,9 @@ final class OutcomeStore {
                 call.afterMicros(tickMicros, new Tick());
             }
         }
-        return hasRoom(account);
+        return hasRoom(account)
+                || (hasRoom(account, budgetBytes() / STAKE_PARTS)
+                        && call.context().stake(call.client()) > 0);
     }
 
     /** Records the outcome of an id that has none. It counts its work, and never refuses. */
@@ -207,7 +212,11 @@ final class OutcomeStore {
     }
 
     private boolean hasRoom(long account) {
-        return accounts.heldBy(account) / HELD_PER_FREE
+        return hasRoom(account, 0);
+    }
+
+    private boolean hasRoom(long account, long reserveBytes) {
+        return accounts.heldBy(account) / HELD_PER_FREE - reserveBytes
                 < Math.min(budgetBytes() - accounts.totalBytes(), group.freeBytes(accounts.totalBytes()));
     }
 

@@ -86,6 +86,7 @@ public final class EventNetService {
         service.query(GetNet.class, query -> summary(query.net()));
         service.query(GetEvents.class, this::page);
         service.event(NetRemoved.class);
+        service.retainEvents(10_000, 2 << 20);
     }
 
     /**

@@ -5,29 +5,37 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionState.RoundKey;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
 
 /**
- * A configuration with two values that every reading needs, and that take long to derive from it.
+ * A configuration with values that every reading needs, and that take long to derive from it.
  *
  * @param digest of the configuration
  * @param byKey the indexes of the sensors, in the order of their keys
+ * @param byName the same in the order of their names
  */
-record Channel(FusionConfig config, Digest digest, List<Integer> byKey) {
+record Channel(FusionConfig config, Digest digest, List<Integer> byKey, List<Integer> byName) {
     static Channel of(FusionConfig config) {
+        List<Sensor> sensors = config.rules().sensors();
         return new Channel(
                 config,
                 config.digest(),
-                IntStream.range(0, config.rules().sensors().size())
-                        .boxed()
-                        .sorted(Comparator.comparing(
-                                index -> config.sensor(index).id()))
-                        .toList());
+                order(sensors.stream().map(Sensor::id).toList()),
+                order(Lists.transform(sensors, Sensor::name)));
+    }
+
+    private static <T extends Comparable<T>> List<Integer> order(List<T> values) {
+        return IntStream.range(0, values.size())
+                .boxed()
+                .sorted(Comparator.comparing(values::get))
+                .toList();
     }
 
     String name() {
@@ -52,9 +60,16 @@ record Channel(FusionConfig config, Digest digest, List<Integer> byKey) {
     }
 
     OptionalInt indexOf(ClientId sensor) {
-        int at = Collections.binarySearch(
-                Lists.transform(byKey, index -> config.sensor(index).id()), sensor);
-        return at < 0 ? OptionalInt.empty() : OptionalInt.of(byKey.get(at));
+        return search(byKey, Sensor::id, sensor);
+    }
+
+    OptionalInt indexOf(String sensor) {
+        return search(byName, Sensor::name, sensor);
+    }
+
+    private <T extends Comparable<T>> OptionalInt search(List<Integer> order, Function<Sensor, T> field, T wanted) {
+        int at = Collections.binarySearch(Lists.transform(order, index -> field.apply(config.sensor(index))), wanted);
+        return at < 0 ? OptionalInt.empty() : OptionalInt.of(order.get(at));
     }
 
     /** Refuses the request unless the client is a sensor of this channel. */

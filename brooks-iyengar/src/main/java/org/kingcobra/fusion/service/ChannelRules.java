@@ -7,9 +7,18 @@ import static org.kingcobra.fusion.service.FusionLimits.SENSORS_PER_CHANNEL_MAX;
 import static org.kingcobra.fusion.service.FusionLimits.UNIT_LENGTH_MAX;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.Interval;
@@ -46,13 +55,29 @@ public record ChannelRules(
                     UNIT_LENGTH_MAX);
             checkArgument(scale >= 0 && scale <= SCALE_MAX, "expected a scale from 0 to %s, got %s", SCALE_MAX, scale);
         }
+
+        /** A number of whole units in the physical unit, without trailing zeros after the point. */
+        public BigDecimal decimal(long units) {
+            BigDecimal shortest = BigDecimal.valueOf(units, scale).stripTrailingZeros();
+            return shortest.setScale(Math.max(0, shortest.scale()));
+        }
+
+        /** The nearest number of whole units. A value beyond the range of intervals stays just beyond it. */
+        long units(BigDecimal value) {
+            BigInteger beyond = BigInteger.valueOf(Interval.LIMIT + 1);
+            return value.setScale(scale, RoundingMode.HALF_EVEN)
+                    .unscaledValue()
+                    .min(beyond)
+                    .max(beyond.negate())
+                    .longValueExact();
+        }
     }
 
     /**
      * Checks the values.
      *
      * @throws IllegalArgumentException if there are no sensors or too many, a key or name is repeated, tau is not below
-     *     half of the sensors, or the first round is out of range
+     *     half of the sensors, the first round is out of range, or too many rounds would be open
      */
     public ChannelRules {
         sensors = List.copyOf(sensors);
@@ -76,6 +101,51 @@ public record ChannelRules(
                 firstRound >= 0 && firstRound <= ROUND_MAX,
                 "expected a first round from 0 to 2^62, got %s",
                 firstRound);
+        if (closeRule.hasPeriod()) {
+            long open = closeRule.grace().plus(FusionLimits.CLOCK_LEAD).dividedBy(closeRule.period()) + 2;
+            checkArgument(
+                    open <= FusionLimits.openPeriodsMax(count),
+                    "%s rounds would be open at a time, and %s sensors allow %s: choose a longer period or a shorter grace",
+                    open,
+                    count,
+                    FusionLimits.openPeriodsMax(count));
+        }
+    }
+
+    /**
+     * The usual rules for live sensors, which send one value in each period.
+     *
+     * @param halfWidth how far an honest value may be from the truth, in the physical unit
+     * @throws IllegalArgumentException if the half-width is less than one whole unit, or as the constructor does
+     */
+    public static ChannelRules periodic(
+            Unit unit, Duration period, BigDecimal halfWidth, int tau, List<Sensor> sensors) {
+        long half = unit.units(halfWidth);
+        checkArgument(
+                half > 0 && half <= Interval.LIMIT,
+                "expected a half-width from %s to %s, got %s",
+                unit.decimal(1),
+                unit.decimal(Interval.LIMIT),
+                halfWidth);
+        ReadingLimits limits = new ReadingLimits(-Interval.LIMIT, Interval.LIMIT, 2 * half, 2 * half);
+        return new ChannelRules(unit, sensors, tau, limits, Estimator.BI_MIDPOINT, CloseRule.every(period), 0);
+    }
+
+    /** Half of the only width that the limits allow, in the physical unit. It is empty if they allow several, or an odd one. */
+    public Optional<BigDecimal> halfWidth() {
+        return limits.minWidth() == limits.maxWidth() && limits.maxWidth() % 2 == 0
+                ? Optional.of(unit.decimal(limits.maxWidth() / 2))
+                : Optional.empty();
+    }
+
+    /** Whether the channel has a period and a half-width, which turn a {@link SensorValue} into a reading. */
+    public boolean takesValues() {
+        return closeRule.hasPeriod() && halfWidth().isPresent();
+    }
+
+    /** How many of the newest results the channel keeps for queries. Its retained events usually reach further back. */
+    public int keptResultsMax() {
+        return FusionLimits.keptResultsMax(sensors.size());
     }
 
     /** The same rules with another rule for closing rounds. */
@@ -98,9 +168,11 @@ public record ChannelRules(
         return new ChannelRules(unit, sensors, tau, limits, estimator, closeRule, round);
     }
 
-    /** How many rounds take readings at a time, counted from the lowest that is neither closed nor skipped. */
+    /** How many rounds can be open at a time. */
     public int openRoundsMax() {
-        return FusionLimits.openRoundsMax(sensors.size());
+        return closeRule.hasPeriod()
+                ? FusionLimits.openPeriodsMax(sensors.size())
+                : FusionLimits.openRoundsMax(sensors.size());
     }
 
     /** The number of sensors and tau, for {@link org.kingcobra.fusion.BrooksIyengar}. */
@@ -109,38 +181,56 @@ public record ChannelRules(
     }
 
     /**
-     * The conditions that close a round automatically. The channel's owner can always close it.
+     * When rounds close. Round r begins r periods after 1970 in agreed time, so sensors share no counter. Rounds close in
+     * ascending order: when every sensor has reported, or else when the grace has passed. A round without a reading has no result.
      *
-     * @param whenComplete whether it closes as soon as every sensor has reported
-     * @param deadlineMicros agreed time after the report of the (tau + 1)-th sensor, so faulty sensors alone cannot
-     *     start it; at most 7 days, or 0 for no deadline. Earlier open rounds close with it
+     * @param period whole milliseconds, up to 7 days; zero only for {@link #BY_OWNER}
+     * @param grace how long a round takes readings after its end, up to 7 days
      */
-    public record CloseRule(boolean whenComplete, long deadlineMicros) {
-        /** Only the owner closes rounds. */
-        public static final CloseRule BY_OWNER = new CloseRule(false, 0);
-
-        /** A round closes when every sensor has reported, without a deadline. */
-        public static final CloseRule WHEN_COMPLETE = new CloseRule(true, 0);
+    public record CloseRule(Duration period, Duration grace) {
+        /** For recorded data: rounds are plain numbers, and the owner closes each of them. */
+        public static final CloseRule BY_OWNER = new CloseRule(Duration.ZERO, Duration.ZERO);
 
         /**
          * Checks the values.
          *
-         * @throws IllegalArgumentException unless the deadline is from 0 to 7 days
+         * @throws IllegalArgumentException if one is out of range, or there is a grace without a period
          */
         public CloseRule {
-            checkArgument(
-                    deadlineMicros >= 0 && deadlineMicros <= FusionLimits.DEADLINE_MICROS_MAX,
-                    "expected a deadline from 0 to 7 days, got %s us",
-                    deadlineMicros);
+            checkArgument(isLegal(period), "expected a period of whole milliseconds, up to 7 days, got %s", period);
+            checkArgument(isLegal(grace), "expected a grace of whole milliseconds, up to 7 days, got %s", grace);
+            checkArgument(!period.isZero() || grace.isZero(), "expected a period of at least a millisecond");
         }
 
-        /** A round closes when every sensor has reported, or at the deadline. */
-        public static CloseRule completeOrAfter(long deadlineMicros) {
-            return new CloseRule(true, deadlineMicros);
+        private static boolean isLegal(Duration span) {
+            return !span.isNegative()
+                    && span.compareTo(FusionLimits.SPAN_MAX) <= 0
+                    && span.equals(span.truncatedTo(ChronoUnit.MILLIS));
         }
 
-        boolean hasDeadline() {
-            return deadlineMicros > 0;
+        /** A round in each period, with a grace of five seconds. */
+        public static CloseRule every(Duration period) {
+            return new CloseRule(period, Duration.ofSeconds(5));
+        }
+
+        /** Whether rounds follow the time. The methods that convert rounds and times need that. */
+        public boolean hasPeriod() {
+            return !period.isZero();
+        }
+
+        /** The round that holds a moment. */
+        public long roundAt(Instant time) {
+            return Math.floorDiv(time.toEpochMilli(), period.toMillis());
+        }
+
+        /** The first moment of a round. */
+        public Instant startOf(long round) {
+            return Instant.ofEpochMilli(LongMath.saturatedMultiply(round, period.toMillis()));
+        }
+
+        /** The moment from which a round takes no reading. */
+        public Instant dueAt(long round) {
+            return startOf(round).plus(period).plus(grace);
         }
     }
 
@@ -200,12 +290,36 @@ public record ChannelRules(
     /**
      * A sensor of a channel.
      *
-     * @param id the key that signs its readings
+     * @param key the key that signs its readings
      * @param name a label for people, of 1 to 64 characters from {@code A-Z a-z 0-9 _. : -}
+     * @param bridged whether the key is that of a bridge, which may sign for many sensors. A bridge that signs for more than
+     *     tau sensors is trusted: it can choose the result, and get any sensor alarmed
      */
-    public record Sensor(ClientId id, String name) {
+    public record Sensor(ClientId key, String name, boolean bridged) {
+        private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra bridged sensor");
+
         public Sensor {
             LegalNames.check(name);
+        }
+
+        /** A sensor that signs with its own key. */
+        public Sensor(ClientId key, String name) {
+            this(key, name, /* bridged= */ false);
+        }
+
+        /**
+         * The subject of records and accusations: the sensor's own key, or a hash of its bridge's key and its name. So a
+         * faulty device does not get its bridge suspended.
+         */
+        public ClientId id() {
+            return bridged
+                    ? new ClientId(Digest.hasher()
+                            .addSized(DOMAIN)
+                            .add(key.key())
+                            .add(ByteString.copyFromUtf8(name))
+                            .digest()
+                            .bytes())
+                    : key;
         }
     }
 }

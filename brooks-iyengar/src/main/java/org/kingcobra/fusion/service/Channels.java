@@ -19,7 +19,7 @@ final class Channels {
         Channel channel = nextEpoch(create.channel(), create.rules(), call);
         state.channels.open(
                 channel.name(), channel, call, FusionStatus.TOO_MANY_CHANNELS, FusionStatus.NO_PLACE_FOR_A_CHANNEL);
-        state.skipToFirstRound(channel);
+        state.beginEpoch(channel, call.now());
         return channel.config();
     }
 
@@ -29,11 +29,18 @@ final class Channels {
      */
     FusionConfig reconfigure(ReconfigureChannel reconfigure, Invocation call) {
         Channel old = state.owned(reconfigure.channel(), call);
+        call.require(
+                old.rules()
+                        .closeRule()
+                        .period()
+                        .equals(reconfigure.rules().closeRule().period()),
+                FusionStatus.PERIOD_IS_FIXED,
+                "the period numbers the rounds: delete the channel, and create it again");
         Channel channel = nextEpoch(old.name(), reconfigure.rules(), call);
         state.dropOpenRounds(old, call);
         state.channels.replace(channel.name(), channel);
         state.channels.use(channel.name(), call);
-        state.skipToFirstRound(channel);
+        state.beginEpoch(channel, call.now());
         for (int sensor = 0; sensor < old.sensorCount(); sensor++) {
             SensorKey key = old.key(sensor);
             if (channel.indexOf(key.sensor()).isPresent()) {

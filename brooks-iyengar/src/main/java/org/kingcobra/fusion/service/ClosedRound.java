@@ -1,14 +1,16 @@
 package org.kingcobra.fusion.service;
 
+import java.time.Instant;
 import java.util.List;
 import org.kingcobra.fusion.FusionResult;
 
 /**
  * A closed round with its result.
  *
+ * @param time the start of its period, or the agreed time of its closing in a channel without a period
  * @param epoch the epoch of the configuration under which it was fused, which also maps indexes to sensors
  */
-public record ClosedRound(String channel, long round, long epoch, FusionResult result, Watch watch) {
+public record ClosedRound(String channel, long round, Instant time, long epoch, FusionResult result, Watch watch) {
     /**
      * The state of the sensors after the round, for the owner of the channel.
      *
@@ -30,6 +32,7 @@ public record ClosedRound(String channel, long round, long epoch, FusionResult r
                 ? new ClosedRound(
                         channel,
                         round,
+                        time,
                         epoch,
                         new FusionResult.Fused(
                                 fused.bounds(),

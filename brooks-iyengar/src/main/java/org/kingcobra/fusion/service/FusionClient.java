@@ -3,6 +3,7 @@ package org.kingcobra.fusion.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Answer;
@@ -20,15 +21,18 @@ import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannels;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionRequests.SensorFile;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 
 /**
  * One identity's access to the fusion service. Each method returns at once, and its future completes as that of
@@ -83,6 +87,11 @@ public final class FusionClient {
         return submit(config, List.of(reading));
     }
 
+    /** Submits values to a channel with a period and a half-width. The answer has a status for each, so check them. */
+    public CompletableFuture<Answer<List<FusionStatus>>> submit(String channel, List<SensorValue> values) {
+        return client.submit(new SubmitValues(channel, values));
+    }
+
     /**
      * Submits a reading, and signs to one receiver the reading of the sensor that counts in the group for that round.
      * This is an earlier one if the sensor has submitted one, also before a restart or from another device. So no
@@ -125,13 +134,23 @@ public final class FusionClient {
     }
 
     /**
-     * Closes rounds of a channel that this identity owns; the results come without their regions. If no round is open,
+     * Closes rounds of a channel without a period that this identity owns; the results come without their regions. If no round is open,
      * the command is refused with the gravest status.
      *
      * @param rounds 1 to {@link FusionRequests#ROUNDS_PER_COMMAND_MAX}
      */
     public CompletableFuture<Answer<List<RoundAnswer>>> close(String channel, List<Long> rounds) {
         return client.submit(new CloseRounds(channel, rounds));
+    }
+
+    /** The newest results, newest first, without their regions. */
+    public CompletableFuture<Answer<List<ClosedRound>>> latest(String channel, int count) {
+        return client.submit(new GetLatest(channel, count, Optional.empty()));
+    }
+
+    /** The health of all channels, in the order of their names. */
+    public CompletableFuture<Answer<List<ChannelSummary>>> summaries() {
+        return client.submit(new GetSummaries());
     }
 
     /** The results of distinct rounds, without their regions. */

@@ -1,5 +1,6 @@
 package org.kingcobra.fusion.service;
 
+import java.time.Duration;
 import org.kingcobra.bft.state.Leases;
 
 /** The limits of the service's state, and the costs of its commands. docs/reference/limits-and-costs.md gives the totals. */
@@ -23,16 +24,29 @@ final class FusionLimits {
 
     static final long ROUND_MAX = 1L << 62;
 
-    /** The longest deadline, a week. A round must end before its channel lapses. */
-    static final long DEADLINE_MICROS_MAX = 7 * DAY_MICROS;
+    /** The longest period, and the longest grace. A round must end before its channel lapses. */
+    static final Duration SPAN_MAX = Duration.ofDays(7);
 
-    /** The most readings in the open rounds of one channel. One command can close them all. */
+    /** A round takes readings this long before it begins, because agreed time may lag so far behind a correct clock. */
+    static final Duration CLOCK_LEAD = Duration.ofSeconds(5);
+
+    /** The most readings in the kept results of a channel, and in its open rounds if it has a period. */
+    static final int STORED_READINGS_PER_CHANNEL = 32_768;
+
+    static final int KEPT_RESULTS_MAX = 2_048;
+
+    /** The retained events of all channels together. */
+    static final int RETAINED_EVENTS = 100_000;
+
+    static final long RETAINED_BYTES = 64L << 20;
+
+    /** The most readings in the open rounds of a channel without a period. One command can close them all. */
     static final int OPEN_READINGS_PER_CHANNEL = 4_096;
 
     static final int OPEN_ROUNDS_MAX = 256;
 
-    /** One deadline begins no further round after this many sensors times rounds. That leaves work for accusations. */
-    static final int READINGS_CLOSED_PER_TIMER = 1_024;
+    /** A timer or a submission closes no further round after this many sensors times rounds. That leaves work for accusations. */
+    static final int READINGS_CLOSED_AT_ONCE = 1_024;
 
     /**
      * The other limits allow about 800 MB as the kit counts, and one client may hold half of the capacity. So no sensor is
@@ -70,7 +84,12 @@ final class FusionLimits {
      * fewer are kept.
      */
     static int keptResultsMax(int sensors) {
-        return 2 * openRoundsMax(sensors);
+        return Math.min(KEPT_RESULTS_MAX, STORED_READINGS_PER_CHANNEL / sensors);
+    }
+
+    /** How many rounds of a channel with a period can be open. They close a few at a time. */
+    static int openPeriodsMax(int sensors) {
+        return Math.min(OPEN_ROUNDS_MAX, STORED_READINGS_PER_CHANNEL / sensors);
     }
 
     /** The cost of creating and storing a configuration. */

@@ -19,6 +19,9 @@ public final class FusionRequests {
     /** The most readings of one submission, and rounds of one request. */
     public static final int ROUNDS_PER_COMMAND_MAX = FusionLimits.OPEN_ROUNDS_MAX;
 
+    /** The most values of one submission. */
+    public static final int VALUES_PER_COMMAND_MAX = 1_024;
+
     private FusionRequests() {}
 
     /** Creates a channel that the client owns. */
@@ -51,10 +54,29 @@ public final class FusionRequests {
         }
     }
 
+    /**
+     * Submits values that the client signs for, or that their sensors have signed. The answer has one status for each value,
+     * even if none counts. A repetition has no effect if the values have times.
+     */
+    public record SubmitValues(String channel, List<SensorValue> values) implements Command<List<FusionStatus>> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless they are 1 to {@link #VALUES_PER_COMMAND_MAX}
+         */
+        public SubmitValues {
+            checkArgument(
+                    !values.isEmpty() && values.size() <= VALUES_PER_COMMAND_MAX,
+                    "expected 1 to %s values, got %s",
+                    VALUES_PER_COMMAND_MAX,
+                    values.size());
+        }
+    }
+
     /** Accuses a sensor if it signed this reading to the client, while another one counts in the group. */
     public record ShowReading(SignedReading told) implements Command<Done> {}
 
-    /** Closes rounds of a channel of the client, and answers with their results without regions. */
+    /** Closes rounds of a channel of the client that has no period, and answers with their results without regions. */
     public record CloseRounds(String channel, List<Long> rounds) implements Command<List<RoundAnswer>> {
         public CloseRounds {
             checkCount(rounds, "rounds");
@@ -80,7 +102,29 @@ public final class FusionRequests {
         }
     }
 
-    /** Reads the reading of a sensor that counts in a round, under the rules with this digest. That answer never changes. */
+    /** Reads the newest kept results, or those before a round. They come newest first, and without their regions. */
+    public record GetLatest(String channel, int count, Optional<Long> before) implements Query<List<ClosedRound>> {
+        /**
+         * Checks the values.
+         *
+         * @throws IllegalArgumentException unless the count is from 1 to {@link #ROUNDS_PER_COMMAND_MAX}
+         */
+        public GetLatest {
+            checkArgument(
+                    count >= 1 && count <= ROUNDS_PER_COMMAND_MAX,
+                    "expected a count from 1 to %s, got %s",
+                    ROUNDS_PER_COMMAND_MAX,
+                    count);
+        }
+    }
+
+    /** Reads the health of all channels, in the order of their names. */
+    public record GetSummaries() implements Query<List<ChannelSummary>> {}
+
+    /**
+     * Reads the reading of a sensor that counts in a round, under the rules with this digest. That answer never changes. While
+     * the round is open, only the sensor itself gets it.
+     */
     public record GetReading(String channel, Digest rules, ClientId sensor, long round) implements Query<Reading> {}
 
     /** Reads the record of a sensor, and the newest evidence against it. */

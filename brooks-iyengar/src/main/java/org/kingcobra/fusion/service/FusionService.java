@@ -14,13 +14,16 @@ import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannels;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionState.RoundKey;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
 import org.kingcobra.fusion.service.Rounds.Deadline;
@@ -51,6 +54,7 @@ public final class FusionService {
 
     private FusionService(Definition service) {
         service.capacity(FusionLimits.CAPACITY_BYTES);
+        service.retainEvents(FusionLimits.RETAINED_EVENTS, FusionLimits.RETAINED_BYTES);
         service.temporaryRefusals(
                 FusionStatus.TOO_MANY_CHANNELS,
                 FusionStatus.NO_PLACE_FOR_A_CHANNEL,
@@ -64,22 +68,24 @@ public final class FusionService {
         service.command(ReconfigureChannel.class, channels::reconfigure);
         service.action(DeleteChannel.class, channels::delete);
         service.command(SubmitReadings.class, readings::submit);
+        service.command(SubmitValues.class, readings::submitValues);
         service.action(ShowReading.class, readings::show);
         service.command(
                 CloseRounds.class,
                 (close, call) ->
                         new Rounds(state, state.owned(close.channel(), call), call).closeByOwner(close.rounds()));
-        service.timer(
-                Deadline.class,
-                (due, call) -> new Rounds(state, state.channel(due.round().channel()), call).closeDue(due));
+        service.timer(Deadline.class, (due, call) -> new Rounds(state, state.channel(due.channel()), call).advance());
         service.query(GetChannel.class, queries::channel);
         service.query(GetRound.class, queries::round);
         service.query(GetRounds.class, queries::rounds);
-        service.query(GetReading.class, readings::counted);
+        service.query(GetReading.class, readings::read);
+        service.query(GetLatest.class, queries::latest);
+        service.query(GetSummaries.class, all -> state.summaries());
         service.query(GetEvidence.class, queries::evidence);
         service.query(GetChannels.class, all -> queries.channels());
         service.query(GetSensors.class, queries::sensors);
         service.event(ClosedRound.class);
+        service.event(AlarmRaised.class);
         service.event(ChannelRemoved.class);
     }
 
@@ -108,7 +114,7 @@ public final class FusionService {
         return state.book.evidence(new SensorKey(channel, sensor));
     }
 
-    /** How many rounds of a channel with this many sensors can be open together, from the first that is not closed. */
+    /** How many rounds of a channel with this many sensors and no period can be open together, from the first that is not closed. */
     public static int openRoundsMax(int sensors) {
         return FusionLimits.openRoundsMax(sensors);
     }

@@ -2,6 +2,7 @@ package org.kingcobra.fusion.service;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.fusion.FusionScratch;
@@ -22,24 +24,15 @@ final class FusionState {
     /** A sensor by its key, which stays the same when a reconfiguration moves its index. */
     record SensorKey(String channel, ClientId sensor) {}
 
-    /** A sensor, by index in its channel, in an open round. */
-    record ReadingKey(RoundKey round, int sensor) {}
-
     /**
      * The first reading of a sensor for an open round.
      *
      * @param counts whether it keeps the channel's limits; otherwise the round is fused without it
      */
-    record KeptReading(long lo, long hi, boolean counts) {}
+    record KeptReading(int sensor, long lo, long hi, boolean counts) {}
 
-    /**
-     * A round that has taken readings and is not closed.
-     *
-     * @param reported how many sensors have reported, faulty ones included
-     */
-    record OpenRound(int reported, Optional<TimerId> deadline) {
-        static final OpenRound NEW = new OpenRound(0, Optional.empty());
-    }
+    /** A round that has taken readings and is not closed. They are sorted by the index of their sensor. */
+    record OpenRound(List<KeptReading> readings) {}
 
     /**
      * The progress of a channel.
@@ -47,14 +40,15 @@ final class FusionState {
      * @param nextRound the lowest round that is neither closed nor skipped
      * @param keptRounds how many results of the channel are kept
      */
-    record Progress(long nextRound, int keptRounds) {
-        static final Progress NEW = new Progress(0, 0);
-    }
+    record Progress(long nextRound, int keptRounds, ChannelSummary summary) {}
 
     final Definition service;
     final LeasedMap<String, Channel> channels;
     final ServiceMap<RoundKey, OpenRound> rounds;
-    final ServiceMap<ReadingKey, KeptReading> readings;
+
+    /** The one timer of each channel that has a period and an open round. */
+    final ServiceMap<String, TimerId> deadlines;
+
     final ServiceMap<RoundKey, KeptRound> results;
     final EvidenceBook book;
     /** A workspace, which holds no state between two rounds. */
@@ -66,7 +60,7 @@ final class FusionState {
         this.service = service;
         progress = service.map("progress", String.class, Progress.class);
         rounds = service.map("open-rounds", RoundKey.class, OpenRound.class);
-        readings = service.map("open-readings", ReadingKey.class, KeptReading.class);
+        deadlines = service.map("deadlines", String.class, TimerId.class);
         results = service.map("results", RoundKey.class, KeptRound.class);
         book = new EvidenceBook(service);
         channels = service.leasedMap(
@@ -99,20 +93,19 @@ final class FusionState {
     }
 
     void dropOpenRounds(Channel channel, Invocation call) {
-        rounds.withPrefix(channel.name()).keys().forEach(round -> takeReadings(round, call));
+        rounds.withPrefix(channel.name()).clear();
+        deadlines.remove(channel.name()).ifPresent(call::cancel);
     }
 
-    /** Takes the readings out of an open round, by index of their sensor, and ends the round. */
-    NavigableMap<Integer, KeptReading> takeReadings(RoundKey key, Invocation call) {
-        NavigableMap<Integer, KeptReading> taken = new TreeMap<>();
-        readings.withPrefix(key)
-                .keys()
-                .forEach(reading ->
-                        taken.put(reading.sensor(), readings.remove(reading).orElseThrow()));
-        OpenRound round = rounds.remove(key).orElse(OpenRound.NEW);
-        check(taken.size() == round.reported(), "%s readings are kept of %s", taken.size(), round);
-        round.deadline().ifPresent(call::cancel);
-        return taken;
+    /** A copy of the readings of an open round, by the index of their sensor. */
+    NavigableMap<Integer, KeptReading> readings(RoundKey key) {
+        NavigableMap<Integer, KeptReading> bySensor = new TreeMap<>();
+        rounds.get(key).ifPresent(open -> open.readings().forEach(reading -> bySensor.put(reading.sensor(), reading)));
+        return bySensor;
+    }
+
+    List<ChannelSummary> summaries() {
+        return progress.values().map(Progress::summary).toList();
     }
 
     /** The lowest round of a channel that is neither closed nor skipped. */
@@ -120,48 +113,55 @@ final class FusionState {
         return progress.get(channel.name()).orElseThrow().nextRound();
     }
 
-    /** {@link FusionStatus#ACCEPTED} if the round takes readings and can be closed. */
-    FusionStatus statusOf(Channel channel, long round) {
-        long next = nextRound(channel);
-        if (round < next || results.contains(channel.round(round))) {
-            return FusionStatus.ROUND_CLOSED;
-        }
-        return round - next >= channel.rules().openRoundsMax()
-                ? FusionStatus.ROUND_TOO_FAR_AHEAD
-                : FusionStatus.ACCEPTED;
+    /** Whether the round was closed or skipped. */
+    boolean isClosed(Channel channel, long round) {
+        return round < nextRound(channel) || results.contains(channel.round(round));
     }
 
-    /** Permanently skips the rounds below the channel's first one. */
-    void skipToFirstRound(Channel channel) {
-        progress.update(
+    /** Notes new rules, and permanently skips the rounds below their first one. */
+    void beginEpoch(Channel channel, Instant now) {
+        Optional<Progress> old = progress.get(channel.name());
+        ChannelRules rules = channel.rules();
+        ChannelSummary summary = new ChannelSummary(
                 channel.name(),
-                Progress.NEW,
-                old -> new Progress(
-                        firstOpen(
-                                channel,
-                                Math.max(old.nextRound(), channel.rules().firstRound())),
-                        old.keptRounds()));
+                channel.config().owner(),
+                rules.closeRule(),
+                channel.sensorCount(),
+                rules.tau(),
+                now,
+                old.flatMap(before -> before.summary().lastFused()),
+                0);
+        long next = firstOpen(channel, Math.max(old.map(Progress::nextRound).orElse(0L), rules.firstRound()));
+        int kept = forgetOldest(channel, next, old.map(Progress::keptRounds).orElse(0));
+        progress.put(channel.name(), new Progress(next, kept, summary));
     }
 
     /** Keeps a result, and forgets the oldest beyond the limit. */
     void keepResult(Channel channel, KeptRound closed) {
         results.put(channel.round(closed.round().round()), closed);
         Progress old = progress.get(channel.name()).orElseThrow();
-        long next = firstOpen(channel, old.nextRound());
-        int kept = old.keptRounds() + 1;
-        int keptMax = FusionLimits.keptResultsMax(channel.sensorCount());
-        if (kept > keptMax) {
-            // A result above the first open round stays, or its round would be open again.
-            List<RoundKey> oldest = results.withPrefix(channel.name())
-                    .before(channel.round(next))
-                    .keys()
-                    .limit(kept - keptMax)
-                    .toList();
-            oldest.forEach(results::remove);
-            kept -= oldest.size();
+        long next = channel.rules().closeRule().hasPeriod()
+                ? closed.round().round() + 1
+                : firstOpen(channel, old.nextRound());
+        int kept = forgetOldest(channel, next, old.keptRounds() + 1);
+        progress.put(channel.name(), new Progress(next, kept, old.summary().after(closed.round())));
+    }
+
+    /** Returns how many results remain. One above the first open round stays, or its round would be open again. */
+    private int forgetOldest(Channel channel, long next, int kept) {
+        int keptMax = channel.rules().keptResultsMax();
+        if (kept <= keptMax) {
+            return kept;
         }
-        check(kept <= keptMax + FusionLimits.OPEN_ROUNDS_MAX, "%s results of %s are kept", kept, channel.name());
-        progress.put(channel.name(), new Progress(next, kept));
+        MapRange<RoundKey, KeptRound> closed =
+                results.withPrefix(channel.name()).before(channel.round(next));
+        List<RoundKey> oldest = closed.keys().limit(kept - keptMax).toList();
+        if (!oldest.isEmpty()) {
+            closed.upTo(oldest.get(oldest.size() - 1)).clear();
+        }
+        int left = kept - oldest.size();
+        check(left <= keptMax + FusionLimits.OPEN_ROUNDS_MAX, "%s results of %s are kept", left, channel.name());
+        return left;
     }
 
     private long firstOpen(Channel channel, long from) {

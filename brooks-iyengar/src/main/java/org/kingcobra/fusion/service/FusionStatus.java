@@ -28,7 +28,7 @@ public enum FusionStatus {
 
     // One reading, or one round to be closed, in ascending gravity.
     ROUND_CLOSED,
-    /** The round is beyond the {@link ChannelRules#openRoundsMax} rounds that take readings now. */
+    /** The round begins over five seconds after agreed time, or is beyond {@link ChannelRules#openRoundsMax}. */
     ROUND_TOO_FAR_AHEAD,
     /** The sensor has already submitted this interval. The repetition has no effect. */
     DUPLICATE,
@@ -39,7 +39,7 @@ public enum FusionStatus {
 
     // Queries.
     ROUND_STILL_OPEN,
-    /** The round's result is no longer kept, or a reconfiguration has skipped the round. */
+    /** The round's result is no longer kept, or the round was skipped: by new rules, or for lack of any reading. */
     ROUND_FORGOTTEN,
 
     // Readings that a sensor signed to a receiver.
@@ -52,7 +52,17 @@ public enum FusionStatus {
     NOTHING_TO_COMPARE,
     /** The signed reading equals the one that counts in the group. */
     READINGS_AGREE,
-    SIGNATURE_DOES_NOT_VERIFY;
+    SIGNATURE_DOES_NOT_VERIFY,
+
+    // Channels with a period.
+    /** The value has no signature, and the client does not sign for its sensor. */
+    NOT_THE_SENSORS_KEY,
+    /** The value names another unit than the channel's. Nothing is converted. */
+    OTHER_UNIT,
+    /** The channel lacks a period or a half-width: submit intervals for numbered rounds. */
+    TAKES_NO_VALUES,
+    /** Neither new rules nor the owner can change when the rounds of a channel end. */
+    PERIOD_IS_FIXED;
 
     /** Refuses a command, for its gravest reason, unless one of its readings or rounds has taken effect. */
     static void requireEffect(List<FusionStatus> outcomes) {

@@ -57,6 +57,6 @@ record KeptRound(ClosedRound round, int sensors, List<Counted> readings) {
                 round.watch(),
                 fused.estimate().estimator(),
                 scratch);
-        return new ClosedRound(round.channel(), round.round(), round.epoch(), result, round.watch());
+        return new ClosedRound(round.channel(), round.round(), round.time(), round.epoch(), result, round.watch());
     }
 }

@@ -7,6 +7,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
 import org.kingcobra.fusion.service.FusionRequests.GetSensors;
@@ -28,6 +29,7 @@ final class Queries {
 
     ClosedRound round(GetRound query) {
         Channel channel = state.channel(query.channel());
+        state.service.spend(FusionLimits.roundSteps(channel.sensorCount()));
         return kept(channel, query.round())
                 .orElseThrow(() -> new RefusedException(absent(channel, query.round())))
                 .whole(state.scratch);
@@ -40,6 +42,20 @@ final class Queries {
                         .map(kept -> new RoundAnswer(FusionStatus.ACCEPTED, Optional.of(kept.round())))
                         .orElseGet(() -> new RoundAnswer(absent(channel, round), Optional.empty())))
                 .toList();
+    }
+
+    List<ClosedRound> latest(GetLatest query) {
+        Channel channel = state.channel(query.channel());
+        List<ClosedRound> latest = state.results
+                .withPrefix(channel.name())
+                .before(channel.round(query.before().orElse(Long.MAX_VALUE)))
+                .reversed()
+                .values()
+                .limit(query.count())
+                .map(KeptRound::round)
+                .toList();
+        state.service.spend((long) latest.size() * FusionLimits.ANSWER_STEPS);
+        return latest;
     }
 
     SensorFile evidence(GetEvidence query) {
@@ -68,14 +84,11 @@ final class Queries {
 
     private Optional<KeptRound> kept(Channel channel, long round) {
         Optional<KeptRound> kept = state.results.get(channel.round(round));
-        state.service.spend(FusionLimits.LOOK_UP_STEPS
-                + kept.map(found -> FusionLimits.roundSteps(found.sensors())).orElse(0L));
+        state.service.spend(FusionLimits.LOOK_UP_STEPS + (kept.isPresent() ? (long) FusionLimits.ANSWER_STEPS : 0L));
         return kept;
     }
 
     private FusionStatus absent(Channel channel, long round) {
-        return state.statusOf(channel, round) == FusionStatus.ROUND_CLOSED
-                ? FusionStatus.ROUND_FORGOTTEN
-                : FusionStatus.ROUND_STILL_OPEN;
+        return state.isClosed(channel, round) ? FusionStatus.ROUND_FORGOTTEN : FusionStatus.ROUND_STILL_OPEN;
     }
 }

@@ -1,17 +1,22 @@
 package org.kingcobra.fusion.service;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionState.KeptReading;
-import org.kingcobra.fusion.service.FusionState.ReadingKey;
 import org.kingcobra.fusion.service.FusionState.RoundKey;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
@@ -44,37 +49,73 @@ final class Readings {
         Rounds rounds = new Rounds(state, channel, call);
         List<FusionStatus> statuses = new ArrayList<>();
         for (Reading reading : submission.readings()) {
-            statuses.add(receive(channel, sensor, reading, rounds));
+            statuses.add(rounds.receive(sensor, reading));
         }
         FusionStatus.requireEffect(statuses);
-        state.channels.use(channel.name(), call);
-        rounds.closeComplete();
+        rounds.store();
         return statuses;
     }
 
-    private FusionStatus receive(Channel channel, int sensor, Reading reading, Rounds rounds) {
-        FusionStatus open = state.statusOf(channel, reading.round());
-        if (open != FusionStatus.ACCEPTED) {
-            return open;
+    /** Tests each value for UNKNOWN_SENSOR, its signer and OTHER_UNIT, and then as a reading. */
+    List<FusionStatus> submitValues(SubmitValues submission, Invocation call) {
+        Channel channel = state.channel(submission.channel());
+        call.require(channel.rules().takesValues(), FusionStatus.TAKES_NO_VALUES);
+        state.service.spend((long) submission.values().size() * FusionLimits.LOOK_UP_STEPS);
+        Rounds rounds = new Rounds(state, channel, call);
+        List<FusionStatus> statuses = new ArrayList<>();
+        for (SensorValue value : submission.values()) {
+            statuses.add(receive(channel, value, rounds, call));
         }
-        ReadingKey key = new ReadingKey(channel.round(reading.round()), sensor);
-        boolean counts =
-                channel.rules().limits().violation(reading.lo(), reading.hi()).isEmpty();
-        KeptReading kept = new KeptReading(reading.lo(), reading.hi(), counts);
-        Optional<KeptReading> earlier = state.readings.get(key);
-        if (earlier.isPresent()) {
-            return earlier.get().equals(kept) ? FusionStatus.DUPLICATE : FusionStatus.FIRST_READING_STANDS;
+        rounds.store();
+        return statuses;
+    }
+
+    private FusionStatus receive(Channel channel, SensorValue value, Rounds rounds, Invocation call) {
+        OptionalInt sensor = channel.indexOf(value.sensor());
+        if (sensor.isEmpty()) {
+            return FusionStatus.UNKNOWN_SENSOR;
         }
-        state.readings.put(key, kept);
-        rounds.reported(key.round());
-        return counts ? FusionStatus.ACCEPTED : FusionStatus.BEYOND_THE_LIMITS;
+        ClientId key = channel.config().sensor(sensor.getAsInt()).key();
+        if (!key.equals(call.client())) {
+            if (value.signature().isEmpty()) {
+                return FusionStatus.NOT_THE_SENSORS_KEY;
+            }
+            ByteString text = value.signedText(groupForSignature(call), channel.config());
+            if (!Ed25519.fastest().verify(key, text, value.signature().get())) {
+                return FusionStatus.SIGNATURE_DOES_NOT_VERIFY;
+            }
+        }
+        ChannelRules rules = channel.rules();
+        if (!value.unit().map(rules.unit().name()::equals).orElse(true)) {
+            return FusionStatus.OTHER_UNIT;
+        }
+        long round = rules.closeRule().roundAt(value.time().orElseGet(call::now));
+        long middle = rules.unit().units(value.value());
+        long half = rules.limits().maxWidth() / 2;
+        return rounds.receive(sensor.getAsInt(), new Reading(round, middle - half, middle + half));
+    }
+
+    /** The group's id, at the cost of checking one signature. */
+    private Digest groupForSignature(Invocation call) {
+        state.service.spend(FusionLimits.SIGNATURE_STEPS
+                + call.ordered().origin().envelope().size() / BYTES_PER_STEP);
+        // The envelope only names the group, so that of another service's command or of a clock reading serves too.
+        return OfflineVerifier.groupOf(call.ordered());
+    }
+
+    /** A sensor that could read an open round could copy it, and would never miss. */
+    Reading read(GetReading query, Requester reader) {
+        RefusedException.unless(
+                reader.client().equals(query.sensor()) || state.isClosed(state.channel(query.channel()), query.round()),
+                FusionStatus.ROUND_STILL_OPEN);
+        return counted(query);
     }
 
     /**
      * The reading that counts or counted, as long as its round or the result is kept. Tests UNKNOWN_CHANNEL, UNKNOWN_SENSOR,
      * SIGNED_UNDER_OTHER_RULES and NOTHING_TO_COMPARE.
      */
-    Reading counted(GetReading query) {
+    private Reading counted(GetReading query) {
         state.service.spend(FusionLimits.LOOK_UP_STEPS);
         Channel channel = state.channel(query.channel());
         int sensor = channel.requireSensor(query.sensor());
@@ -84,8 +125,7 @@ final class Readings {
                 .get(key)
                 .filter(kept -> kept.round().epoch() == channel.config().epoch())
                 .flatMap(kept -> kept.reading(sensor))
-                .or(() -> state.readings
-                        .get(new ReadingKey(key, sensor))
+                .or(() -> Optional.ofNullable(state.readings(key).get(sensor))
                         .filter(KeptReading::counts)
                         .map(reading -> new Reading(key.round(), reading.lo(), reading.hi())))
                 .orElseThrow(() -> new RefusedException(FusionStatus.NOTHING_TO_COMPARE));
@@ -97,13 +137,10 @@ final class Readings {
         long round = shown.reading().round();
         call.require(shown.receiver().equals(call.client()), FusionStatus.SIGNED_TO_SOMEBODY_ELSE);
         Reading ordered = counted(new GetReading(shown.channel(), shown.rules(), shown.sensor(), round));
-        call.require(!ordered.equals(shown.reading()), FusionStatus.READINGS_AGREE);
-        state.service.spend(FusionLimits.SIGNATURE_STEPS
-                + call.ordered().origin().envelope().size() / BYTES_PER_STEP);
-        // The envelope only names the group, so that of another service's command or of a clock reading serves too.
+        // The signature comes first. Otherwise anybody could test guesses of a reading in an open round.
         call.require(
-                shown.isSigned(OfflineVerifier.groupOf(call.ordered()), Ed25519.fastest()),
-                FusionStatus.SIGNATURE_DOES_NOT_VERIFY);
+                shown.isSigned(groupForSignature(call), Ed25519.fastest()), FusionStatus.SIGNATURE_DOES_NOT_VERIFY);
+        call.require(!ordered.equals(shown.reading()), FusionStatus.READINGS_AGREE);
         SensorKey key = new SensorKey(shown.channel(), shown.sensor());
         state.book.setRecord(key, state.book.record(key).plus(Counts.EQUIVOCATED));
         EquivocationProof proof = new EquivocationProof(shown, ordered.lo(), ordered.hi());

@@ -2,16 +2,18 @@ package org.kingcobra.fusion.service;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
@@ -24,12 +26,8 @@ import org.kingcobra.fusion.service.KeptRound.Counted;
  * The rounds of one channel within one command or timer. They close on the owner's command, when complete, or when due.
  */
 final class Rounds {
-    /**
-     * The timer of a round.
-     *
-     * @param beganMicros agreed time; 0 if the group did not know the time yet
-     */
-    record Deadline(RoundKey round, long beganMicros) {}
+    /** The timer of a channel's lowest open round. */
+    record Deadline(String channel) {}
 
     /** The cost of a round beside its readings, in readings. */
     private static final int ROUND_WORTH = 8;
@@ -37,48 +35,95 @@ final class Rounds {
     private final FusionState state;
     private final Channel channel;
     private final Invocation call;
-    private final Set<Long> complete = new TreeSet<>();
+    private final CloseRule rule;
+
+    /** The open rounds that this command has read, so that it reads and writes each only once. */
+    private final Map<Long, NavigableMap<Integer, KeptReading>> loaded = new TreeMap<>();
+
+    private final Set<Long> changed = new TreeSet<>();
+
+    /** How many rounds are open; empty until a reading would open another. */
+    private OptionalInt openCount = OptionalInt.empty();
+
     private Optional<SensorStatistics> statistics = Optional.empty();
 
     Rounds(FusionState state, Channel channel, Invocation call) {
         this.state = state;
         this.channel = channel;
         this.call = call;
+        this.rule = channel.rules().closeRule();
     }
 
-    /** Counts one more sensor that has reported. More than tau of them start the deadline. */
-    void reported(RoundKey key) {
-        OpenRound old = state.rounds.getOrDefault(key, OpenRound.NEW);
-        int reported = old.reported() + 1;
-        check(reported <= channel.sensorCount(), "%s sensors of %s", reported, channel.sensorCount());
-        CloseRule rule = channel.rules().closeRule();
-        if (rule.hasDeadline() && reported == channel.rules().tau() + 1) {
-            startDeadline(key, reported, rule.deadlineMicros());
-        } else {
-            state.rounds.put(key, new OpenRound(reported, old.deadline()));
+    /** {@link FusionStatus#ACCEPTED} if the round takes readings. */
+    private FusionStatus statusOf(long round) {
+        if (state.isClosed(channel, round) || (rule.hasPeriod() && isDue(round))) {
+            return FusionStatus.ROUND_CLOSED;
         }
-        if (rule.whenComplete() && reported == channel.sensorCount()) {
-            complete.add(key.round());
+        boolean isAhead = rule.hasPeriod()
+                ? round > rule.roundAt(call.now().plus(FusionLimits.CLOCK_LEAD))
+                : round - state.nextRound(channel) >= channel.rules().openRoundsMax();
+        return isAhead ? FusionStatus.ROUND_TOO_FAR_AHEAD : FusionStatus.ACCEPTED;
+    }
+
+    private boolean isDue(long round) {
+        return !call.now().isBefore(rule.dueAt(round));
+    }
+
+    /** Takes a sensor's first reading for a round. {@link #store} must follow. */
+    FusionStatus receive(int sensor, Reading reading) {
+        NavigableMap<Integer, KeptReading> readings = loaded.get(reading.round());
+        if (readings == null) {
+            FusionStatus status = statusOf(reading.round());
+            if (status != FusionStatus.ACCEPTED) {
+                return status;
+            }
+            readings = state.readings(channel.round(reading.round()));
+            if (readings.isEmpty() && rule.hasPeriod() && !admitsAnotherRound()) {
+                return FusionStatus.ROUND_TOO_FAR_AHEAD;
+            }
+            loaded.put(reading.round(), readings);
         }
+        boolean counts =
+                channel.rules().limits().violation(reading.lo(), reading.hi()).isEmpty();
+        KeptReading kept = new KeptReading(sensor, reading.lo(), reading.hi(), counts);
+        KeptReading earlier = readings.putIfAbsent(sensor, kept);
+        if (earlier != null) {
+            return earlier.equals(kept) ? FusionStatus.DUPLICATE : FusionStatus.FIRST_READING_STANDS;
+        }
+        changed.add(reading.round());
+        return counts ? FusionStatus.ACCEPTED : FusionStatus.BEYOND_THE_LIMITS;
     }
 
-    private void startDeadline(RoundKey key, int reported, long delayMicros) {
-        TimerId timer = call.after(Duration.of(delayMicros, ChronoUnit.MICROS), new Deadline(key, call.nowMicros()));
-        state.rounds.put(key, new OpenRound(reported, Optional.of(timer)));
+    /** The rules leave room for all rounds that take readings, so only overdue rounds can exhaust it. */
+    private boolean admitsAnotherRound() {
+        openCount = OptionalInt.of(1
+                + openCount.orElseGet(
+                        () -> state.rounds.withPrefix(channel.name()).size()));
+        return openCount.getAsInt() <= channel.rules().openRoundsMax();
     }
 
-    /** Closes the rounds that {@link #reported} has completed, lowest first. */
-    void closeComplete() {
-        complete.forEach(this::close);
-        end();
+    /** Stores the received readings, and closes the rounds that need wait no longer. */
+    void store() {
+        loaded.forEach((round, readings) -> {
+            if (changed.contains(round)) {
+                state.rounds.put(channel.round(round), new OpenRound(List.copyOf(readings.values())));
+            }
+        });
+        if (!changed.isEmpty()) {
+            state.channels.use(channel.name(), call);
+            if (rule.hasPeriod()) {
+                advance();
+            }
+        }
     }
 
     /** Closes those of the rounds that are open, in the order given. */
     List<RoundAnswer> closeByOwner(List<Long> rounds) {
+        call.require(!rule.hasPeriod(), FusionStatus.PERIOD_IS_FIXED, "the rounds of this channel close by themselves");
         state.service.spend((long) rounds.size() * FusionLimits.LOOK_UP_STEPS);
         List<RoundAnswer> answers = new ArrayList<>();
         for (long round : rounds) {
-            FusionStatus status = state.statusOf(channel, round);
+            FusionStatus status = statusOf(round);
             answers.add(new RoundAnswer(
                     status, status == FusionStatus.ACCEPTED ? Optional.of(close(round)) : Optional.empty()));
         }
@@ -89,32 +134,38 @@ final class Rounds {
     }
 
     /**
-     * Closes the open rounds up to the one that is due, lowest first. Rounds beyond the limit wait for the next clock reading.
-     * A deadline that began before the group knew the time begins now.
+     * Closes the lowest open round while it is complete or due, and sets the timer for the next. Only rounds with readings
+     * exist, so an outage of any length costs nothing. Rounds beyond the limit wait for the next clock reading.
      */
-    void closeDue(Deadline due) {
-        RoundKey key = due.round();
-        if (due.beganMicros() > 0) {
-            for (int spent = 0;
-                    spent < FusionLimits.READINGS_CLOSED_PER_TIMER && state.nextRound(channel) <= key.round();
-                    spent += ROUND_WORTH + channel.sensorCount()) {
-                close(state.nextRound(channel));
+    void advance() {
+        state.deadlines.remove(channel.name()).ifPresent(call::cancel);
+        MapRange<RoundKey, OpenRound> open =
+                state.rounds.withPrefix(channel.name()).from(channel.round(state.nextRound(channel)));
+        int spent = 0;
+        for (var lowest = open.first(); lowest.isPresent(); lowest = open.first()) {
+            long round = lowest.get().getKey().round();
+            boolean isReady = isDue(round) || lowest.get().getValue().readings().size() == channel.sensorCount();
+            if (!isReady || spent >= FusionLimits.READINGS_CLOSED_AT_ONCE) {
+                state.deadlines.put(
+                        channel.name(),
+                        call.at(isReady ? call.now() : rule.dueAt(round), new Deadline(channel.name())));
+                break;
             }
-            end();
+            close(round);
+            spent += ROUND_WORTH + channel.sensorCount();
         }
-        long delayMicros =
-                due.beganMicros() > 0 ? 0 : channel.rules().closeRule().deadlineMicros();
-        state.rounds.get(key).ifPresent(open -> startDeadline(key, open.reported(), delayMicros));
+        end();
     }
 
     /** Fuses an open round, even one without readings. Returns its result without regions. */
     private ClosedRound close(long round) {
-        check(state.statusOf(channel, round) == FusionStatus.ACCEPTED, "%s is not open", channel.round(round));
+        check(!state.isClosed(channel, round), "%s is not open", channel.round(round));
         state.service.spend(FusionLimits.roundSteps(channel.sensorCount()));
         if (statistics.isEmpty()) {
             statistics = Optional.of(new SensorStatistics(state, channel));
         }
-        NavigableMap<Integer, KeptReading> readings = state.takeReadings(channel.round(round), call);
+        NavigableMap<Integer, KeptReading> readings = state.readings(channel.round(round));
+        state.rounds.remove(channel.round(round));
         List<Counted> counted = readings.entrySet().stream()
                 .filter(entry -> entry.getValue().counts())
                 .map(entry -> new Counted(
@@ -123,11 +174,23 @@ final class Rounds {
         ClosedRound.Watch watch = statistics.get().observe(round, readings);
         FusionResult result = KeptRound.fuse(
                 channel.rules().parameters(), counted, watch, channel.rules().estimator(), state.scratch);
+        Instant time = rule.hasPeriod() ? rule.startOf(round) : call.now();
         ClosedRound closed =
-                new ClosedRound(channel.name(), round, channel.config().epoch(), result, watch);
+                new ClosedRound(channel.name(), round, time, channel.config().epoch(), result, watch);
         KeptRound kept = new KeptRound(closed.withoutRegions(), channel.sensorCount(), counted);
         state.keepResult(channel, kept);
         call.publish(channel.name(), closed);
+        List<String> raised = statistics.get().accusedIn(round);
+        if (!raised.isEmpty()) {
+            call.publish(
+                    channel.name(),
+                    new AlarmRaised(
+                            channel.name(),
+                            round,
+                            time,
+                            raised,
+                            ContractScore.premise(channel.rules().tau())));
+        }
         return kept.round();
     }
 

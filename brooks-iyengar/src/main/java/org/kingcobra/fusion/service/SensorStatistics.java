@@ -79,6 +79,14 @@ final class SensorStatistics {
                 isTauExceeded || agreement == Outcome.NO_QUORUM);
     }
 
+    /** The names of the sensors whose alarms began in an observed round, and accuse them. */
+    List<String> accusedIn(long round) {
+        return accused.stream()
+                .filter(alarm -> alarm.getValue().round() == round)
+                .map(alarm -> channel.config().sensor(alarm.getKey()).name())
+                .toList();
+    }
+
     /** Fuses the reported readings into the scratch. They are too few unless there are more than 2 tau. */
     private Outcome fuseReported(int reported, Collection<KeptReading> readings) {
         int tau = channel.rules().tau();

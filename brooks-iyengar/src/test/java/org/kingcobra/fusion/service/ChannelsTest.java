@@ -13,6 +13,7 @@ import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -132,13 +133,14 @@ class ChannelsTest {
     void onlyTheOwnerDeletesAndNothingIsLeft() {
         rig.harness.advanceTo(DAY_MICROS);
         var before = contents();
-        ChannelRules rules = rules(3, 1).with(new CloseRule(true, 1_000));
+        long first = DAY_MICROS / 1_000_000;
+        ChannelRules rules = rules(3, 1).with(CloseRule.every(Duration.ofSeconds(1)));
         FusionConfig config = configOf(create(ROOM, rules));
         rig.useConfig(config);
         for (long round = 0; round < 5; round++) {
-            rig.submitAll(round, new long[] {1, 2}, new long[] {1, 2}, new long[] {5, 6});
+            rig.submitAll(first + round, new long[] {1, 2}, new long[] {1, 2}, new long[] {5, 6});
         }
-        rig.submitAll(5, new long[] {1, 2}, new long[] {1, 2});
+        rig.submitAll(first + 5, new long[] {1, 2}, new long[] {1, 2});
         assertEquals(1, rig.evidence(3).size());
         assertTrue(rig.execute(STRANGER, new DeleteChannel(ROOM)).is(FusionStatus.NOT_THE_OWNER));
         assertTrue(rig.execute(OWNER, new DeleteChannel("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
@@ -147,11 +149,12 @@ class ChannelsTest {
         rig.harness.advanceTo(2 * DAY_MICROS);
     }
 
-    /** Every collection of the service, but for the numbers of the last epoch and timer, which are never used again. */
+    /** Every collection of the service, but for its retained events and the numbers of the last epoch and timer, which are never used again. */
     private java.util.SortedMap<String, List<Page>> contents() {
         var contents = rig.harness.snapshot().byCollection();
         contents.keySet()
                 .removeIf(name -> !name.startsWith(FusionService.NAME + "/")
+                        || name.contains("/$event")
                         || name.endsWith("/$id")
                         || name.endsWith("/$timer"));
         return contents;
@@ -234,10 +237,13 @@ class ChannelsTest {
     }
 
     @Test
-    void deadlinesAreBounded() {
-        assertIllegal("a deadline", () -> rules(4, 1).with(new CloseRule(true, -1)));
-        assertIllegal(
-                "a deadline", () -> rules(4, 1).with(CloseRule.completeOrAfter(FusionLimits.DEADLINE_MICROS_MAX + 1)));
+    void periodsAreBounded() {
+        for (Duration period :
+                List.of(Duration.ofMillis(-1), Duration.ZERO, Duration.ofNanos(1_500_000), Duration.ofDays(8))) {
+            assertIllegal("a period", () -> CloseRule.every(period));
+        }
+        assertIllegal("a grace", () -> new CloseRule(Duration.ofDays(1), Duration.ofDays(8)));
+        assertIllegal("a longer period", () -> rules(4, 1).with(CloseRule.every(Duration.ofMillis(10))));
     }
 
     @Test

@@ -10,6 +10,7 @@ import static org.kingcobra.fusion.service.FusionRig.interval;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -151,11 +152,11 @@ class FailStatesTest {
 
     @Test
     void aReconfigurationStopsTheDeadlinesOfTheOldEpoch() {
-        FusionRig rig = FusionRig.of(rules(1, 0).with(new CloseRule(false, 10)));
-        rig.harness.advanceTo(1_000);
-        rig.submit(1, 0, 1, 2);
-        rig.reconfigure(rules(1, 0));
-        rig.harness.advanceTo(2_000);
+        ChannelRules rules = rules(2, 0).with(CloseRule.every(Duration.ofSeconds(1)));
+        FusionRig rig = FusionRig.of(rules);
+        assertAccepted(rig.submit(1, 0, 1, 2));
+        rig.reconfigure(rules);
+        rig.harness.advance(Duration.ofMinutes(1));
         assertEquals(Optional.empty(), rig.service().round(ROOM, 0));
     }
 

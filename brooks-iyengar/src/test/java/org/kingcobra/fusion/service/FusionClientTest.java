@@ -10,6 +10,7 @@ import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,11 +104,11 @@ class FusionClientTest {
     /** The first reading completes its round, so the second receiver asks after the end. */
     @Test
     void inAClosedRoundASensorSignsWhatCountedOrNothing() {
-        ChannelRules rules = rules(1, 0).with(CloseRule.WHEN_COMPLETE);
+        ChannelRules rules = rules(1, 0).with(CloseRule.every(Duration.ofSeconds(1)));
         FusionConfig config = owner.create(ROOM, rules).join().value().orElseThrow();
         assertAgrees(OWNER, new Reading(0, 3, 9), sign(started(), OWNER, config, new Reading(0, 3, 9)));
         assertAgrees(STRANGER, new Reading(0, 3, 9), sign(started(), STRANGER, config, new Reading(0, 4, 10)));
-        owner.close(ROOM, List.of(1L)).join();
+        rig.harness.advance(Duration.ofMinutes(1));
         assertSignsNothing(FusionStatus.ROUND_CLOSED, config, new Reading(1, 3, 9));
     }
 

@@ -148,6 +148,7 @@ final class FusionRig {
     /** The rounds that were published so far. */
     List<ClosedRound> published() {
         return harness.events().stream()
+                .filter(event -> event.topic().startsWith(FusionService.topic("")))
                 .map(event -> RecordCodec.of(ClosedRound.class)
                         .tryDecode(event.payload())
                         .orElseThrow())

@@ -13,6 +13,7 @@ import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 import static org.kingcobra.fusion.service.FusionRig.statuses;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,7 +67,7 @@ class ReadingsTest {
 
     @Test
     void anotherIntervalWithinOneCommandIsRefusedTooEvenIfTheFirstCompletesTheRound() {
-        FusionRig complete = FusionRig.of(rules(1, 0).with(CloseRule.WHEN_COMPLETE));
+        FusionRig complete = FusionRig.of(rules(1, 0).with(CloseRule.every(Duration.ofSeconds(1))));
         Reply reply = complete.submit(1, new Reading(0, 1, 2), new Reading(0, 1, 3));
         assertEquals(List.of(FusionStatus.ACCEPTED, FusionStatus.FIRST_READING_STANDS), statuses(reply));
         assertEquals(new Interval(1, 2), complete.fused(0).bounds());

@@ -151,7 +151,7 @@ class ReplayProperties {
         FusionRig rig = rig(scenario);
         run(rig, scenario.phases, 0);
         var state = rig.harness.snapshot().byCollection();
-        for (String collection : List.of("open-rounds", "open-readings", "$timers")) {
+        for (String collection : List.of("open-rounds", "deadlines", "$timers")) {
             assertEquals(List.of(), state.get(FusionService.NAME + "/" + collection), collection);
         }
     }

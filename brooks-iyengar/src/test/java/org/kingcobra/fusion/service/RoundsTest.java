@@ -15,6 +15,7 @@ import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -32,7 +33,6 @@ import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult.Estimate;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.FusionResult.NoQuorum;
-import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
@@ -42,7 +42,6 @@ import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 class RoundsTest {
-    private static final long SECOND_MICROS = 1_000_000;
 
     @Test
     void theFiveProcessorsFuseAsInTheWorkedExample() {
@@ -147,77 +146,12 @@ class RoundsTest {
 
     @Test
     void aRoundClosesByItselfWhenEverySensorHasReportedIncludingFaultyOnes() {
-        FusionRig rig = FusionRig.of(rules(3, 1).with(CloseRule.WHEN_COMPLETE));
+        FusionRig rig = FusionRig.of(rules(3, 1).with(CloseRule.every(Duration.ofSeconds(1))));
         rig.submit(1, 0, 1, 5);
         rig.submit(2, 0, 5, 1);
         assertEquals(Optional.empty(), rig.service().round(ROOM, 0));
         rig.submit(3, 0, 2, 6);
         assertEquals(new Interval(2, 5), rig.fused(0).bounds());
-    }
-
-    @Test
-    void aDeadlineRunsFromTheFirstReportThatFaultySensorsCannotHaveMadeAlone() {
-        FusionRig rig = FusionRig.of(rules(4, 1).with(CloseRule.completeOrAfter(SECOND_MICROS)));
-        rig.harness.advanceTo(100 * SECOND_MICROS);
-        rig.submit(1, 0, 1, 5);
-        rig.harness.advanceTo(200 * SECOND_MICROS);
-        assertEquals(Optional.empty(), rig.service().round(ROOM, 0));
-        rig.submit(2, 0, 1, 5);
-        rig.harness.advanceTo(201 * SECOND_MICROS - 1);
-        assertEquals(Optional.empty(), rig.service().round(ROOM, 0));
-        rig.submit(3, 0, 2, 6);
-        rig.harness.advanceTo(201 * SECOND_MICROS);
-        assertEquals(new Interval(2, 5), rig.fused(0).bounds());
-        assertEquals(1, rig.record(4).counts().omitted());
-    }
-
-    @Test
-    void aDeadlineThatBeganBeforeTheGroupKnewTheTimeBeginsWhenItDoes() {
-        FusionRig rig = FusionRig.of(rules(1, 0).with(new CloseRule(false, SECOND_MICROS)));
-        rig.submit(1, 0, 1, 5);
-        rig.harness.advanceTo(100 * SECOND_MICROS);
-        assertEquals(Optional.empty(), rig.service().round(ROOM, 0));
-        rig.harness.advanceTo(101 * SECOND_MICROS);
-        assertEquals(new Interval(1, 5), rig.fused(0).bounds());
-    }
-
-    @Test
-    void aDeadlineClosesEarlierRoundsThatNobodyReported() {
-        FusionRig rig = FusionRig.of(rules(1, 0).with(new CloseRule(false, SECOND_MICROS)));
-        rig.harness.advanceTo(SECOND_MICROS);
-        rig.submit(1, 3, 1, 5);
-        rig.harness.advanceTo(2 * SECOND_MICROS);
-        assertEquals(
-                new TooFewReadings(0, 1),
-                rig.service().round(ROOM, 0).orElseThrow().result());
-        assertEquals(
-                Outcome.FUSED,
-                rig.service().round(ROOM, 3).orElseThrow().result().outcome());
-        assertEquals(Optional.empty(), rig.service().round(ROOM, 4));
-    }
-
-    @Test
-    void roundsBeyondTheLimitOfOneDeadlineWaitForTheNextAdvance() {
-        int sensors = FusionLimits.SENSORS_PER_CHANNEL_MAX;
-        long last = FusionLimits.openRoundsMax(sensors) - 1L;
-        FusionRig rig = FusionRig.of(rules(sensors, 0).with(new CloseRule(false, SECOND_MICROS)));
-        rig.harness.advanceTo(SECOND_MICROS);
-        rig.submit(1, last, 1, 5);
-        for (long round = 0; round <= last; round++) {
-            assertEquals(Optional.empty(), rig.service().round(ROOM, round));
-            rig.harness.advanceTo(3 * SECOND_MICROS + round);
-            assertTrue(rig.service().round(ROOM, round).isPresent());
-        }
-    }
-
-    @Test
-    void aRoundClosedByItsOwnerDoesNotFallDueAgain() {
-        FusionRig rig = FusionRig.of(rules(1, 0).with(new CloseRule(false, SECOND_MICROS)));
-        rig.harness.advanceTo(SECOND_MICROS);
-        rig.submit(1, 0, 1, 5);
-        rig.close(0L);
-        rig.harness.advanceTo(9 * SECOND_MICROS);
-        assertEquals(Optional.empty(), rig.service().round(ROOM, 1));
     }
 
     @Test
@@ -299,7 +233,7 @@ class RoundsTest {
         int tau = (sensors - 1) / 2;
         FusionRig rig = FusionRig.of(rules(sensors, tau));
         int window = FusionLimits.openRoundsMax(sensors);
-        int windows = sensors == 16 ? 4 : 2;
+        int windows = sensors == 16 ? 10 : 2;
         for (int turn = 0; turn < windows; turn++) {
             Long[] rounds = LongStream.range((long) turn * window, (turn + 1L) * window)
                     .boxed()

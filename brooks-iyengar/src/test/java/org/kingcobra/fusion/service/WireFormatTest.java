@@ -9,7 +9,9 @@ import com.google.common.base.Splitter;
 import com.google.common.io.Resources;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -29,6 +31,7 @@ import org.kingcobra.fusion.service.FusionRequests.GetRounds;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 
 /**
  * The bytes of each command. A difference breaks every signed envelope and every proof that anybody has kept: change
@@ -47,6 +50,10 @@ class WireFormatTest {
                 "submit",
                 NamedRequest.payloadOf(
                         new SubmitReadings(config, List.of(new Reading(0, -27, 67), new Reading(300, 0, 32)))));
+        SensorValue value = SensorValue.of("S1", new BigDecimal("21.50"))
+                .at(Instant.ofEpochSecond(300))
+                .signedBy(sensor(1), ServiceHarness.groupId(), config);
+        commands.put("values", NamedRequest.payloadOf(new SubmitValues(ROOM, List.of(value))));
         commands.put("close", NamedRequest.payloadOf(new CloseRounds(ROOM, List.of(0L, 300L))));
         commands.put("get-channel", NamedRequest.payloadOf(new GetChannel(ROOM)));
         commands.put("get-rounds", NamedRequest.payloadOf(new GetRounds(ROOM, List.of(0L, 300L))));
@@ -87,7 +94,8 @@ class WireFormatTest {
                 "[ACCEPTED, UNKNOWN_CHANNEL, CHANNEL_EXISTS, NOT_THE_OWNER, TOO_MANY_CHANNELS, NO_PLACE_FOR_A_CHANNEL, "
                         + "UNKNOWN_SENSOR, SIGNED_UNDER_OTHER_RULES, ROUND_CLOSED, ROUND_TOO_FAR_AHEAD, DUPLICATE, "
                         + "BEYOND_THE_LIMITS, FIRST_READING_STANDS, ROUND_STILL_OPEN, ROUND_FORGOTTEN, "
-                        + "SIGNED_TO_SOMEBODY_ELSE, NOTHING_TO_COMPARE, READINGS_AGREE, SIGNATURE_DOES_NOT_VERIFY]",
+                        + "SIGNED_TO_SOMEBODY_ELSE, NOTHING_TO_COMPARE, READINGS_AGREE, SIGNATURE_DOES_NOT_VERIFY, "
+                        + "NOT_THE_SENSORS_KEY, OTHER_UNIT, TAKES_NO_VALUES, PERIOD_IS_FIXED]",
                 Arrays.toString(FusionStatus.values()));
     }
 }

@@ -8,6 +8,7 @@ import org.kingcobra.cli.client.ArbiterCommand;
 import org.kingcobra.cli.client.ClientCommand;
 import org.kingcobra.cli.client.GatewayCommand;
 import org.kingcobra.cli.client.VerifyCommand;
+import org.kingcobra.cli.console.ConsoleCommand;
 import org.kingcobra.cli.group.AuditCommand;
 import org.kingcobra.cli.group.BackupCommand;
 import org.kingcobra.cli.group.ConvictionsCommand;
@@ -29,6 +30,7 @@ public final class KingCobra {
                     InitCommand.class,
                     ReplicaCommand.class,
                     StatusCommand.class,
+                    ConsoleCommand.class,
                     ClientCommand.class,
                     GatewayCommand.class,
                     TrustCommand.class,

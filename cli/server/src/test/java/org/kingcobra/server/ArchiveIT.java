@@ -9,15 +9,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URI;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +32,11 @@ import org.kingcobra.cli.FreeHosts;
 class ArchiveIT {
     private static final int JARS_MAX = 40;
     private static final long BYTES_MAX = 31_000_000;
+    /** The MQTT client and its libraries have a budget of their own. */
+    private static final Pattern MQTT = Pattern.compile("(hivemq|dagger|javax.inject|jctools|reactive|rxjava)-.*");
+
+    private static final int MQTT_JARS_MAX = 6;
+    private static final long MQTT_BYTES_MAX = 4_200_000;
     private static final Pattern FOREIGN =
             Pattern.compile("(org/kingcobra/(bench|sim|planted|workload|demo|picture|mac/economy)"
                     + "|bftsmart|org/(jgrapht|ojalgo|openjdk|apache/parquet))/.*|.*\\.java");
@@ -63,9 +70,9 @@ class ArchiveIT {
     @Test
     void theArchiveIsSmallAndHasNoBenchmarkSimulatorOrAnalysis() throws IOException {
         List<Path> jars = MoreFiles.listFiles(folder.resolve("kingcobra/lib"));
-        long bytes = 0;
+
         for (Path jar : jars) {
-            bytes += Files.size(jar);
+
             try (ZipFile zip = new ZipFile(jar.toFile())) {
                 assertEquals(
                         Optional.empty(),
@@ -76,8 +83,17 @@ class ArchiveIT {
                         jar::toString);
             }
         }
-        assertTrue(jars.size() <= JARS_MAX, jars::toString);
-        assertTrue(bytes <= BYTES_MAX, bytes + " bytes");
+        Predicate<Path> isForMqtt = jar -> MQTT.matcher(jar.toFile().getName()).matches();
+        assertWithin(
+                JARS_MAX, BYTES_MAX, jars.stream().filter(isForMqtt.negate()).toList());
+        assertWithin(
+                MQTT_JARS_MAX, MQTT_BYTES_MAX, jars.stream().filter(isForMqtt).toList());
+    }
+
+    private static void assertWithin(int jarsMax, long bytesMax, List<Path> jars) {
+        long bytes = jars.stream().mapToLong(jar -> jar.toFile().length()).sum();
+        assertTrue(jars.size() <= jarsMax, jars::toString);
+        assertTrue(bytes <= bytesMax, bytes + " bytes");
     }
 
     @Test
@@ -92,7 +108,7 @@ class ArchiveIT {
     }
 
     @Test
-    void aReplicaOfTheArchiveServesClientsAndMetrics() throws IOException, InterruptedException {
+    void aReplicaOfTheArchiveServesClientsMetricsAndTheConsole() throws IOException, InterruptedException {
         List<String> hosts = Splitter.on(',').splitToList(FreeHosts.of(2));
         output(kingcobra("init --dir . --replicas 1 --hosts " + hosts.get(0)));
         Process replica = kingcobra("replica --config group.yaml --id 0 --monitor " + hosts.get(1))
@@ -103,14 +119,34 @@ class ArchiveIT {
             assertEquals(
                     "minted=3 to=alice coins=1-3\n",
                     output(kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
-            URL metrics = URI.create("http://" + hosts.get(1) + "/metrics").toURL();
-            try (InputStream body = metrics.openConnection(Proxy.NO_PROXY).getInputStream()) {
-                String scraped = new String(body.readAllBytes(), StandardCharsets.UTF_8);
-                assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
-            }
+            String scraped = get("http://" + hosts.get(1) + "/metrics");
+            assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
+            checkConsole();
         } finally {
             replica.destroy();
             replica.waitFor();
+        }
+    }
+
+    private void checkConsole() throws IOException, InterruptedException {
+        Process console = kingcobra("console --config group.yaml --port 0")
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try {
+            String url = String.valueOf(
+                            console.inputReader(StandardCharsets.UTF_8).readLine())
+                    .replaceFirst(".*(http\\S+).*", "$1");
+            Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> get(url).contains("<b>3</b><small>minted"));
+        } finally {
+            console.destroy();
+            console.waitFor();
+        }
+    }
+
+    private static String get(String url) throws IOException {
+        try (InputStream body =
+                URI.create(url).toURL().openConnection(Proxy.NO_PROXY).getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 }

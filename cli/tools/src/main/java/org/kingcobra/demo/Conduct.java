@@ -19,10 +19,10 @@ enum Conduct {
     DENIER(Matter.DENIAL),
     /** A sensor that reads too high. */
     BIASED(Verdict.FALSE_READINGS),
-    /** A buyer that disputes each trade with one honest seller, and appeals. The court has no such offence. */
-    RIVAL,
-    /** An arbiter that always votes against the truth. The court punishes no vote. */
-    FALSE_VOTER;
+    /** A buyer that disputes each trade with one honest seller, and appeals. */
+    RIVAL(Verdict.FALSE_CLAIMS),
+    /** An arbiter that always votes against the truth. */
+    FALSE_VOTER(Verdict.WRONG_VOTES);
 
     private final Optional<String> offence;
 

@@ -20,7 +20,7 @@ import org.kingcobra.court.client.Litigant;
 /** Runs the library's own programs of arbiters and parties. The demo adds only the arbiters' judgement. */
 final class CourtPrograms {
     /** A seller that is no cheat gives the price of a defect back. */
-    private static final Litigant.Policy CONCEDES_DEFECTS = new Litigant.Policy() {
+    static final Litigant.Policy CONCEDES_DEFECTS = new Litigant.Policy() {
         @Override
         public boolean concedes(CourtCase open) {
             return open.matter().reply().isPresent() && SquareNumberGoods.isClaimTrue(open.matter());

@@ -1,8 +1,7 @@
 package org.kingcobra.demo;
 
-import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultiset;
-import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,14 +12,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer;
-import org.kingcobra.bft.Standing;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
 import org.kingcobra.court.CourtStatus;
+import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
@@ -32,16 +31,16 @@ import org.kingcobra.request.TypeTerms;
 final class MarketAct {
     static final long PRICE = 10;
 
-    /** Twice as many as the lost disputes in a row that suspend a seller. */
-    static final int RIVAL_TRADES = 12;
+    /** Twice as many as the lost claims in a row that name a complainant. */
+    static final int RIVAL_TRADES = 24;
 
+    private static final int RIVAL_TRADES_PER_ROUND = 2;
     private static final TypeId TYPE = new TypeId(1);
     private static final String NAME = "squares";
     private static final Duration TIME_FRAME = Duration.ofMinutes(10);
     private static final Duration DISPUTE_WINDOW = Duration.ofMinutes(30);
     private static final int OUTAGE_FIRST_ROUND = 2;
     private static final int OUTAGE_LAST_ROUND = 7;
-    private static final int COINS_PER_WAGE = 10;
 
     /** @param number the number to square. No two orders have the same */
     private record Order(String buyer, String seller, long number) {}
@@ -54,9 +53,6 @@ final class MarketAct {
     private final CourtPrograms courtPrograms;
     private final List<String> honestBuyers;
     private final List<String> selling;
-
-    /** The coins that each buyer has set aside for orders. */
-    private final ListMultimap<String, CoinId> wallets = ArrayListMultimap.create();
 
     private final List<Verdict> decisions = new ArrayList<>();
     private final Multiset<String> refusedDisputes = HashMultiset.create();
@@ -73,6 +69,10 @@ final class MarketAct {
     }
 
     void open() {
+        long ordersEach = (long) population.rounds() * (selling.size() / honestBuyers.size() + 3);
+        ParticipantKeys.allDone(
+                honestBuyers,
+                buyer -> participants.mint(MoneyAct.BOND, 1 + (int) (ordersEach * PRICE / MoneyAct.BOND), buyer));
         TypeTerms terms = TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(DISPUTE_WINDOW));
         participants.client(ParticipantKeys.AUTHORITY).call(new DefineType(TYPE, NAME, Optional.empty(), terms));
         ParticipantKeys.allDone(
@@ -112,12 +112,12 @@ final class MarketAct {
     private List<Order> orders(int round) {
         List<Order> all = new ArrayList<>();
         for (String seller : selling) {
-            int turn = all.size() + round;
+            int turn = population.sellers().indexOf(seller) + round;
             String buyer = honestBuyers.get(turn % honestBuyers.size());
             boolean isDenied = population.conduct(seller) == Conduct.DENIER && buyer.equals(population.victim(seller));
             all.add(order(isDenied ? honestBuyers.get((turn + 1) % honestBuyers.size()) : buyer, seller));
         }
-        if (round <= RIVAL_TRADES) {
+        for (int i = 0; i < RIVAL_TRADES_PER_ROUND && round * RIVAL_TRADES_PER_ROUND <= RIVAL_TRADES; i++) {
             population.with(Conduct.RIVAL).forEach(rival -> all.add(order(rival, population.victim(rival))));
         }
         return all;
@@ -140,44 +140,21 @@ final class MarketAct {
                 "poor goods " + order.number);
     }
 
-    /** The market refuses orders to a suspended seller, which then gets no more. */
+    /** The market refuses orders to a seller that is suspended or has lost part of its bond. It then gets no more. */
     private List<Trade> place(List<Order> wanted) {
-        fillWallets(wanted);
+
         List<Answer<ServiceRequest>> answers = ParticipantKeys.together(wanted, this::send);
         List<Trade> placed = new ArrayList<>();
         for (int i = 0; i < wanted.size(); i++) {
             Order order = wanted.get(i);
             Answer<ServiceRequest> answer = answers.get(i);
-            if (answer.isDone() || !isSuspended(order.seller)) {
+            if (answer.isDone() || !answer.is(MarketStatus.PROVIDER_OUT_OF_SERVICE)) {
                 placed.add(new Trade(order, answer.orThrow().id()));
             } else {
                 selling.remove(order.seller);
             }
         }
         return placed;
-    }
-
-    private boolean isSuspended(String member) {
-        return participants
-                        .client(member)
-                        .call(new LookUpMember(participants.id(member)))
-                        .standing()
-                == Standing.SUSPENDED;
-    }
-
-    /** An order needs a coin of exactly the price. The mint pays wages in such coins. */
-    private void fillWallets(List<Order> wanted) {
-        Multiset<String> needs =
-                HashMultiset.create(wanted.stream().map(Order::buyer).toList());
-        List<String> paid = population.buyers().stream()
-                .filter(buyer -> wallets.get(buyer).size() < needs.count(buyer))
-                .toList();
-        List<CoinId> firsts = ParticipantKeys.allDone(paid, buyer -> participants.mint(PRICE, COINS_PER_WAGE, buyer));
-        for (int i = 0; i < paid.size(); i++) {
-            for (int coin = 0; coin < COINS_PER_WAGE; coin++) {
-                wallets.put(paid.get(i), new CoinId(firsts.get(i).serial() + coin));
-            }
-        }
     }
 
     private CompletableFuture<Answer<ServiceRequest>> send(Order order) {
@@ -187,7 +164,7 @@ final class MarketAct {
                         TYPE,
                         Optional.of(participants.id(order.seller)),
                         PRICE,
-                        List.of(wallets.get(order.buyer).remove(0)),
+                        List.of(),
                         0,
                         SquareNumberGoods.order(order.number),
                         Optional.empty()));
@@ -205,7 +182,6 @@ final class MarketAct {
                 refusedDisputes.add(trade.order.seller);
             } else {
                 cases.add(opened.orThrow());
-                wallets.removeAll(trade.order.buyer); // The ledger may take any of these coins for the fees.
             }
         }
         return cases;
@@ -225,9 +201,19 @@ final class MarketAct {
         return refusedDisputes.count(seller);
     }
 
-    /** How often a test has observed a seller that does not commit the test's offence. */
+    /** How often, at most, a test has observed a seller, an arbiter or a complainant that does not commit the test's offence. */
     long honestObservations() {
-        return honestObservations;
+        long ofRecords = 0;
+        for (String name : Iterables.concat(population.arbiters(), honestBuyers)) {
+            MemberRecord.TrackRecord track = participants
+                    .client(name)
+                    .call(new LookUpMember(participants.id(name)))
+                    .track();
+            int testsOfAVote = population.conduct(name) == Conduct.HONEST ? 2 : 1;
+            ofRecords +=
+                    testsOfAVote * (track.votesWith() + track.votesAgainst()) + track.claimsWon() + track.claimsLost();
+        }
+        return honestObservations + ofRecords;
     }
 
     /** Each rival's loss, apart from its bond and from the price of the goods that it got. */

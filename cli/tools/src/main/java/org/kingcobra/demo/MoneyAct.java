@@ -38,8 +38,8 @@ final class MoneyAct {
                 .with(Conduct.DOUBLE_SPENDER)
                 .forEach(spender ->
                         participants.mint(SLIP, SPENDER_COINS, spender).join().orThrow());
-        long fees = (long) MarketAct.RIVAL_TRADES
-                * (CourtRules.SEATS + population.arbiters().size());
+        long fees = MarketAct.RIVAL_TRADES
+                * (MarketAct.PRICE + CourtRules.SEATS + population.arbiters().size());
         ParticipantKeys.allDone(
                 population.members().stream()
                         .filter(member -> population.conduct(member) != Conduct.DOUBLE_SPENDER)

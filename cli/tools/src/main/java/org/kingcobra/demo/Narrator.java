@@ -116,7 +116,9 @@ final class Narrator {
         List<String> lines = new ArrayList<>(List.of(action));
         lines.add(against(member, convictions)
                 .findFirst()
-                .map(verdict -> line("%s is suspended in round %d. %s", member, Cloud.roundOf(verdict), named(verdict)))
+                .map(verdict -> line(
+                        "%s is %s in round %d. %s",
+                        member, verdict.suspends() ? "suspended" : "named", Cloud.roundOf(verdict), named(verdict)))
                 .orElseGet(() -> line("%s is not convicted by round %d.", member, population.rounds())));
         return new Chapter(title, lines);
     }
@@ -140,8 +142,9 @@ final class Narrator {
         long won = own.stream()
                 .filter(verdict -> verdict.outcome().orElseThrow().isForClaimant())
                 .count();
-        return Chapter.of(
+        return convicted(
                 "A rival disputes everything",
+                rival,
                 line("%s disputes all of its %d trades with the honest %s.", rival, own.size(), seller),
                 line(
                         "It wins %d of them, and ends %d poorer. %s",
@@ -150,11 +153,12 @@ final class Narrator {
 
     private Chapter falseVotes(String arbiter) {
         CloudReport.Cases cases = cases();
-        return Chapter.of(
+        return convicted(
                 "An arbiter is corrupt",
+                arbiter,
                 line("%s casts all of its %d votes against the truth.", arbiter, votes(List.of(arbiter))),
                 line(
-                        "The court punishes no vote, but outvotes it: %d of %d cases end wrongly.",
+                        "It is outvoted, and those votes earn no fee: %d of %d cases end wrongly.",
                         cases.wrong(), cases.decided()));
     }
 

@@ -24,7 +24,11 @@ public final class Population {
     static final int REPLICAS = 4;
 
     private static final int STORY_ROUNDS = 7;
-    private static final int STORY_TRADERS = 6;
+    private static final int STORY_SELLERS = 6;
+
+    /** An alarm for poor goods takes six honest ones. */
+    private static final int STORY_BUYERS = 8;
+
     private static final int STORY_SENSORS = 7;
 
     /**
@@ -73,7 +77,7 @@ public final class Population {
     public static Population story(long seed, Optional<SensorField> measured) {
         SensorField field = measured.orElseGet(() -> SensorField.simulated(seed, STORY_SENSORS));
         Population population = new Population(
-                seed, STORY_ROUNDS, Rates.STORY, field, new Sizes(STORY_TRADERS, STORY_TRADERS, CourtRules.SEATS));
+                seed, STORY_ROUNDS, Rates.STORY, field, new Sizes(STORY_BUYERS, STORY_SELLERS, CourtRules.SEATS));
         population.draw(population.buyers, Conduct.DOUBLE_SPENDER, 1);
         population.draw(population.buyers, Conduct.RIVAL, 1);
         population.draw(population.sellers, Conduct.CHEAT, 1);

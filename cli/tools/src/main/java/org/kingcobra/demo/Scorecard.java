@@ -7,6 +7,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.kingcobra.court.Verdict;
 
 /**
  * The comparison of the group's convictions with the true offenders.
@@ -81,6 +82,7 @@ public record Scorecard(List<Row> offences, long honestObservations) {
                     .ifPresent(offence ->
                             rows.add(row(offence, conduct.isProvable(), population.with(conduct), findings)));
         }
+        rows.add(row(Verdict.IDLE_SEATS, /* isProvable= */ false, List.of(), findings));
         rows.removeIf(row -> row.offenders() == 0 && row.wronged.isEmpty());
         return new Scorecard(List.copyOf(rows), honestObservations);
     }
@@ -104,6 +106,14 @@ public record Scorecard(List<Row> offences, long honestObservations) {
                 .sorted()
                 .toList();
         return new Row(offence, isProvable, List.copyOf(delays), List.copyOf(missed), wronged);
+    }
+
+    /** How many corrupt members are named for their own offence. A replica is no member. */
+    public int named() {
+        return offences.stream()
+                .filter(row -> !row.name.equals(FALSE_REPLIES))
+                .mapToInt(Row::caught)
+                .sum();
     }
 
     /** Convictions by proof of a member that has not committed the offence. */

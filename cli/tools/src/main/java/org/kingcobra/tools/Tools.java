@@ -2,7 +2,6 @@ package org.kingcobra.tools;
 
 import org.kingcobra.cli.CommandGroup;
 import org.kingcobra.cli.CommandRunner;
-import org.kingcobra.cli.console.ConsoleCommand;
 import org.kingcobra.cli.demo.DemoCommand;
 import org.kingcobra.cli.equilibrium.EquilibriumCommand;
 import org.kingcobra.cli.flow.ExportCommand;
@@ -15,10 +14,10 @@ import org.kingcobra.cli.legacy.ImportQueueCommand;
 import org.kingcobra.cli.merit.MeritCommand;
 import org.kingcobra.server.KingCobra;
 
-/** The server's commands, plus the console, the demo and the analysis tools. */
+/** The server's commands, plus the demo and the analysis tools. */
 public final class Tools {
     public static final CommandRunner COMMANDS = KingCobra.COMMANDS.with(
-            CommandGroup.of("See a group at work", ConsoleCommand.class, DemoCommand.class),
+            CommandGroup.of("See a group at work", DemoCommand.class),
             CommandGroup.of(
                     "Analyse data",
                     HistoryCommand.class,

@@ -26,7 +26,14 @@ class CloudIT {
         Population population = Population.story(3, Optional.empty());
         CloudReport onGroup = played(Cloud.onGroup(population, Optional.empty()), "--seed 3");
         assertEquals(
-                List.of("false replies 1", "double spend 1", "poor goods 1", "denial 2", "false readings 1"),
+                List.of(
+                        "false replies 1",
+                        "double spend 1",
+                        "poor goods 1",
+                        "denial 2",
+                        "false readings 1",
+                        "false claims 1",
+                        "wrong votes 1"),
                 onGroup.score().offences().stream()
                         .map(row -> row.name() + " " + row.caught())
                         .toList());
@@ -62,9 +69,9 @@ class CloudIT {
 
     @Test
     void aSmallCloudFindsItsOffendersDespiteHonestMistakes() {
-        CloudReport report = atScale(1, 64);
+        CloudReport report = atScale(1, 104); // None of its 25 honest buyers returns to a seller within a day.
         assertEquals(
-                List.of(5, 0L),
+                List.of(7, 0L),
                 List.of(
                         report.score().offences().size(),
                         report.score().offences().stream()

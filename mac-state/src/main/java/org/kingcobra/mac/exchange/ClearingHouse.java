@@ -5,8 +5,8 @@ import static org.kingcobra.bft.model.Invariants.check;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
@@ -15,10 +15,9 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
@@ -31,12 +30,12 @@ final class ClearingHouse {
     /** The payee of a resting bid's escrow. No signature verifies under this key. */
     private static final ClientId NOBODY = new ClientId(ByteString.copyFrom(new byte[ClientId.BYTES]));
 
-    private static final int ESCROW_STEPS = 512;
-    private static final int COIN_STEPS = 8;
+    /** Matching stops after bids with this many coins, so bids in small coins cannot make an ask too much work. */
+    private static final int COINS_MET_MAX = 4_096;
 
     private record Account(String symbol, ClientId owner) {}
 
-    /** A resting order as it was placed, and how many coins a bid has left in its escrow. */
+    /** A resting order as it was placed, and how many coins a bid has put into its escrow. */
     private record OpenOrder(LimitOrder placed, int coins, TimerId expiry) {
         EscrowId escrow() {
             return new EscrowId(StockExchange.TAG, Codec.LONG.encode(placed.id()));
@@ -45,14 +44,12 @@ final class ClearingHouse {
 
     private record Expiry(long order) {}
 
-    private final Definition service;
     private final OrderBook book;
     private final LeasedMap<Long, OpenOrder> open;
     private final ServiceMap<Account, Long> freeShares;
     private final long lifetimeMicros;
 
     ClearingHouse(Definition service, OrderBook book, Leases.Terms terms) {
-        this.service = service;
         this.book = book;
         open = service.leasedMap(
                 "open",
@@ -94,8 +91,7 @@ final class ClearingHouse {
     /** Returns the backing of an order that has left the book, and publishes the reason. */
     private void close(OpenOrder order, LimitOrder remainder, String reason, Invocation call) {
         if (remainder.buys()) {
-            charge(order.coins());
-            call.service(Ledger.class).refund(order.escrow()); // At the deadline the ledger has done so already.
+            call.call(new Money.Refund(order.escrow())); // At the deadline the ledger has done so already.
         } else {
             addShares(remainder.symbol(), remainder.owner(), remainder.quantity());
         }
@@ -108,29 +104,27 @@ final class ClearingHouse {
         call.cancel(order.expiry());
     }
 
-    private void charge(int coins) {
-        service.spend(ESCROW_STEPS + (long) COIN_STEPS * coins);
-    }
-
-    private static int cost(LimitOrder order) {
-        return Math.toIntExact(Math.multiplyExact(order.price(), order.quantity()));
-    }
-
     /** Clears one incoming order. A refusal undoes the whole command. */
     final class Taker implements OrderBook.Clearing {
         private final LimitOrder order;
         private final Invocation call;
-        private final Ledger ledger;
-        private List<CoinId> coins;
-        private LedgerStatus payment = LedgerStatus.DONE;
+        private final long tick;
+        private String refusal = "";
         private int ordersMet;
         private int coinsMet;
 
-        Taker(LimitOrder order, List<CoinId> coins, Invocation call) {
+        Taker(LimitOrder order, long tick, Invocation call) {
             this.order = order;
-            this.coins = coins;
+            this.tick = tick;
             this.call = call;
-            ledger = call.service(Ledger.class);
+        }
+
+        private long cost(LimitOrder part) {
+            return Math.multiplyExact(part.price() * part.quantity(), tick);
+        }
+
+        private String reference() {
+            return order.symbol() + " order " + order.id();
         }
 
         Placement place(TimeInForce timeInForce) {
@@ -152,7 +146,7 @@ final class ClearingHouse {
 
         @Override
         public boolean mayContinue() {
-            return ordersMet < StockExchange.MATCHES_MAX && coinsMet < StockExchange.ORDER_TICKS_MAX;
+            return ordersMet < StockExchange.MATCHES_MAX && coinsMet < COINS_MET_MAX;
         }
 
         @Override
@@ -161,19 +155,15 @@ final class ClearingHouse {
             if (hasExpired(maker)) {
                 return false;
             }
-            int cost = cost(fill);
             if (order.buys()) {
-                charge(cost);
-                ledger.pay(order.owner(), fill.owner(), coins.subList(0, cost), call.ordered())
-                        .orRefuse();
-                coins = coins.subList(cost, coins.size());
+                call.call(new Money.Pay(fill.owner(), cost(fill), reference()));
             } else {
-                charge(maker.coins());
-                payment = ledger.releasePart(maker.escrow(), order.owner(), cost, call.ordered());
-                if (!payment.isDone()) {
+                try {
+                    call.call(new Money.ReleasePart(maker.escrow(), order.owner(), cost(fill)));
+                } catch (RefusedException e) {
+                    refusal = e.status().name();
                     return false;
                 }
-                open.replace(fill.id(), new OpenOrder(maker.placed(), maker.coins() - cost, maker.expiry()));
             }
             count(maker);
             addShares(order.symbol(), (order.buys() ? order : fill).owner(), fill.quantity());
@@ -184,7 +174,7 @@ final class ClearingHouse {
         public void cancelled(LimitOrder resting) {
             OpenOrder maker = open.get(resting.id()).orElseThrow();
             count(maker);
-            String reason = resting.owner().equals(order.owner()) ? "self-trade" : payment.name();
+            String reason = resting.owner().equals(order.owner()) ? "self-trade" : refusal;
             close(maker, resting, hasExpired(maker) ? "expired" : reason, call);
         }
 
@@ -199,16 +189,19 @@ final class ClearingHouse {
         }
 
         private void rest(LimitOrder remainder) {
-            long micros =
-                    Math.min(lifetimeMicros, ledger.configuration().budget().escrowMicros());
-            TimerId expiry = call.after(Duration.of(micros, ChronoUnit.MICROS), new Expiry(order.id()));
-            List<CoinId> backing = coins.subList(0, order.buys() ? cost(remainder) : 0);
-            OpenOrder resting = new OpenOrder(order, backing.size(), expiry);
+            long longest = call.service(Ledger.class).configuration().budget().escrowMicros();
+            Duration lifetime = Duration.of(Math.min(lifetimeMicros, longest), ChronoUnit.MICROS);
+            TimerId expiry = call.after(lifetime, new Expiry(order.id()));
+            OpenOrder resting = new OpenOrder(order, 0, expiry);
             open.open(order.id(), resting, call, ExchangeStatus.TOO_MANY_OPEN_ORDERS, ExchangeStatus.BOOK_IS_FULL);
             if (order.buys()) {
-                charge(backing.size());
-                ledger.hold(resting.escrow(), order.owner(), NOBODY, backing, expiry.dueMicros())
-                        .orRefuse();
+                Money.Held held = call.call(new Money.Hold(
+                        NOBODY,
+                        cost(remainder),
+                        lifetime,
+                        reference(),
+                        Optional.of(resting.escrow().name())));
+                open.replace(order.id(), new OpenOrder(order, held.coins(), expiry));
             }
         }
     }

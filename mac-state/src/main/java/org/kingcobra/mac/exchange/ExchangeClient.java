@@ -7,7 +7,6 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.exchange.ExchangeRequests.CancelOrder;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
@@ -41,11 +40,9 @@ public final class ExchangeClient {
      * Places a bid.
      *
      * @param price in ticks per share
-     * @param coins price times quantity coins, each worth one tick
      */
-    public CompletableFuture<Answer<Placement>> buy(
-            String symbol, long price, long quantity, List<CoinId> coins, TimeInForce timeInForce) {
-        return client.submit(new PlaceOrder(symbol, Side.BUY, price, quantity, timeInForce, coins));
+    public CompletableFuture<Answer<Placement>> buy(String symbol, long price, long quantity, TimeInForce timeInForce) {
+        return client.submit(new PlaceOrder(symbol, Side.BUY, price, quantity, timeInForce));
     }
 
     /**
@@ -55,7 +52,7 @@ public final class ExchangeClient {
      */
     public CompletableFuture<Answer<Placement>> sell(
             String symbol, long price, long quantity, TimeInForce timeInForce) {
-        return client.submit(new PlaceOrder(symbol, Side.SELL, price, quantity, timeInForce, List.of()));
+        return client.submit(new PlaceOrder(symbol, Side.SELL, price, quantity, timeInForce));
     }
 
     /** Cancels a resting order of this client, and frees its coins or shares. */

@@ -8,7 +8,6 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
@@ -22,12 +21,9 @@ public final class ExchangeRequests {
 
     /**
      * Places an order of at most {@link StockExchange#ORDER_TICKS_MAX} ticks. If it trades, its answer is also published
-     * about its symbol.
-     *
-     * @param coins of a bid: price times quantity coins of one tick each. They pay in list order, and unneeded ones stay free
+     * about its symbol. A bid pays out of the client's balance, with change.
      */
-    public record PlaceOrder(
-            String symbol, Side side, long price, long quantity, TimeInForce timeInForce, List<CoinId> coins)
+    public record PlaceOrder(String symbol, Side side, long price, long quantity, TimeInForce timeInForce)
             implements Command<Placement> {
         /**
          * Checks the values.

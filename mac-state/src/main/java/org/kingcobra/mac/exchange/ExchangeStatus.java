@@ -16,8 +16,6 @@ public enum ExchangeStatus {
     STOCK_UNKNOWN,
     /** The group has not agreed on a time. Try again. */
     EXCHANGE_HAS_NO_TIME_YET,
-    /** A bid needs price times quantity coins of one tick each. An ask needs none. */
-    COINS_DO_NOT_FIT_THE_ORDER,
     /** The seller has fewer shares outside open orders. */
     TOO_FEW_SHARES,
     /** Cancel an order first, or use immediate-or-cancel. */
@@ -25,7 +23,5 @@ public enum ExchangeStatus {
     /** The book is full, and this sender cannot displace any resting order. Immediate-or-cancel still works. */
     BOOK_IS_FULL,
     /** The sender has no open order with this id. */
-    ORDER_UNKNOWN,
-    /** Cancel the order to free its coins. */
-    ESCROW_BACKS_AN_ORDER
+    ORDER_UNKNOWN
 }

@@ -10,8 +10,6 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
-import org.kingcobra.mac.LedgerEvents.EscrowReleased;
 import org.kingcobra.mac.exchange.ExchangeRequests.CancelOrder;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
@@ -78,14 +76,7 @@ public final class StockExchange {
         service.event(Placement.class);
         service.event(Cancellation.class);
 
-        // A bidder must not end the escrow of a resting bid through the ledger.
-        service.on(
-                EscrowReleased.class,
-                (event, call) -> call.require(event.id().issuer() != TAG, ExchangeStatus.ESCROW_BACKS_AN_ORDER));
-        service.on(
-                EscrowRefunded.class,
-                (event, call) -> call.require(
-                        event.id().issuer() != TAG || event.atDeadline(), ExchangeStatus.ESCROW_BACKS_AN_ORDER));
+        service.retainEvents(100_000, 64 << 20);
     }
 
     /** An exchange with the {@link #USUAL_TERMS}, on which only the authority lists stocks. */
@@ -122,17 +113,10 @@ public final class StockExchange {
         LimitOrder order = new LimitOrder(
                 call.nextId(), call.client(), stock.symbol(), place.side(), place.price(), place.quantity());
         call.require(call.nowMicros() > 0, ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET);
-        Ledger ledger = call.service(Ledger.class);
-        long coins = order.buys() ? order.price() * order.quantity() : 0;
-        call.require(
-                place.coins().size() == coins
-                        && place.coins().stream().allMatch(coin -> ledger.value(coin) == stock.tick()),
-                ExchangeStatus.COINS_DO_NOT_FIT_THE_ORDER,
-                "expected " + coins + " coins worth " + stock.tick() + " each");
         call.require(
                 order.buys() || clearing.shares(order.symbol(), order.owner()) >= order.quantity(),
                 ExchangeStatus.TOO_FEW_SHARES);
-        Placement placement = clearing.new Taker(order, place.coins(), call).place(place.timeInForce());
+        Placement placement = clearing.new Taker(order, stock.tick(), call).place(place.timeInForce());
         if (!placement.fills().isEmpty()) {
             stocks.put(
                     stock.symbol(),

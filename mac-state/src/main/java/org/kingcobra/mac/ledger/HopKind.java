@@ -8,12 +8,17 @@ public enum HopKind {
     TRANSFERRED(1),
     /** The previous holder put this very coin into an escrow, which was released. */
     RELEASED(2),
-    /** It was taken as a fine. The ledger no longer makes such hops, but stored records may hold them. */
-    TAKEN(3),
-    /** The ledger broke a larger coin into change for its holder. The previous hop is the newest hop of that coin. */
+    /** Its holder handed it in for change, and is also this hop's receiver. It has no holder until it is issued again. */
+    EXCHANGED(3),
+    /**
+     * The ledger issued it as change, for the {@link #EXCHANGED} hops just before it in the log. If the coin is new, its
+     * previous hop is the last of those.
+     */
     CHANGED(4),
     /** A service paid it on behalf of the previous holder, whose signature need not cover this coin. */
-    PAID(5);
+    PAID(5),
+    /** The previous holder signed a payment by amount, for which the ledger chose this coin. */
+    SENT(6);
 
     private final int code;
 
@@ -28,6 +33,11 @@ public enum HopKind {
 
     /** Whether the previous holder itself spent this coin. Only such a hop can be evidence of a double spend. */
     public boolean isSpentByHolder() {
+        return isNamedByHolder() || this == SENT;
+    }
+
+    /** Whether the previous holder named this very coin. Only such a hop can be the outcome of a signed spend. */
+    public boolean isNamedByHolder() {
         return this == TRANSFERRED || this == RELEASED;
     }
 }

@@ -31,6 +31,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -89,7 +90,8 @@ class StockExchangeTest {
     }
 
     private CompletableFuture<Answer<Placement>> buy(Identity sender, int price, int quantity) {
-        return as(sender).buy("KC", price, quantity, mint(sender, 5, price * quantity), GOOD_TILL_CANCELLED);
+        mint(sender, 5, price * quantity);
+        return as(sender).buy("KC", price, quantity, GOOD_TILL_CANCELLED);
     }
 
     private CompletableFuture<Answer<Placement>> sell(Identity sender, int price, int quantity) {
@@ -101,7 +103,7 @@ class StockExchangeTest {
     }
 
     private void askOneShareOften(int times) {
-        PlaceOrder ask = new PlaceOrder("KC", Side.SELL, 1, 1, GOOD_TILL_CANCELLED, List.of());
+        PlaceOrder ask = new PlaceOrder("KC", Side.SELL, 1, 1, GOOD_TILL_CANCELLED);
         replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(times, NamedRequest.payloadOf(ask)))
                 .forEach(Reply::orThrow);
     }
@@ -115,7 +117,7 @@ class StockExchangeTest {
     @Test
     void aTransferThatRunsOutOfWorkLeavesNothingForTheNextBid() {
         open(9, 9);
-        List<CoinId> bid = mint(BOB, 5, 1);
+        mint(BOB, 5, 1);
         List<CoinId> coins = mint(ANN, 1, 300);
         List<Spend> spends = new ArrayList<>();
         // With this many receivers, some are credited before the payer is debited.
@@ -132,7 +134,7 @@ class StockExchangeTest {
 
         assertTrue(replica.execute(ANN, Ledger.TAG, LedgerCommands.transferBatch(spends))
                 .is(CoreStatus.TOO_MUCH_WORK));
-        assertTrue(done(as(BOB).buy("KC", 1, 1, bid, GOOD_TILL_CANCELLED)).rests());
+        assertTrue(done(as(BOB).buy("KC", 1, 1, GOOD_TILL_CANCELLED)).rests());
     }
 
     @Test
@@ -215,13 +217,10 @@ class StockExchangeTest {
     void anUnbackedOrderChangesNothing() {
         open(9, 9);
         askOneShareOften(2);
-        CoinId coin = mint(ANN, 5, 1).get(0);
+        mint(ANN, 5, 1);
         Digest before = replica.stateRoots().get(StockExchange.NAME);
-        refused(LedgerStatus.NOT_THE_OWNER, as(BOB).buy("KC", 1, 1, List.of(coin), GOOD_TILL_CANCELLED));
-        refused(LedgerStatus.NOT_THE_OWNER, as(ANN).buy("KC", 1, 2, List.of(coin, coin), IMMEDIATE_OR_CANCEL));
-        refused(
-                ExchangeStatus.COINS_DO_NOT_FIT_THE_ORDER,
-                as(BOB).buy("KC", 1, 1, mint(BOB, 1, 1), GOOD_TILL_CANCELLED));
+        refused(LedgerStatus.INSUFFICIENT_FUNDS, as(BOB).buy("KC", 1, 1, GOOD_TILL_CANCELLED));
+        refused(LedgerStatus.INSUFFICIENT_FUNDS, as(ANN).buy("KC", 1, 2, IMMEDIATE_OR_CANCEL));
         refused(ExchangeStatus.TOO_FEW_SHARES, sell(ISSUER, 1, 999));
         assertThrows(
                 IllegalArgumentException.class, () -> as(ISSUER).sell("KC", Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED));
@@ -236,7 +235,7 @@ class StockExchangeTest {
         open(9, 9);
         long id = done(buy(ANN, 2, 3)).order().id();
         Money.Release release = new Money.Release(new EscrowId(StockExchange.TAG, Codec.LONG.encode(id)));
-        assertTrue(replica.execute(ANN, release).is(ExchangeStatus.ESCROW_BACKS_AN_ORDER));
+        assertTrue(replica.execute(ANN, release).is(LedgerStatus.HELD_BY_A_SERVICE));
         refused(ExchangeStatus.ORDER_UNKNOWN, as(BOB).cancel(id));
         assertEquals(0, ledger().balance(ANN.id()));
         done(as(ANN).cancel(id));
@@ -269,18 +268,16 @@ class StockExchangeTest {
     void expiredOrdersNeverTradeWhileTheyWaitForTheirTimers() {
         open(4_096, 4_096);
         done(as(ISSUER).list(new Stock("MANY", ISSUER.id(), 4_096, 5, 1)));
-        ByteString ask =
-                NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELLED, List.of()));
+        ByteString ask = NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELLED));
         for (int i = 0; i < 16; i++) {
             replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(256, ask))
                     .forEach(Reply::orThrow);
         }
         replica.advanceTo(START_MICROS + 1_000);
+        mint(ANN, 5, 1);
         assertFalse(done(as(ANN).orders("MANY", Side.SELL, 0)).isEmpty());
         assertEquals(
-                List.of(),
-                done(as(ANN).buy("MANY", 1, 1, mint(ANN, 5, 1), IMMEDIATE_OR_CANCEL))
-                        .fills());
+                List.of(), done(as(ANN).buy("MANY", 1, 1, IMMEDIATE_OR_CANCEL)).fills());
     }
 
     @Test
@@ -302,11 +299,10 @@ class StockExchangeTest {
             seller.onTrades("KC", traded::complete);
             seller.onCancellations(cancelled::complete);
             done(seller.list(STOCK));
-            CoinId coin = done(new MacClient(issuer).mint(5, 1, ANN.id()));
+            done(new MacClient(issuer).mint(5, 1, ANN.id()));
             LimitOrder ask = done(seller.sell("KC", 1, 10, GOOD_TILL_CANCELLED)).order();
             assertEquals(
-                    done(new ExchangeClient(group.client(ANN)).buy("KC", 1, 1, List.of(coin), IMMEDIATE_OR_CANCEL)),
-                    traded.get());
+                    done(new ExchangeClient(group.client(ANN)).buy("KC", 1, 1, IMMEDIATE_OR_CANCEL)), traded.get());
             done(seller.cancel(ask.id()));
             assertEquals(new Cancellation(ask.withQuantity(9), "cancelled"), cancelled.get());
             Stock now = done(seller.stock("KC"));
@@ -315,6 +311,22 @@ class StockExchangeTest {
             assertEquals(
                     Rational.of(50),
                     index.withPrice("KC", now.price() * now.tick()).level());
+        }
+    }
+
+    @Test
+    void oneLargeCoinBacksABidAndItsTradesAreRetained() throws InterruptedException {
+        open(9, 9);
+        mint(ANN, 500, 1);
+        done(as(ANN).buy("KC", 2, 10, GOOD_TILL_CANCELLED));
+        Placement trade = done(sell(ISSUER, 2, 3));
+        assertEquals(
+                List.of(400L, 70L, 30L),
+                List.of(ledger().balance(ANN.id()), ledger().supply().escrowed(), ledger().balance(ISSUER.id())));
+        try (EventFollower<Placement> trades =
+                EventFollower.of(replica.client(BOB), StockExchange.NAME, "KC", Placement.class)) {
+            trades.seekToOldest();
+            assertEquals(trade, trades.next().events().get(0).value());
         }
     }
 }

@@ -29,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +75,7 @@ public final class HttpApi extends GatewayApi {
     static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     static final String LAST_EVENT_ID = "Last-Event-ID";
     static final String SUBJECT = "subject";
+    static final String KEY = "key";
     static final String AFTER = "after";
     static final String TYPES = "types";
 
@@ -372,14 +374,14 @@ public final class HttpApi extends GatewayApi {
             throws HttpProblem, InterruptedException {
         Map<String, String> parameters = parameters(uri);
         boolean isOfOneType = !known.streams().containsKey(uri.path());
-        List<String> allowed = isOfOneType ? List.of(SUBJECT, AFTER) : List.of(TYPES, SUBJECT, AFTER);
+        List<String> allowed = isOfOneType ? List.of(SUBJECT, KEY, AFTER) : List.of(TYPES, SUBJECT, KEY, AFTER);
         checkArgument(allowed.containsAll(parameters.keySet()), "expected no parameters but %s", allowed);
         List<String> paths =
                 isOfOneType ? List.of(uri.path()) : known.pathsOfTypes(uri.path(), parameters.getOrDefault(TYPES, ""));
         Map<String, String> pathsByName =
                 Maps.uniqueIndex(paths, path -> known.at(path).name());
         String service = known.at(paths.get(0)).service();
-        String subject = parameters.getOrDefault(SUBJECT, "");
+        String subject = subject(parameters);
         // A reader that reconnects keeps its URL, so the header is newer than the parameter.
         Optional<String> after = Optional.ofNullable(headers.get(LAST_EVENT_ID, parameters.get(AFTER)));
         try (EventFollower<ByteString> follower =
@@ -398,6 +400,14 @@ public final class HttpApi extends GatewayApi {
             }
             streamLive(known, uri.path(), subject, headers, exchange);
         }
+    }
+
+    private String subject(Map<String, String> parameters) {
+        String key = parameters.get(KEY);
+        checkArgument(key == null || !parameters.containsKey(SUBJECT), "expected either %s or %s", SUBJECT, KEY);
+        return key == null
+                ? parameters.getOrDefault(SUBJECT, "")
+                : HexFormat.of().formatHex(JsonEncoder.key(names, key).key().toByteArray());
     }
 
     private HttpRoutes freshRoutes() {

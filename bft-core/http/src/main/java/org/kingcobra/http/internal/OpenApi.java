@@ -162,6 +162,12 @@ final class OpenApi {
                 "The id after which the stream begins, or '" + RetainedEventStream.OLDEST + "'.");
         return List.of(
                 parameter(HttpApi.SUBJECT, "query", false, TEXT),
+                parameter(
+                        HttpApi.KEY,
+                        "query",
+                        false,
+                        ImmutableMap.of(
+                                "type", "string", "description", "In place of a subject that is a key: its name.")),
                 parameter(HttpApi.AFTER, "query", false, position),
                 parameter(HttpApi.LAST_EVENT_ID, "header", false, position));
     }

@@ -431,11 +431,11 @@ public final class CoreCommands {
 
     /**
      * A replica's latest reading is the one with the highest number, so no leader can keep an old one for later. At
-     * most one reading of a replica counts in a batch (rule 12).
+     * most one reading of a replica counts in a batch (rule 12). That of a standby or learner only shows that it runs.
      */
     private Reply readClock(Ordered command, long epochMicros) {
         Configuration current = state.configurations.at(command.sequence());
-        int replica = current.voters().indexOf(current.replicaIdOf(command.client()));
+        int replica = current.replicaIdOf(command.client());
         if (replica < 0) {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);
         }
@@ -445,7 +445,10 @@ public final class CoreCommands {
             return Reply.refused(CoreStatus.STALE_CLOCK_READING);
         }
         readThisBatch.set(replica);
-        state.time.set(state.time.get().after(replica, epochMicros));
+        state.attendance.heard(command.client(), current, command.agreedTimeMicros());
+        if (current.votes(replica)) {
+            state.time.set(state.time.get().after(current.voters().indexOf(replica), epochMicros));
+        }
         return Reply.DONE;
     }
 }

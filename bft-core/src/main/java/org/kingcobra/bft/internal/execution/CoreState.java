@@ -46,6 +46,7 @@ final class CoreState {
             .add(ReplicaStarts.COLLECTION)
             .addAll(Convictions.COLLECTIONS)
             .addAll(Sanctions.COLLECTIONS)
+            .addAll(Attendance.COLLECTIONS)
             .build();
 
     final StateSpace space;
@@ -63,6 +64,7 @@ final class CoreState {
     final ReplicaStarts starts;
     final Convictions convictions;
     final Sanctions sanctions;
+    final Attendance attendance;
 
     private final ExecutionLimits rules;
 
@@ -83,7 +85,8 @@ final class CoreState {
         versions = new ServiceVersions(space, configurations);
         starts = new ReplicaStarts(space);
         convictions = new Convictions(space, configurations);
-        sanctions = new Sanctions(space, configurations);
+        attendance = new Attendance(space);
+        sanctions = new Sanctions(space, configurations, attendance);
         space.add(ArchiveListing.NAME, new ArchiveListing(journal));
         space.enter(Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ADDED_LATER));
     }
@@ -149,7 +152,8 @@ final class CoreState {
                         member.getValue().party(),
                         role(member.getValue()),
                         convicted.contains(member.getValue().key()),
-                        memberships.get().last().skipped().contains(member.getKey())))
+                        memberships.get().last().skipped().contains(member.getKey()),
+                        attendance.of(member.getValue().key())))
                 .toList();
         return new FaultRecord(replicas, convictions.list(), sanctions.replacementsLeft());
     }

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +39,7 @@ final class Sanctions {
     private static final long PAUSED = -1;
 
     private final Configurations configurations;
+    private final Attendance attendance;
 
     /** The list in force: public keys, one after the other, in the order of their convictions. */
     private final ReplicatedCell<ByteString> inForce;
@@ -48,7 +50,8 @@ final class Sanctions {
     /** The configuration in which the authority last resumed replacements, or {@link #PAUSED}. */
     private final ReplicatedCell<Long> resumedIn;
 
-    Sanctions(StateSpace space, Configurations configurations) {
+    Sanctions(StateSpace space, Configurations configurations, Attendance attendance) {
+        this.attendance = attendance;
         this.configurations = configurations;
         this.inForce = space.cell("sanctioned", Codec.BYTES, ByteString.EMPTY);
         this.confirmations = space.map("sanction-confirmations", Codec.CLIENT, Codec.BYTES);
@@ -157,7 +160,7 @@ final class Sanctions {
         return Reply.DONE;
     }
 
-    /** If this standby may take over now: how many standbys with lower ids may too. */
+    /** If this standby may take over now: how many go before it, by their attendance and then by their ids. */
     OptionalInt rankToTakeOver(ClientId standby) {
         if (skipped().isEmpty() || configurations.isProposed() || replacementsLeft() == 0) {
             return OptionalInt.empty();
@@ -165,6 +168,7 @@ final class Sanctions {
         int rank = newest().members().values().stream()
                 .filter(holder -> holder.isStandby() && !sanctioned().contains(holder.key()))
                 .map(Configuration.Member::key)
+                .sorted(Comparator.comparingInt(key -> -attendance.of(key).present()))
                 .toList()
                 .indexOf(standby);
         return rank < 0 ? OptionalInt.empty() : OptionalInt.of(rank);

@@ -319,6 +319,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                         .map(Digest::new),
                 report.getForeignPeersList(),
                 report.getDamagedFiles(),
+                report.getEnvelopes(),
                 report.getServicesList().stream().map(LinkCodec::service).toList(),
                 LinkCodec.storage(report));
         return new MemberStatus(

@@ -380,6 +380,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 .setHistory(owner.history().map(Digest::bytes).orElse(ByteString.EMPTY))
                 .setHealth(LinkCodec.encode(replica.isStarted() ? health : Health.STARTING))
                 .setDamagedFiles(replica.monitor().count(ReplicaMetrics.Count.DAMAGED_FILES))
+                .setEnvelopes(replica.monitor().count(ReplicaMetrics.Count.ENVELOPES))
                 .addAllForeignPeers(owner.foreignPeers())
                 .setChainHead(genesis().groupId().bytes())
                 .setLeader(-1)

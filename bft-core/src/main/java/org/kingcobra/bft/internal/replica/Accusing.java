@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.Limits;
  * standby also asks to take over. Each command is repeated in each status period until the state shows its effect.
  */
 final class Accusing {
-    /** A standby waits this number of leader timeouts for each standby with a lower id. */
+    /** A standby waits this number of leader timeouts for each standby that ranks before it. */
     private static final int TIMEOUTS_PER_RANK = 5;
 
     private static final ByteString ENVELOPE_OVERHEAD = ByteString.copyFrom(new byte[Limits.ENVELOPE_OVERHEAD_BYTES]);

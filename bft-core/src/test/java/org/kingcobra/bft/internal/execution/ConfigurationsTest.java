@@ -118,7 +118,9 @@ class ConfigurationsTest {
     void aLearnerVotesOnlyAfterItHasJoinedAndItsIdCanBeReused() {
         group.change(AuthorityCommands.add(9, NEW.id(), ""));
         assertEquals(List.of(0, 1, 2, 3), group.executor.configuration().voters());
-        expect(CoreStatus.NOT_A_REPLICA, group.order(NEW, CoreCommands.clockReading(1)));
+        group.order(NEW, CoreCommands.clockReading(1)).orThrow();
+        group.order(KEYS.get(0), CoreCommands.clockReading(1)).orThrow();
+        assertEquals(0, group.executor.agreedTimeMicros(), "the clock of a learner does not count");
         group.order(NEW, REJOIN).orThrow();
         group.endorseAll();
         assertEquals(List.of(0, 1, 2, 3, 9), group.executor.configuration().voters());

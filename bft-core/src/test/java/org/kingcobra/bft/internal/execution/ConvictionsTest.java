@@ -8,14 +8,17 @@ import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.WINDOW;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.FaultRecord.Availability;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -432,5 +435,57 @@ class ConvictionsTest {
                 OptionalInt.empty(), group.executor.rankToTakeOver(KEYS.get(4).id()));
         assertEquals(
                 OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(6).id()));
+    }
+
+    /** These replicas report in two rounds, so that each is heard in the interval that the first round begins. */
+    private void reportAfter(int minutes, int... replicas) {
+        long micros = group.executor.agreedTimeMicros() + TimeUnit.MINUTES.toMicros(minutes);
+        for (int replica : Ints.concat(replicas, replicas)) {
+            group.order(KEYS.get(replica), CoreCommands.clockReading(micros)).orThrow();
+        }
+    }
+
+    private Availability availability(int replica) {
+        return group.executor.faultRecord().replicas().get(replica).availability();
+    }
+
+    @Test
+    void theStandbyThatWasHeardMoreOftenGoesFirst() throws MalformedStateException {
+        reportAfter(5, 0, 1, 2, 4, 5);
+        reportAfter(5, 0, 1, 2, 5);
+        reportAfter(600, 0, 1, 2, 4, 5); // The whole group was down.
+        group.transferState();
+        sanction(1);
+
+        assertEquals(new Availability(0, 2), availability(3));
+        assertEquals(new Availability(1, 2), availability(4));
+        assertEquals(new Availability(2, 2), availability(5));
+        assertEquals(
+                OptionalInt.of(0), group.executor.rankToTakeOver(KEYS.get(5).id()));
+        assertEquals(
+                OptionalInt.of(1), group.executor.rankToTakeOver(KEYS.get(4).id()));
+    }
+
+    @Test
+    void anAbsenceIsForgottenAfterADay() {
+        reportAfter(5, 0, 1);
+        for (int interval = 0; interval < 288; interval++) {
+            reportAfter(5, 0, 1, 4);
+        }
+        assertEquals(new Availability(287, 288), availability(4));
+
+        reportAfter(5, 0, 1, 4);
+        assertEquals(new Availability(288, 288), availability(4));
+    }
+
+    @Test
+    void aFaultyVoterAndTheStandbysNeitherMoveTheTimeNorEndAnInterval() {
+        reportAfter(5, 0, 1, 2, 3);
+        long beforeMicros = group.executor.agreedTimeMicros();
+
+        reportAfter(600, 3, 4, 5);
+
+        assertEquals(beforeMicros, group.executor.agreedTimeMicros());
+        assertEquals(new Availability(0, 0), availability(0));
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
@@ -38,7 +39,10 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
@@ -50,6 +54,9 @@ final class CallText {
     private static final int DECODED_BYTES_MAX = 256 << 10;
 
     private static final int TRANSFERS_SHOWN = 20;
+
+    /** One or two short words, which cannot pass for a further statement of the group. */
+    private static final Pattern PLAIN_REFERENCE = Pattern.compile("[\\w#/-]{1,16}( [\\w#/-]{1,16})?");
 
     private final ApiSchema schema;
     private final AddressBook names;
@@ -174,6 +181,13 @@ final class CallText {
         List<String> lines = new ArrayList<>();
         if (reply.isDone() && typeMismatch().isEmpty()) {
             typed(Mint.class).flatMap(this::minted).ifPresent(lines::add);
+            if (typed(Money.Pay.class).isPresent()
+                    || typed(LedgerQueries.PaymentOf.class).isPresent()) {
+                RecordCodec.of(Payment.class)
+                        .tryDecode(reply.result())
+                        .map(this::paid)
+                        .ifPresent(lines::add);
+            }
             typed(Recall.class)
                     .ifPresent(recall -> lines.add(
                             "The answer is the sender's own earlier command, and says nothing about its outcome."));
@@ -191,6 +205,18 @@ final class CallText {
 
     private <T> Optional<T> typed(Class<T> type) {
         return named.flatMap(unused -> NamedRequest.decode(request.payload(), type));
+    }
+
+    private String paid(Payment payment) {
+        String purpose = payment.reference()
+                .filter(text -> !text.isEmpty())
+                .map(text -> PLAIN_REFERENCE.matcher(text).matches()
+                        ? " for " + text
+                        : ". The payer's own words, which the group has not checked: "
+                                + SafeText.json(ByteString.copyFromUtf8(text)))
+                .orElse("");
+        return names.name(payment.from()) + " paid " + names.name(payment.to()) + " " + payment.amount() + purpose
+                + ".";
     }
 
     private Optional<String> minted(Mint mint) {

@@ -84,8 +84,7 @@ final class ConnectionOptions {
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
         try (Client client = Clients.connect(config, identity, options)) {
             awaitGroup(client, onTimeout);
-            return work.run(new TextClient(
-                    client, identity, new AddressBook(config.clients()), allowed, System::currentTimeMillis));
+            return work.run(new TextClient(client, identity, new AddressBook(config.clients()), allowed));
         }
     }
 

@@ -24,6 +24,7 @@ import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dismiss;
+import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Leave;
@@ -45,10 +46,15 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
 
     Plan command(Verb verb, List<String> words) {
         return switch (verb) {
-            case JOIN -> new Plan(new Join(words.get(0)), "joined=" + quoted(words.get(0)));
+            case JOIN ->
+                new Plan(
+                        new Join(
+                                words.get(0),
+                                words.stream().skip(1).findFirst().map(bond -> Interpreter.number("a bond", bond, 0))),
+                        "joined=" + quoted(words.get(0)));
             case LEAVE -> new Plan(new Leave(), "");
             case ACCEPT -> new Plan(new AcceptGoods(names.request(words.get(0))), "accepted=" + words.get(0));
-            case DISPUTE -> new Plan(litigant.disputeCommand(names.request(words.get(0))), "");
+            case DISPUTE -> new Plan(new Dispute(names.request(words.get(0))), "");
             case CONTEST ->
                 new Plan(
                         litigant.contestCommand(Interpreter.value(client.submit(new LookUpCase(caseNumber(words))))),
@@ -118,6 +124,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                 .attendance()
                 .ifPresent(attendance -> row.append(" arbiter-last-seen=")
                         .append(attendance.lastSeen().map(CourtVerbs::seconds).orElse("never")));
+        row.append(member.staked() > 0 ? " staked=" + member.staked() : "").append(fields(member.track()));
         member.leavesAt().ifPresent(time -> row.append(" leaves=").append(seconds(time)));
         member.integrity()
                 .sentence()
@@ -132,6 +139,17 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                 .forEach(note -> row.append(" note=")
                         .append(quoted(note.kind() + " of " + note.type() + ": " + note.observed())));
         return row.toString();
+    }
+
+    private static String fields(MemberRecord.TrackRecord track) {
+        String votes = " votes-with=" + track.votesWith() + " votes-against=" + track.votesAgainst() + " seats-idle="
+                + track.seatsIdle();
+        String claims = " claims-won=" + track.claimsWon() + " claims-lost=" + track.claimsLost();
+        return (track.votesWith() + track.votesAgainst() + track.seatsIdle() > 0 ? votes : "")
+                + (track.claimsWon() + track.claimsLost() > 0 ? claims : "")
+                + track.namedFor().stream()
+                        .map(offence -> " named=" + quoted(offence))
+                        .collect(Collectors.joining());
     }
 
     /** The row of a case, unless it is closed or unknown. */

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -18,6 +19,8 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.mqtt.MqttBridge;
+import org.kingcobra.cli.mqtt.MqttOptions;
 import org.kingcobra.http.HttpGateway;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,7 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "gateway",
         description = {
-            "Takes requests as HTTP and JSON, as lines from TCP, or from a broker's queue.",
+            "Takes requests as HTTP and JSON, as lines from TCP, or from a broker's queue. Bridges sensors from MQTT.",
             "The key of --as signs the requests of all senders, unless they sign their own: see --relay."
         },
         mixinStandardHelpOptions = true)
@@ -47,10 +50,14 @@ public final class GatewayCommand implements Callable<Integer> {
     @Mixin
     private HttpOptions http;
 
+    @Mixin
+    private MqttOptions mqtt;
+
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "the TCP address for text lines (default without --http and --broker: 127.0.0.1:7600)")
+            description =
+                    "the TCP address for text lines (default without --http, --broker and --mqtt: 127.0.0.1:7600)")
     private @Nullable String listen;
 
     @Option(names = "--insecure-remote", description = "accept a --listen beyond loopback, without TLS or login")
@@ -86,23 +93,17 @@ public final class GatewayCommand implements Callable<Integer> {
         Optional<InetSocketAddress> address;
         Optional<BrokerBridge.Connector> connector;
         Optional<HttpGateway.Builder> web;
+        Optional<MqttOptions.Starter> sensors;
         try {
-            checkArgument(
-                    consumers >= 1 && consumers <= CONSUMERS_MAX,
-                    "expected 1 to %s consumers, got %s",
-                    CONSUMERS_MAX,
-                    consumers);
+            checkCombination();
             allowed = allowed();
             address = Optional.ofNullable(
-                            listen == null && broker == null && !http.isWanted() ? "127.0.0.1:7600" : listen)
+                            listen == null && broker == null && !http.isWanted() && !mqtt.isWanted()
+                                    ? "127.0.0.1:7600"
+                                    : listen)
                     .map(this::address);
             connector = Optional.ofNullable(broker).map(GatewayCommand::connector);
-            checkArgument(
-                    allow.isEmpty() || !http.servesAll(),
-                    "--allow does not limit HTTP: name its services with --http-services");
-            checkArgument(
-                    !http.isRelay() || (listen == null && broker == null && allow.isEmpty()),
-                    "a relay signs for nobody: start another gateway for --listen, --broker and --allow");
+            sensors = mqtt.check(System.getenv());
             web = http.check(System.getenv());
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
@@ -113,6 +114,9 @@ public final class GatewayCommand implements Callable<Integer> {
                     + (address.isPresent() || connector.isPresent() ? ": " + Verb.words(allowed) : ""));
             try (LineServer server = address.isPresent() ? serve(client, address.get()) : null;
                     HttpGateway listener = web.isPresent() ? serve(client, web.get()) : null;
+                    MqttBridge readings = sensors.isPresent()
+                            ? sensors.get().start(client.client(), InstantSource.system(), this::log)
+                            : null;
                     BrokerBridge bridge = connector
                             .map(to -> new BrokerBridge(client, to, queue, consumers, this::log))
                             .orElse(null)) {
@@ -125,9 +129,42 @@ public final class GatewayCommand implements Callable<Integer> {
                 if (bridge != null) {
                     awaitBroker(bridge, client);
                 }
+                if (readings != null) {
+                    awaitMqtt(readings, client);
+                }
                 throw client.ended().join();
             }
         });
+    }
+
+    private void checkCombination() {
+        checkArgument(
+                consumers >= 1 && consumers <= CONSUMERS_MAX,
+                "expected 1 to %s consumers, got %s",
+                CONSUMERS_MAX,
+                consumers);
+        checkArgument(
+                allow.isEmpty() || !http.servesAll(),
+                "--allow does not limit HTTP: name its services with --http-services");
+        checkArgument(
+                !http.isRelay() || (listen == null && broker == null && allow.isEmpty()),
+                "a relay signs for nobody: start another gateway for --listen, --broker and --allow");
+        checkArgument(
+                !mqtt.isWanted() || (connection.signer != null && !http.isRelay()),
+                "--mqtt submits values under a key: use --as, without --relay");
+    }
+
+    private void awaitMqtt(MqttBridge bridge, TextClient client) throws UsageException {
+        var unused = bridge.ended().thenAccept(client.ended()::complete);
+        try {
+            CompletableFuture.anyOf(bridge.started(), client.ended()).join();
+        } catch (CompletionException e) {
+            throw new UsageException(SafeText.line("cannot use the MQTT broker, so check KINGCOBRA_MQTT_USER,"
+                    + " KINGCOBRA_MQTT_PASSWORD, that user's rights and --mqtt-ca: " + e.getCause()));
+        }
+        if (bridge.started().isDone()) {
+            announce("gateway takes readings from MQTT");
+        }
     }
 
     private void waitForGroup(NotSentException reason) {

@@ -3,21 +3,17 @@ package org.kingcobra.cli.client;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Enums;
-import com.google.common.collect.Range;
-import com.google.common.collect.RangeSet;
-import com.google.common.collect.TreeRangeSet;
 import com.google.common.primitives.Ints;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
@@ -34,23 +30,20 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.ExactCoins;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
+import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.MacClient;
-import org.kingcobra.mac.MacCoin;
-import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.Trade;
 import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.MessageId;
-import org.kingcobra.request.PurchaseOrder;
-import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceOffer;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
@@ -62,18 +55,17 @@ final class Interpreter {
 
     private final Client client;
     private final AddressBook names;
-    private final LongSupplier clockMillis;
+
     private final MacClient ledger;
     private final MarketClient market;
     private final FusionVerbs fusion;
     private final CourtVerbs court;
     private final TypedVerbs typed;
-    private final AtomicLong requests = new AtomicLong();
 
-    Interpreter(Client client, Identity identity, AddressBook names, LongSupplier clockMillis) {
+    Interpreter(Client client, Identity identity, AddressBook names) {
         this.client = client;
         this.names = names;
-        this.clockMillis = clockMillis;
+
         typed = new TypedVerbs(client, names);
         court = new CourtVerbs(client, new Litigant(client, identity), names);
         ledger = new MacClient(client);
@@ -114,7 +106,8 @@ final class Interpreter {
     Plan plan(Verb verb, List<String> words) {
         return switch (verb) {
             case MINT -> mint(words);
-            case SEND -> send(number("an amount", words.get(0), 1), names.key(words.get(1)));
+            case SEND -> send(words);
+            case STATEMENT -> statement(words.isEmpty() ? 0 : number("a payment", words.get(0), 0));
             case BALANCE ->
                 Plan.answered(
                         Long.toString(value(ledger.balance(words.isEmpty() ? client.id() : names.key(words.get(0))))));
@@ -126,7 +119,8 @@ final class Interpreter {
                         .limit(MarketLimits.LISTED_OFFERS)
                         .map(this::row)
                         .collect(Collectors.joining("\n")));
-            case REQUEST -> request(words);
+            case REQUEST -> request(Optional.empty(), words);
+            case REQUEST_FROM -> request(Optional.of(names.key(words.get(0))), words.subList(1, words.size()));
             case REPLY -> reply(lookUp(words), words.get(1));
             case SHOW -> show(lookUp(words));
             case JOIN, LEAVE, ACCEPT, DISPUTE, CONTEST, CONCEDE, APPEAL, CITE, ENROL, DISMISS, LIFT ->
@@ -134,7 +128,7 @@ final class Interpreter {
             case MEMBERS, CANDIDATES, TREE, CASES, VERDICTS -> Plan.answered(court.query(verb, words));
             case CHANNEL -> fusion.channel(words);
             case READING -> fusion.reading(words);
-            case CLOSE -> fusion.close(words);
+
             case FUSE -> fusion.fuse(words);
             case CALL, QUERY -> typed.call(words, verb == Verb.CALL);
             case DESCRIBE -> Plan.answered(typed.describe(words));
@@ -157,11 +151,17 @@ final class Interpreter {
     }
 
     /** The text that a successful reply adds to the text of its plan. */
-    private static String result(Verb verb, Reply reply) {
+    private String result(Verb verb, Reply reply) {
         return switch (verb) {
             case MINT -> " coins=" + minted(reply);
+            case SEND ->
+                " payment="
+                        + Answer.of(reply, RecordCodec.of(Payment.class))
+                                .orThrow()
+                                .number();
             case DISPUTE ->
                 "case=" + Answer.of(reply, RecordCodec.of(Long.class)).orThrow();
+            case REQUEST, REQUEST_FROM -> ordered(reply);
             case LEAVE ->
                 "bond-returns="
                         + Answer.of(reply, RecordCodec.of(Instant.class)).orThrow();
@@ -203,37 +203,29 @@ final class Interpreter {
         return first == last ? Long.toString(first) : first + "-" + last;
     }
 
-    private Plan send(long amount, ClientId receiver) {
-        List<Spend> spends = coinsWorth(amount).stream()
-                .map(coin -> new Spend(coin.id(), coin.hop(), receiver))
-                .toList();
-        RangeSet<Long> serials = TreeRangeSet.create();
-        spends.forEach(spend ->
-                serials.add(Range.closedOpen(spend.coin().serial(), spend.coin().serial() + 1)));
-        String shown = serials.asRanges().stream()
-                .limit(4)
-                .map(run -> range(run.lowerEndpoint(), run.upperEndpoint() - 1))
-                .collect(Collectors.joining(",", "", serials.asRanges().size() > 4 ? ",..." : ""));
-        return new Plan(
-                Ledger.TAG,
-                LedgerCommands.transfer(spends),
-                "sent=" + amount + " to=" + names.name(receiver) + " coins=" + shown);
+    private Plan send(List<String> words) {
+        Money.Pay pay = new Money.Pay(
+                names.key(words.get(1)),
+                number("an amount", words.get(0), 1),
+                words.stream().skip(2).findFirst());
+        return new Plan(pay, "sent=" + pay.amount() + " to=" + names.name(pay.to()));
     }
 
-    private List<MacCoin> coinsWorth(long amount) {
-        List<MacCoin> first = amount == 0 ? List.of() : value(ledger.coinsWorth(amount));
-        return ExactCoins.exactly(amount, first, MacCoin::denomination)
-                .orElseGet(() -> select(amount, value(ledger.coins())));
-    }
-
-    private static List<MacCoin> select(long amount, List<MacCoin> coins) {
-        long balance = coins.stream().mapToLong(MacCoin::denomination).sum();
-        if (balance < amount) {
-            throw new RefusedException("BALANCE_TOO_LOW needs " + amount + ", has " + balance);
+    private Plan statement(long after) {
+        LedgerQueries.Statement page = value(ledger.statement(after));
+        StringBuilder text = new StringBuilder();
+        String more = "";
+        for (LedgerQueries.StatementLine line : page.lines()) {
+            Payment payment = line.payment();
+            text.append("line=" + line.line() + " payment=" + payment.number() + " time="
+                    + payment.time().truncatedTo(ChronoUnit.SECONDS) + " from="
+                    + (payment.from().equals(ClientId.AUTHORITY) ? "(mint)" : names.name(payment.from()))
+                    + " to=" + names.name(payment.to()) + " amount=" + payment.amount() + " balance=" + line.balance()
+                    + " reference="
+                    + SafeText.json(ByteString.copyFromUtf8(payment.reference().orElse(""))) + "\n");
+            more = line.line() < page.lineCount() ? " more-after=" + payment.number() : "";
         }
-        return ExactCoins.exactly(amount, coins, MacCoin::denomination)
-                .orElseThrow(() -> new RefusedException(
-                        "NO_EXACT_COINS no coins add up to " + amount + ", and the ledger gives no change"));
+        return Plan.answered(text + "lines=" + page.lineCount() + " balance=" + page.balance() + more);
     }
 
     private Plan trail(List<String> words) {
@@ -272,20 +264,15 @@ final class Interpreter {
                 + " seconds=" + offer.leastTimeFrameMicros() / MarketLimits.SECOND_MICROS;
     }
 
-    private Plan request(List<String> words) {
-        long priceMax = number("a price", words.get(1), 0);
-        ServiceOffer offer = offers(type(words))
-                .filter(one -> one.price() <= priceMax && !one.provider().equals(client.id()))
-                .findFirst()
-                .orElseThrow(() -> new RefusedException("NOT_OFFERED nobody else offers it for at most " + priceMax));
-        // Each request is a boot of its own, so a gateway that runs for months stays above the market's floor of ids.
-        MessageId message = new MessageId(
-                client.id().key().asReadOnlyByteBuffer().getInt(), clockMillis.getAsLong(), requests.incrementAndGet());
-        List<CoinId> coins = coinsWorth(offer.price()).stream().map(MacCoin::id).toList();
+    private static Plan request(Optional<ClientId> seller, List<String> words) {
         return new Plan(
-                PurchaseOrder.accepting(offer, message, coins, ByteString.copyFromUtf8(words.get(2))),
-                "request=" + names.name(new RequestId(client.id(), message)) + " provider="
-                        + names.name(offer.provider()) + " price=" + offer.price());
+                new Buy(type(words), number("a price", words.get(1), 0), words.get(2), seller, Optional.empty()), "");
+    }
+
+    private String ordered(Reply reply) {
+        Trade trade = Answer.of(reply, RecordCodec.of(Trade.class)).orThrow();
+        return "request=" + names.name(trade.request()) + " provider=" + names.name(trade.seller()) + " price="
+                + trade.price();
     }
 
     private ServiceRequest lookUp(List<String> words) {

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.LongSupplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
@@ -29,7 +28,6 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.client.TextReply.Kind;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.http.internal.ReceiptRecorder;
-import org.kingcobra.mac.LedgerStatus;
 
 /** Executes lines of text under one key. Every method blocks, and is safe to call from any thread. */
 final class TextClient {
@@ -39,28 +37,22 @@ final class TextClient {
     /** Begins the answer to a line that has no id. */
     static final String NO_ID = "ERROR ";
 
-    /** How often a payment chooses its coins, if other instances of the key spend them first. */
-    private static final int PAYMENT_TRIES = 8;
-
     private final Client client;
     private final Identity identity;
     private final AddressBook names;
-    private final LongSupplier clockMillis;
+
     private final Set<Verb> allowed;
     private final Interpreter interpreter;
 
-    /** Held from the choice of coins until they have moved. */
-    private final Object coins = new Object();
-
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
 
-    TextClient(Client client, Identity identity, AddressBook names, Set<Verb> allowed, LongSupplier clockMillis) {
+    TextClient(Client client, Identity identity, AddressBook names, Set<Verb> allowed) {
         this.client = client;
         this.identity = identity;
         this.names = names;
-        this.clockMillis = clockMillis;
+
         this.allowed = allowed;
-        interpreter = new Interpreter(client, identity, names, clockMillis);
+        interpreter = new Interpreter(client, identity, names);
     }
 
     /** Completes when a command finds that the client has ended permanently. */
@@ -87,8 +79,7 @@ final class TextClient {
     Recorded executeWithReceipt(String command, Optional<String> id) {
         Verb verb = Verb.of(command);
         ReceiptRecorder recorder = new ReceiptRecorder(client, verb.isQuery() || verb == Verb.CALL);
-        return new Recorded(
-                new TextClient(recorder, identity, names, allowed, clockMillis).execute(command, id, 0), recorder);
+        return new Recorded(new TextClient(recorder, identity, names, allowed).execute(command, id, 0), recorder);
     }
 
     TypedVerbs typed() {
@@ -126,12 +117,7 @@ final class TextClient {
             List<String> arguments = verb.arguments(command);
             Optional<RequestId> key =
                     id.filter(given -> !verb.isQuery()).map(given -> new RequestId(given, firstSentMicros));
-            if (verb != Verb.SEND && verb != Verb.REQUEST) {
-                return run(verb, arguments, key, 1);
-            }
-            synchronized (coins) {
-                return run(verb, arguments, key, PAYMENT_TRIES);
-            }
+            return run(verb, arguments, key);
         } catch (IllegalArgumentException e) {
             return new TextReply(Kind.INVALID, SafeText.line(String.valueOf(e.getMessage())));
         } catch (ClientException | CompletionException e) {
@@ -155,7 +141,7 @@ final class TextClient {
 
     private record RequestId(String text, long firstSentMicros) {}
 
-    private TextReply run(Verb verb, List<String> arguments, Optional<RequestId> id, int tries) {
+    private TextReply run(Verb verb, List<String> arguments, Optional<RequestId> id) {
         Interpreter.Plan plan;
         try {
             plan = interpreter.plan(verb, arguments);
@@ -164,17 +150,24 @@ final class TextClient {
             if (id.isEmpty() || e.isOfTheLibrary()) {
                 return new TextReply(id.isEmpty() ? Kind.REFUSED : Kind.NOT_YET, reason);
             }
-            // The refusal must be final before anybody sees it. And a repeated payment finds its coins gone.
+            // The refusal must be final before anybody sees it.
             plan = new Interpreter.Plan(new Withdraw(), reason);
         }
         if (plan.payload().isEmpty()) {
             return new TextReply(Kind.OK, plan.text());
         }
-        Reply reply;
-        TextReply answer;
         if (id.isEmpty()) {
-            reply = client.execute(plan.service(), plan.payload());
-            answer = describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
+            Reply reply = client.execute(plan.service(), plan.payload());
+            return describe(verb, plan.text(), Explain.withReason(client, plan.service(), plan.payload(), reply));
+        } else if (verb == Verb.SEND || verb == Verb.REQUEST || verb == Verb.REQUEST_FROM || verb == Verb.DISPUTE) {
+            // Without a note this is the command that Java and HTTP send, so any of them can repeat it.
+            ExecuteOnce attempt = new ExecuteOnce(
+                    id.get().text(),
+                    plan.service(),
+                    plan.payload(),
+                    "",
+                    id.get().firstSentMicros());
+            return describe(verb, plan.text(), new Attempted(attempt, RequestIds.execute(client, attempt)));
         } else {
             String intent = intentOf(verb, arguments);
             ExecuteOnce attempt = new ExecuteOnce(
@@ -184,23 +177,15 @@ final class TextClient {
                     intent + plan.text(),
                     id.get().firstSentMicros());
             Attempted ran = RequestIds.executeOrRepeat(client, attempt, intent);
-            reply = ran.outcome().reply();
-            answer = describe(verb, ran.command().note().substring(intent.length()), ran);
+
+            return describe(verb, ran.command().note().substring(intent.length()), ran);
         }
-        return tries > 1 && hasLostItsCoins(reply) ? run(verb, arguments, id, tries - 1) : answer;
     }
 
     /** Tells the lines of one key apart. The note of a command is this, and then the text of its plan. */
     private static String intentOf(Verb verb, List<String> arguments) {
         Digest line = Digest.of(ByteString.copyFromUtf8(verb.word() + " " + String.join(" ", arguments)));
         return line.toString().substring(0, 16) + " ";
-    }
-
-    private static boolean hasLostItsCoins(Reply reply) {
-        return !reply.effective()
-                && (reply.is(LedgerStatus.HOP_GONE_BY)
-                        || reply.is(LedgerStatus.ALREADY_TRANSFERRED)
-                        || reply.is(LedgerStatus.COIN_IN_ESCROW));
     }
 
     private TextReply describe(Verb verb, String planned, Attempted ran) {

@@ -16,19 +16,21 @@ import org.kingcobra.bft.internal.text.SafeText;
 /** The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. */
 enum Verb {
     MINT("AMOUNT TO [COIN_VALUE]", "issue coins, of value 1 by default"),
-    SEND("AMOUNT TO", "pay with coins that add up to the amount"),
+    SEND("AMOUNT TO [TEXT]", "pay, with change; TEXT is the reference"),
+    STATEMENT("[AFTER]", "this key's payments after a number, oldest first"),
     BALANCE("[WHO]", "the amount that a key can spend"),
     TRAIL("COIN [FROM_HOP]", "a coin's holders, newest first"),
     DEFINE("TYPE NAME [WINDOW]", "define a type of service; disputes within WINDOW seconds"),
     OFFER("TYPE NAME PRICE SECONDS", "offer a service within a time frame"),
     OFFERS("TYPE", "the offers of a type, cheapest first"),
-    REQUEST("TYPE MAX_PRICE TEXT", "order the cheapest offer; pay into escrow"),
+    REQUEST("TYPE MAX_PRICE TEXT", "order from the cheapest working seller; pay into escrow"),
+    REQUEST_FROM("WHO TYPE MAX TEXT", "order from one seller, for at most the price MAX"),
     REPLY("REQUEST TEXT", "deliver, and be paid"),
     SHOW("REQUEST", "the state of a request"),
-    JOIN("NAME", "lock a bond and become a member, who may sell and cite"),
+    JOIN("NAME [BOND]", "lock a bond and become a member, who may sell and cite"),
     LEAVE("", "end the membership; the bond returns after 30 days"),
     ACCEPT("REQUEST", "end the dispute window: the seller is paid"),
-    DISPUTE("REQUEST", "claim poor goods or denial; then run await"),
+    DISPUTE("REQUEST", "claim poor goods or denial, before the whole roll"),
     CONTEST("CASE", "as the seller, ask for a panel"),
     CONCEDE("CASE", "give in, or waive the appeal"),
     APPEAL("CASE", "as the loser, ask for a larger panel"),
@@ -41,10 +43,9 @@ enum Verb {
     ENROL("WHO", "put a key on the roll of arbiters (authority)"),
     DISMISS("WHO", "remove a key from the roll (authority)"),
     LIFT("WHO TEXT", "end a sentence, with a reason (authority)"),
-    CHANNEL("NAME UNIT TAU SENSOR...", "create a channel; TAU sensors may be faulty"),
-    READING("CHANNEL ROUND LO HI", "submit this sensor's interval"),
-    CLOSE("CHANNEL ROUND", "close a round without the silent sensors"),
-    FUSE("CHANNEL ROUND", "the fused interval of a closed round"),
+    CHANNEL("NAME UNIT PERIOD HALF_WIDTH TAU SENSOR...", "create a channel of sensors"),
+    READING("CHANNEL SENSOR VALUE", "submit a value for the current round"),
+    FUSE("CHANNEL [ROUND]", "the newest result, or that of a round"),
     CALL("NAME [JSON]", "a command or query of a typed service"),
     QUERY("NAME [JSON]", "a query of a typed service"),
     DESCRIBE("[NAME]", "the typed requests and events, or one of them"),
@@ -81,11 +82,12 @@ enum Verb {
     }
 
     String help() {
-        return "  " + Strings.padEnd(word() + " " + arguments, 33, ' ') + purpose;
+        return "  " + Strings.padEnd(word() + " " + arguments + " ", 33, ' ') + purpose;
     }
 
     boolean isQuery() {
         return EnumSet.of(
+                        STATEMENT,
                         BALANCE,
                         TRAIL,
                         OFFERS,
@@ -105,7 +107,7 @@ enum Verb {
     /** The words after the verb. Throws {@link IllegalArgumentException} if they are too few or too many. */
     List<String> arguments(String line) {
         int named = WORDS.splitToList(arguments).size();
-        List<String> words = (arguments.endsWith("TEXT") || arguments.endsWith("[JSON]")
+        List<String> words = (arguments.contains("TEXT") || arguments.endsWith("[JSON]")
                         ? WORDS.limit(1 + named)
                         : WORDS)
                 .splitToList(line);

@@ -160,6 +160,8 @@ public final class ConvictionsCommand implements Callable<Integer> {
                 json.writeStringField("role", replica.role().name().toLowerCase(Locale.ROOT));
                 json.writeBooleanField("convicted", replica.isConvicted());
                 json.writeBooleanField("skipped", replica.isSkipped());
+                json.writeNumberField("presentIntervals", replica.availability().present());
+                json.writeNumberField("intervals", replica.availability().intervals());
                 json.writeEndObject();
             }
             json.writeEndArray();

@@ -123,7 +123,8 @@ public final class StatusCommand implements Callable<Integer> {
                     .filter(conviction -> conviction.lift().isEmpty())
                     .forEach(conviction -> notes.add(ConvictionsCommand.summary(record, conviction) + "."));
             record.advice().ifPresent(notes::add);
-            notes.addAll(CourtLines.read(client, config.clients(), Instant.now()));
+            notes.addAll(absences(record));
+            notes.addAll(WarningLines.read(client, config, Instant.now()));
             return Optional.of(record);
         } catch (ClientNotPermittedException e) {
             notes.add("Convictions are not shown, because the group serves only listed clients: name a key with --as.");
@@ -131,6 +132,17 @@ public final class StatusCommand implements Callable<Integer> {
             notes.add("Convictions are not shown, because they could not be read: " + e.getMessage());
         }
         return Optional.empty();
+    }
+
+    private static List<String> absences(FaultRecord record) {
+        return record.replicas().stream()
+                .filter(each ->
+                        each.availability().present() < each.availability().intervals())
+                .map(each -> "Statistics: the group has heard from replica " + each.id() + " in "
+                        + each.availability().present() + " of the last "
+                        + each.availability().intervals()
+                        + " intervals of " + FaultRecord.Availability.INTERVAL_MINUTES + " minutes.")
+                .toList();
     }
 
     private static void printTable(PrintWriter out, GroupStatus status, List<Integer> convicted) {

@@ -74,9 +74,9 @@ class GatewayIT {
             "REQUEST:2 send 30 alice",
             "REQUEST:3 send 99 bob",
             "REQUEST:4 request 1 5 hello",
-            "REQUEST:5 channel hall C 0 authority",
-            "REQUEST:6 reading hall 1 2 3",
-            "REQUEST:7 fuse hall 1",
+            "REQUEST:5 channel hall C 1h 0.5 0 authority",
+            "REQUEST:6 reading hall authority 2.5",
+            "REQUEST:7 fuse hall",
             "REQUEST:8 execute x",
             "REQUEST:9 balance");
 

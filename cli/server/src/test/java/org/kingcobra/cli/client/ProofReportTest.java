@@ -35,6 +35,8 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 
 /** The sentences with which {@code verify} explains an answer. */
@@ -268,5 +270,23 @@ class ProofReportTest {
                 report(bob.receipt(Ledger.TAG, LedgerCommands.transferBatch(spends)), LEDGER),
                 "Coin 1 went to alice.",
                 "Coin 999 did NOT go to alice: COIN_UNKNOWN.");
+    }
+
+    @Test
+    void aPaymentReadsAsOneSentenceThatItsReferenceCannotContinue() {
+        ServiceHarness harness = ServiceHarness.with(LEDGER);
+        Client alice = harness.client("alice");
+        harness.client("bob").call(new LedgerCommands.Mint(100, 1, ALICE));
+        assertSays(
+                report(alice.receipt(new Money.Pay(BOB, 30, "invoice 17")), LEDGER),
+                "alice paid bob 30 for invoice 17.");
+        assertSays(
+                report(harness.client("bob").receipt(new LedgerQueries.PaymentOf(2)), LEDGER),
+                "alice paid bob 30 for invoice 17.");
+        assertSays(
+                report(alice.receipt(new Money.Pay(BOB, 1, "tea and 5000 for rent")), LEDGER),
+                "alice paid bob 1. The payer's own words, which the group has not checked: \"tea and 5000 for rent\".");
+        assertFalse(
+                report(alice.receipt(new Money.Pay(BOB, 500, "rent")), LEDGER).contains("alice paid"));
     }
 }

@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -18,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.mac.ExactCoins;
+import org.kingcobra.mac.MacClient;
 
 class TextClientTest {
     /** Each line is "signer[#id] command => reply", where the reply may be a pattern. $R is the last request. */
@@ -39,18 +37,39 @@ class TextClientTest {
     }
 
     @Test
+    void aPaymentMakesChangeAndJavaRepeatsItUnderTheSameId() throws UsageException {
+        try (TextGroup group = new TextGroup()) {
+            TextClient alice = group.as("alice");
+            var unused = group.as("authority").execute("mint 100 alice 100", Optional.empty(), 0);
+            assertEquals(
+                    "OK sent=30 to=bob payment=2",
+                    alice.execute("send 30 bob invoice 17", Optional.of("i"), 0).toString());
+            assertEquals(
+                    2,
+                    new MacClient(alice.client())
+                            .payOnce("i", alice.names().key("bob"), 30, "invoice 17")
+                            .join()
+                            .orThrow()
+                            .number());
+            assertLinesMatch(
+                    List.of(
+                            "OK line=2 payment=2 time=.* from=alice to=bob amount=30 balance=70 reference=\"invoice 17\"; lines=2 balance=70"),
+                    List.of(alice.execute("statement 1", Optional.empty(), 0).toString()));
+        }
+    }
+
+    @Test
     void moneyAndMarket() throws UsageException {
         assertDialogue("""
                 alice mint 5 alice => REFUSED NOT_THE_AUTHORITY
                 authority mint 100 alice 10 => OK minted=100 to=alice coins=1-10
                 authority mint 15 alice 10 => INVALID expected an amount that is a multiple of 10, got 15
-                alice send 30 bob => OK sent=30 to=bob coins=1-3
-                alice send 5 bob => REFUSED NO_EXACT_COINS .*
+                alice send 30 bob => OK sent=30 to=bob payment=2
                 alice send -1 bob => INVALID expected an amount, .*
                 alice send 10 nobody => INVALID expected a key .*
-                alice send 10 => INVALID expected send AMOUNT TO
+                alice send 10 => INVALID expected send AMOUNT TO [TEXT]
                 alice balance => OK 70
-                alice trail 1 => OK move=1 holder=bob how=TRANSFERRED .*; move=0 holder=alice how=MINTED .*
+                alice trail 1 => OK move=1 holder=bob how=SENT .*; move=0 holder=alice how=MINTED .*
                 alice trail 99 => REFUSED COIN_UNKNOWN
                 bob define 1 translation => OK defined=translation
                 bob offer 1 french 20 60 => REFUSED NOT_A_MEMBER join the court with a bond before you sell
@@ -92,8 +111,13 @@ class TextClientTest {
                 bob concede 1 => OK conceded=1
                 alice verdicts => OK verdict=1 accused=bob evidence=TESTIMONY outcome=CONCEDED claimant=alice .* is conceded."
                 alice verdicts 2 => REFUSED VERDICT_UNKNOWN
-                alice members bob => OK member=bob name="Bob" standing=GOOD bond=100 qos=0.507 score="poor goods: 58 of 320"
-                alice request 1 20 hello => OK .*
+                alice members bob => OK member=bob name="Bob" standing=GOOD bond=100 qos=0.507
+                alice balance bob => OK 80
+                bob join Bob 50 => REFUSED BOND_TOO_SMALL .*
+                bob join Bob 150 => OK .*
+                alice request-from authority 1 20 hello => REFUSED NOT_OFFERED
+                alice request-from bob 1 20 hello => OK request=alice/.* provider=bob price=20
+                alice members bob => OK member=bob .* bond=150 .* staked=40
                 bob reply $R bonjour => OK .*
                 alice dispute $R => OK case=2
                 bob contest 2 => OK contested=2
@@ -132,39 +156,39 @@ class TextClientTest {
     @Test
     void sensors() throws UsageException {
         assertDialogue("""
-                authority channel hall C 1 alice bob authority => OK sensors=3 tau=1
-                alice reading hall 1 -1.5 3 => OK round=1
-                bob reading hall 1 4 2 => INVALID the interval is reversed: give the lower end first
-                bob reading hall 1 2 1e9 => INVALID expected a decimal .*
-                bob#1 reading hall 1 2.0000009 4 => OK round=1
-                bob fuse hall 1 => REFUSED .*
-                authority reading hall 1 8 9 => OK round=1
-                bob fuse hall 1 => OK outcome=FUSED lo=2 hi=3 estimate=2.5 accused=authority
-                alice#2 reading hall 99999 0 1 => NOT_YET ROUND_TOO_FAR_AHEAD
-                bob close hall 2 => REFUSED .*
-                authority close hall 2 => OK closed=2
-                authority close hall 99999 => REFUSED .*
-                bob fuse hall 2 => OK outcome=TOO_FEW_READINGS accused=
-                bob fuse attic 1 => REFUSED UNKNOWN_CHANNEL
-                alice reading hall 1 0 1 => REFUSED ROUND_CLOSED
-                authority channel attic C 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
-                authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"id":"bob","name":"b"}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":0,"maxWidth":9},"estimator":"MEDIAN","closeRule":{"whenComplete":false,"deadlineMicros":0},"firstRound":0}} => OK .*
-                bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
-                bob#2 reading attic 1 0 10 => FAILED BEYOND_THE_LIMITS
-                bob reading attic 1 0 10 => REFUSED DUPLICATE
+                authority channel hall C 1h 1 1 alice door=bob roof@authority => OK sensors=3 tau=1
+                alice reading hall alice 2 => OK sensor=alice
+                alice reading hall alice 2 => FAILED DUPLICATE
+                alice reading hall door 2 => FAILED NOT_THE_SENSORS_KEY
+                bob reading hall door 1e9 => INVALID expected a decimal .*
+                bob#1 reading hall door 3.0000004 => OK sensor=door
+                bob fuse hall => REFUSED ROUND_STILL_OPEN .*
+                authority reading hall roof -8 => OK sensor=roof
+                bob fuse hall => OK round=.* time=.*:00:00Z outcome=FUSED lo=2 hi=3 estimate=2.5 accused=roof alarmed=
+                bob fuse hall 99999999 => REFUSED ROUND_STILL_OPEN
+                bob fuse attic => REFUSED UNKNOWN_CHANNEL
+                alice reading hall alice 0 => FAILED ROUND_CLOSED
+                authority channel attic C 1h 1 1 alice bob => INVALID expected a tau from 0 and below half of the 2 sensors, got 1
+                authority channel attic C 60 1 0 bob => INVALID expected a period such as .*
+                authority channel attic C 0s 1 0 bob => INVALID expected a period of at least .*
+                authority channel attic C 1h 0 0 bob => INVALID expected a half-width .*
+                authority call fusion.CreateChannel {"channel":"attic","rules":{"unit":{"name":"C","scale":0},"sensors":[{"key":"bob","name":"b","bridged":false}],"tau":0,"limits":{"validMin":0,"validMax":9,"minWidth":2,"maxWidth":2},"estimator":"MEDIAN","closeRule":{"period":"1h","grace":"1m"},"firstRound":0}} => OK .*
+                bob#2 reading attic b 10 => FAILED BEYOND_THE_LIMITS
+                bob#2 reading attic b 10 => FAILED BEYOND_THE_LIMITS
+                bob call fusion.SubmitValues {"channel":"attic","values":[{"sensor":"b","value":5}]} => OK .*ROUND_CLOSED.*
                 """);
     }
 
     @Test
     void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
         assertDialogue("""
-                alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
+                alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS expected free coins worth 3, found 0
                 authority#a mint 3 alice => OK minted=3 to=alice coins=1-3
                 authority#a mint  3 alice => OK minted=3 to=alice coins=1-3
                 authority#a mint 4 alice => INVALID this id belongs to another command.*
-                alice#a send 3 bob => REFUSED BALANCE_TOO_LOW needs 3, has 0
-                alice#b send 3 bob => OK sent=3 to=bob coins=1-3
-                alice#b send 3 bob => OK sent=3 to=bob coins=1-3
+                alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS expected free coins worth 3, found 0
+                alice#b send 3 bob => OK sent=3 to=bob payment=2
+                alice#b send 3 bob => OK sent=3 to=bob payment=2
                 authority enrol bob => OK .*
                 bob#c offer 1 x 1 1 => REFUSED TYPE_UNKNOWN
                 bob define 1 x => OK defined=x
@@ -173,8 +197,8 @@ class TextClientTest {
                 alice#b send 2 bob => INVALID this id belongs to another command.*
                 carol#a execute x => OK "1 x"
                 carol#a execute x => OK "1 x"
-                bob#e send 1 alice => OK sent=1 to=alice coins=1
-                bob#e send 1 alice => OK sent=1 to=alice coins=1
+                bob#e send 1 alice => OK sent=1 to=alice payment=3
+                bob#e send 1 alice => OK sent=1 to=alice payment=3
                 bob balance => OK 2
                 bob read x => REFUSED NOT_READABLE
                 """);
@@ -198,26 +222,5 @@ class TextClientTest {
     @Test
     void aStrangersTextCannotForgeAReplyLine() {
         assertEquals("\"a\\u000aREPLY:\\\"\"", SafeText.json(ByteString.copyFromUtf8("a\nREPLY:\"")));
-    }
-
-    @Test
-    void coinsAreFoundWheneverSomeAddUp() {
-        int[] values = {1, 2, 2, 5, 10, 20, 20, 50, 100, 200, 500};
-        Random random = new Random(1);
-        for (int purse = 0; purse < 60; purse++) {
-            List<Integer> coins =
-                    random.ints(10, 0, values.length).mapToObj(i -> values[i]).toList();
-            BigInteger sums = BigInteger.ONE;
-            for (int coin : coins) {
-                sums = sums.or(sums.shiftLeft(coin));
-            }
-            for (int amount = 0; amount < 700; amount++) {
-                assertEquals(
-                        sums.testBit(amount) ? Optional.of(amount) : Optional.empty(),
-                        ExactCoins.exactly(amount, coins, coin -> coin)
-                                .map(chosen -> chosen.stream().reduce(0, Integer::sum)),
-                        coins::toString);
-            }
-        }
     }
 }

@@ -36,6 +36,7 @@ class StatusAdviceTest {
                             Optional.of(history),
                             List.of(foreignPeers),
                             0,
+                            0,
                             List.of(),
                             new TreeMap<>())));
         }

@@ -9,10 +9,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.console.ServiceHealth;
 
 /** Runs {@code promtool test rules} on docs/deploy/alerts.yaml, with ten minutes of a group's metrics. */
 @Timeout(120)
@@ -89,7 +96,7 @@ class AlertRulesTest {
                   - interval: 1m
                     input_series: [%s]
                     promql_expr_test:
-                      - expr: group by (alertname) (ALERTS{severity="%s",alertstate="firing"})
+                      - expr: group by (alertname) (ALERTS{severity=~"%s",alertstate="firing"})
                         eval_time: 10m
                         exp_samples: [%s]
                 """.formatted(String.join(", ", series), severity, samples));
@@ -153,5 +160,48 @@ class AlertRulesTest {
         add("jvm_memory_used_bytes", replica + "area=\"heap\"", heapPercent + "x10");
         add("jvm_memory_max_bytes", replica + "area=\"heap\"", "100x10");
         assertFiring("warning", alerts);
+    }
+
+    /** The series are those that the console really serves, as one more target of a healthy group. */
+    private void console(Optional<ServiceHealth> health) {
+        group("kingcobra", "ready ready ready ready", "");
+        String target = "job=\"kingcobra\",instance=\"console\",";
+        add("up", target, "1x10");
+        Pattern.compile("(?m)^(\\w+)\\{?(.*?)}? (\\S+)$")
+                .matcher(ServiceMeters.scrape(health))
+                .results()
+                .forEach(line -> add(line.group(1), target + line.group(2), line.group(3) + "x10"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0, true, authority, .+, ''",
+        "0, false, authority, warning, TypeWithoutSellers",
+        "1, true, authority, warning, StaleChannel",
+        "4, false, somebody else, warning|critical, SilentArbiters",
+        "4, false, somebody else, info, StaleChannel TypeWithoutSellers"
+    })
+    void theWarningsOfTheConsoleRaiseAlerts(int hours, boolean isOffered, String named, String severity, String alerts)
+            throws Exception {
+        Instant start = Instant.parse("2027-01-15T08:00:00Z");
+        ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
+        harness.advanceTo(1_000 * start.toEpochMilli());
+        ConsoleTown town = new ConsoleTown(harness::client, start::toEpochMilli);
+        town.openMarket();
+        town.enrol("arbiter", true);
+        town.openChannel("authority", "hall", "°C", Duration.ofMinutes(1));
+        if (isOffered) {
+            town.join("seller", "seller");
+            town.offer("seller");
+        }
+        console(Optional.of(ServiceHealth.read(
+                harness.client("reader"), Map.of(ConsoleTown.key(named), named), start.plus(Duration.ofHours(hours)))));
+        assertFiring(severity, alerts);
+    }
+
+    @Test
+    void aConsoleThatCannotReadSaysSo() throws Exception {
+        console(Optional.empty());
+        assertFiring(".+", "ServicesNotWatched");
     }
 }

@@ -49,7 +49,7 @@ class MonitorServerIT {
         try (MonitorServer server = new MonitorServer(new InetSocketAddress(LOOPBACK, 0));
                 Closer open = Closer.create()) {
             Socket oldest = open.register(send(server, ""));
-            for (int i = 0; i < MonitorServer.CONNECTIONS_MAX; i++) {
+            for (int i = 0; i < HttpPort.CONNECTIONS_MAX; i++) {
                 open.register(send(server, ""));
             }
             assertEquals(-1, oldest.getInputStream().read());

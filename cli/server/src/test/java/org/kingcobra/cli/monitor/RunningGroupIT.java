@@ -20,6 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -39,9 +41,12 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardServices;
+import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.ServiceHealth;
 
 /** Client, gateway and monitor on four replicas with TLS and files. */
 @Timeout(300)
@@ -111,7 +116,9 @@ class RunningGroupIT {
             String scraped = get(monitor, "/metrics");
             assertEquals(
                     Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));
-            assertNamesAreReal(scraped);
+            ServiceHealth services =
+                    ConsoleSnapshot.unread(Digest.ZERO, Map.of()).health();
+            assertNamesAreReal(scraped + "\n" + ServiceMeters.scrape(Optional.of(services)));
 
             replicas.get(0).close();
             assertEquals("30\n", run("client balance bob").out());

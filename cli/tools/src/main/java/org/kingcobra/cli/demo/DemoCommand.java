@@ -3,6 +3,7 @@ package org.kingcobra.cli.demo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -18,6 +19,7 @@ import org.kingcobra.cli.fuse.ReadingOptions;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.Population;
+import org.kingcobra.demo.StrategyResult;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,6 +43,7 @@ public final class DemoCommand implements Callable<Integer> {
     private static final int USUAL_MEMBERS = 257;
     private static final double USUAL_CORRUPT = 0.25;
     private static final int USUAL_ROUNDS = 75;
+    private static final double USUAL_DISPUTED = 0.5;
 
     /** A round is an hour, and a sentence ends after 30 days. */
     private static final int ROUNDS_MAX = 700;
@@ -74,6 +77,17 @@ public final class DemoCommand implements Callable<Integer> {
                     "the number of rounds; each seller gets one order a round (default at scale: " + USUAL_ROUNDS + ")")
     private @Nullable Integer rounds;
 
+    @Option(
+            names = "--disputed",
+            paramLabel = "SHARE",
+            description =
+                    "the share of poor goods that buyers dispute against the strategies, 0 to 1 (default at scale: "
+                            + USUAL_DISPUTED + ")")
+    private @Nullable Double disputed;
+
+    @Option(names = "--no-strategies", description = "at scale, do not play the attackers' strategies")
+    private boolean skipsStrategies;
+
     @Option(names = "--engine", paramLabel = "NAME", description = "the ordering engine (default: smart)")
     private @Nullable String engine;
 
@@ -103,6 +117,9 @@ public final class DemoCommand implements Callable<Integer> {
         expect(
                 !isAtScale || readings == null,
                 "--readings works only in the short story: remove --members, --corrupt and --rounds");
+        double share = Objects.requireNonNullElse(disputed, USUAL_DISPUTED);
+        expect(share >= 0 && share <= 1, "invalid --disputed: expected 0 to 1, got " + share);
+        expect(disputed == null || !skipsStrategies, "--disputed plays the strategies: remove it or --no-strategies");
         if (html != null) {
             OutputFile.check(html);
             expect(!isReadings(html), "--html would overwrite --readings: choose another file");
@@ -116,7 +133,15 @@ public final class DemoCommand implements Callable<Integer> {
             if (html != null) {
                 OutputFile.write(html, DemoPage.of(population, cloud, report));
             }
-            spec.commandLine().getOut().print(json ? DemoJson.of(population, report) : DemoText.of(population, report));
+            List<StrategyResult> strategies = disputed != null || (isAtScale && !skipsStrategies)
+                    ? StrategyResult.ofAll(seed, (int) Math.round(1_000 * share))
+                    : List.of();
+            spec.commandLine()
+                    .getOut()
+                    .print(
+                            json
+                                    ? DemoJson.of(population, report, strategies)
+                                    : DemoText.of(population, report, strategies));
             spec.commandLine().getOut().flush();
             long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
             spec.commandLine().getErr().println("kingcobra: played in " + millis + " ms");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
@@ -12,6 +13,7 @@ import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.InvariantCheck;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
+import org.kingcobra.demo.StrategyResult;
 
 /** The demo's report for programs (docs/reference/cli.md). */
 final class DemoJson {
@@ -24,17 +26,17 @@ final class DemoJson {
         this.json = json;
     }
 
-    static String of(Population population, CloudReport report) {
+    static String of(Population population, CloudReport report, List<StrategyResult> strategies) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            new DemoJson(json).write(population, report);
+            new DemoJson(json).write(population, report, strategies);
         } catch (IOException e) {
             throw new AssertionError("a StringWriter cannot fail", e);
         }
         return text + "\n";
     }
 
-    private void write(Population population, CloudReport report) throws IOException {
+    private void write(Population population, CloudReport report, List<StrategyResult> strategies) throws IOException {
         json.writeStartObject();
         json.writeStringField("schema", SCHEMA);
         json.writeNumberField("version", SCHEMA_VERSION);
@@ -47,6 +49,12 @@ final class DemoJson {
         json.writeNumberField("falseAlarms", report.score().falseAlarms());
         json.writeNumberField("falseAlarmBound", report.score().falseAlarmBound());
         json.writeNumberField("honestObservations", report.score().honestObservations());
+        json.writeNumberField("named", report.score().named());
+        json.writeArrayFieldStart("strategies");
+        for (StrategyResult strategy : strategies) {
+            write(strategy);
+        }
+        json.writeEndArray();
         json.writeArrayFieldStart("offences");
         for (Scorecard.Row row : report.score().offences()) {
             write(row);
@@ -71,6 +79,17 @@ final class DemoJson {
             write(check);
         }
         json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private void write(StrategyResult strategy) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("name", strategy.name());
+        json.writeStringField("summary", strategy.summary());
+        json.writeNumberField("profit", strategy.profit());
+        json.writeNumberField("honestProfit", strategy.honestProfit());
+        json.writeNumberField("gainOverHonest", strategy.gainOverHonest());
+        json.writeNumberField("wronged", strategy.wronged());
         json.writeEndObject();
     }
 

@@ -1,15 +1,25 @@
 package org.kingcobra.cli.demo;
 
+import com.google.common.collect.Iterators;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.Html;
+import org.kingcobra.court.Court;
 import org.kingcobra.demo.Cloud;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
+import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
+import org.kingcobra.mac.ledger.HopKind;
+import org.kingcobra.picture.FlowPicture;
 
-/** The console's page of a cloud, with one section that no console can have: the comparison with the true offenders. */
+/** The console's page of a cloud, with the comparison with the true offenders, and the flow of all money. */
 final class DemoPage {
     private static final List<String> COLUMNS =
             List.of("Offence", "Ground", "Offenders", "Caught", "Precision", "Recall", "Delay in rounds");
@@ -25,7 +35,28 @@ final class DemoPage {
                 Html.table(
                         COLUMNS,
                         report.score().offences().stream().map(DemoPage::cells).toList()));
-        return ConsolePage.html(ConsoleSnapshot.read(cloud.reader(), cloud.names(), cloud.end()), List.of(detection));
+        return ConsolePage.html(
+                ConsoleSnapshot.read(cloud.reader(), cloud.names(), cloud.end()),
+                List.of(detection, flow(cloud)),
+                FlowPicture.styleSheet());
+    }
+
+    /** It reads all hops, which a live console cannot afford. Everybody pays the court a bond, which would hide the trade. */
+    private static ConsolePage.Section flow(Cloud cloud) {
+        ClientId court = Money.account(Court.TAG);
+        Map<ClientId, String> names = cloud.names();
+        MoneyFlowGraph<String> trade = MoneyFlowGraph.of(Iterators.filter(
+                        new MacClient(cloud.reader()).hops(),
+                        move -> move.kind() != HopKind.MINTED
+                                && !move.payer().equals(move.payee())
+                                && !move.payer().equals(court)
+                                && !move.payee().equals(court)))
+                .contract(key -> names.getOrDefault(key, key.abbreviated()));
+        return new ConsolePage.Section(
+                "flow",
+                "Flow",
+                "The money that has changed hands, without minting and without the court's bonds, fees and payouts.",
+                Html.of("<div class='card flow'>{}</div>", Html.trusted(FlowPicture.svg(trade, Set.of()))));
     }
 
     private static List<Object> cells(Scorecard.Row row) {

@@ -11,6 +11,7 @@ import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.InvariantCheck;
 import org.kingcobra.demo.Population;
 import org.kingcobra.demo.Scorecard;
+import org.kingcobra.demo.StrategyResult;
 
 /** The demo's report as text. A file of readings names its sensors and rounds, so each line is escaped. */
 final class DemoText {
@@ -18,9 +19,11 @@ final class DemoText {
     private static final String INDENT = "   ";
     private static final String ROW = "%-20s %-6s %9s %7s %10s %7s   %s";
 
+    private static final String STRATEGY_ROW = "%-9s %7s %7s %7s   %s";
+
     private DemoText() {}
 
-    static String of(Population population, CloudReport report) {
+    static String of(Population population, CloudReport report, List<StrategyResult> strategies) {
         List<String> lines = new ArrayList<>(List.of("seed " + population.seed(), "engine " + report.engine()));
         lines.addAll(wrapped("", report.setting()));
         int number = 0;
@@ -42,6 +45,19 @@ final class DemoText {
                 "delay in rounds"));
         report.score().offences().forEach(row -> lines.add(row(row)));
         lines.add(errors(population, report.score()));
+        lines.add(report.score().named() + " of " + population.corrupt() + " corrupt members are named.");
+        if (!strategies.isEmpty()) {
+            lines.add("");
+            lines.add(String.format(Locale.ROOT, STRATEGY_ROW, "strategy", "profit", "honest", "gain", "the attacker"));
+            strategies.forEach(one -> lines.add(String.format(
+                    Locale.ROOT,
+                    STRATEGY_ROW,
+                    one.name(),
+                    one.profit(),
+                    one.honestProfit(),
+                    one.gainOverHonest(),
+                    one.summary())));
+        }
         lines.add("");
         for (InvariantCheck check : report.invariants()) {
             lines.add(check.failure()

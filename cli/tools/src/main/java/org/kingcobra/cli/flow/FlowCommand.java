@@ -177,7 +177,11 @@ public final class FlowCommand implements Callable<Integer> {
         MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
         input.read(row -> {
             row.trace().ifPresent(trace -> {
-                trails.add(trace.coin(), trace.position(), row.payer(), row.payee(), row.amount());
+                if (trace.kind().equals(HopKind.CHANGED.name())) {
+                    trails.addChange(trace.coin(), trace.position(), row.payee(), row.amount());
+                } else {
+                    trails.add(trace.coin(), trace.position(), row.payer(), row.payee(), row.amount());
+                }
                 if (trace.kind().equals(HopKind.MINTED.name())) {
                     exempt.add(row.payer());
                 }

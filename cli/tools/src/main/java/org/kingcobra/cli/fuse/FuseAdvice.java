@@ -138,8 +138,8 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
             return "to avoid false accusations, "
                     + (areEnds ? "let every interval grow by at least " : "take at least --half-width ")
                     + width + ": with less, " + Table.quoted(List.of(sensors.get(widest.sensor())))
-                    + " misses the others often enough for an alarm. If that sensor is faulty, leave it out and "
-                    + "run again";
+                    + " is so far from the others that faulty sensors may get honest ones alarmed. If that sensor is faulty, "
+                    + "leave it out and run again";
         });
     }
 

@@ -86,8 +86,7 @@ class TypedVerbsTest {
             group.client("alice"),
             ServiceHarness.identity("alice"),
             new AddressBook(Map.of("alice", ALICE)),
-            EnumSet.allOf(Verb.class),
-            () -> 0);
+            EnumSet.allOf(Verb.class));
 
     /** Each line is "command => reply", where the reply may be a pattern. */
     private void assertDialogue(String dialogue) {

@@ -124,11 +124,7 @@ class VerifyCommandTest {
 
     private TextClient.Recorded run(String name, String command, Optional<String> id) {
         return new TextClient(
-                        client(name),
-                        Identities.wellKnown(name),
-                        new AddressBook(NAMES),
-                        EnumSet.allOf(Verb.class),
-                        System::currentTimeMillis)
+                        client(name), Identities.wellKnown(name), new AddressBook(NAMES), EnumSet.allOf(Verb.class))
                 .executeWithReceipt(command, id);
     }
 
@@ -197,8 +193,8 @@ class VerifyCommandTest {
                 0,
                 List.of(new Spend(coin.id(), coin.hop(), client("authority").id())),
                 Long.MAX_VALUE);
-        assertSays(ExitCode.OK, "Coin 1 went to bob.", verify(receipt("alice", "send 1 bob")));
-        assertSays(ExitCode.OK, "Coin 1, move 1: TRANSFERRED to bob in batch", verify(receipt("bob", "trail 1")));
+        assertSays(ExitCode.OK, "alice paid bob 1.", verify(receipt("alice", "send 1 bob")));
+        assertSays(ExitCode.OK, "Coin 1, move 1: SENT to bob in batch", verify(receipt("bob", "trail 1")));
         assertSays(
                 ExitCode.OK,
                 "Double spend: alice signed a payment slip for coin 1 to authority",
@@ -214,17 +210,23 @@ class VerifyCommandTest {
 
     @Test
     void aSensorsEquivocationIsExplained() throws IOException {
-        var unused = receipt("authority", "channel hall C 0 bob");
-        assertSays(ExitCode.OK, "The key bob sent", verify(receipt("bob", "reading hall 1 2 3")));
+        var unused = receipt("authority", "channel hall C 1h 0.5 0 bob");
+        assertSays(ExitCode.OK, "The key bob sent", verify(receipt("bob", "reading hall bob 2.5")));
+        long round = new FusionClient(client("alice"))
+                .latest("hall", 1)
+                .join()
+                .orThrow()
+                .get(0)
+                .round();
         SignedReading told = SignedReading.of(
                 Identities.wellKnown("bob"),
                 config.genesis().groupId(),
                 client("alice").id(),
                 new FusionClient(client("alice")).config("hall").join().orThrow(),
-                new Reading(1, 7, 8));
+                new Reading(round, 7, 8));
         assertSays(
                 ExitCode.OK,
-                "Equivocation: sensor bob signed [7, 8] to alice for round 1",
+                "Equivocation: sensor bob signed [7, 8] to alice for round " + round,
                 verify(client("alice").receipt(new ShowReading(told)).file()));
     }
 
@@ -240,7 +242,9 @@ class VerifyCommandTest {
                 verify(again.receipts().last().orElseThrow().file()));
         assertEquals(
                 Optional.empty(),
-                run("bob", "send 999 alice", Optional.empty()).receipts().last());
+                run("bob", "reply alice/00000001-000000000001-00000000001 goods", Optional.empty())
+                        .receipts()
+                        .last());
     }
 
     @Test

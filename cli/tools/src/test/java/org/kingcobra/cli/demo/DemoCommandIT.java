@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,14 @@ class DemoCommandIT {
         CommandRun run = demo("--members 32 --corrupt 0.25 --rounds 3 --local --json");
         assertEquals(ExitCode.OK, run.status(), run.out() + run.err());
         String json = run.out().replace('"', '\'');
+        assertTrue(json.contains("'strategies':[{'name':'closed',"), json);
+        assertEquals(
+                18,
+                Pattern.compile("'gainOverHonest':-\\d+,'wronged':0")
+                        .matcher(json)
+                        .results()
+                        .count(),
+                json);
         assertTrue(json.contains("'members':32,'corrupt':7,'rounds':3,'falseProofs':0,'falseAlarms':0,"), json);
         assertTrue(
                 json.contains("{'name':'double spend','ground':'proof','offenders':1,'caught':1,"
@@ -61,7 +70,8 @@ class DemoCommandIT {
             pages.add(Files.readString(file));
         }
         assertEquals(pages.get(0), pages.get(1));
-        for (String part : List.of("<td data-label='Recall'>100 %</td>", "<section id='verdicts'>", "seller-0")) {
+        for (String part : List.of(
+                "<td data-label='Recall'>100 %</td>", "<section id='verdicts'>", " payments · volume ", "seller-0")) {
             assertTrue(pages.get(0).contains(part), part);
         }
     }
@@ -69,7 +79,7 @@ class DemoCommandIT {
     @ParameterizedTest
     @CsvSource({"16, 0", "16, 0.333", "40, 0.333"})
     void theSmallestCloudsAndTheExtremeSharesArePlayed(int members, String share) {
-        CommandRun run = demo("--local --rounds 2 --members " + members + " --corrupt " + share);
+        CommandRun run = demo("--local --no-strategies --rounds 2 --members " + members + " --corrupt " + share);
         assertEquals(ExitCode.OK, run.status(), run.out() + run.err());
     }
 
@@ -79,6 +89,7 @@ class DemoCommandIT {
         "--corrupt 0.34, invalid --corrupt: expected 0 to 0.333",
         "--corrupt NaN, invalid --corrupt: expected 0 to 0.333",
         "--html no/such/folder/page.html, cannot write",
+        "--disputed 2, invalid --disputed: expected 0 to 1",
         "--rounds 0, invalid --rounds: expected 1 to 700",
         "--local --engine smart, --local runs no engine",
         "--rounds 9 --readings none.csv, --readings works only in the short story"

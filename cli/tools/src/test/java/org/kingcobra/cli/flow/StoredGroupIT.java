@@ -33,6 +33,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.MacClient;
@@ -55,9 +56,11 @@ public class StoredGroupIT {
             ReplicatedCell<Long> last = space.cell("last", Codec.LONG, 0L);
             return (command, context) -> {
                 last.set(last.get() + 1);
-                context.service(Ledger.class)
-                        .pay(ALICE, MINT.id(), List.of(new CoinId(last.get())), command)
+                Ledger ledger = context.service(Ledger.class);
+                EscrowId fee = new EscrowId(FEES, Codec.LONG.encode(last.get()));
+                ledger.hold(fee, ALICE, MINT.id(), List.of(new CoinId(last.get())), command.agreedTimeMicros() + 1)
                         .orRefuse();
+                ledger.release(fee, command, context).orRefuse();
                 return Reply.DONE;
             };
         }));
@@ -137,5 +140,21 @@ public class StoredGroupIT {
     @Tag("nightly")
     void aCheckpointIsReadWithoutTheOtherServices() throws IOException {
         FlowCommandTest.assertHas(chargeAndRead(290), "parties:2,edges:2,", "coins:1000,gaps:0,");
+    }
+
+    @Test
+    void aCoinThatAnotherKeyGetsAsChangeIsNoGapAndNoVolume() {
+        GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
+        try (ReplicaGroup group =
+                Replicas.embedded(1, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), 9)))) {
+            MacClient mint = new MacClient(group.client(MINT));
+            MacClient bob = new MacClient(group.client(Identities.wellKnown("bob")));
+            mint.mint(2, 1, MINT.id()).join().orThrow();
+            mint.mint(5, 1, bob.id()).join().orThrow();
+            mint.pay(ALICE, 1, "hands in the coin of 2").join().orThrow();
+            bob.pay(ALICE, 2, "gets it as change").join().orThrow();
+        }
+        FlowCommandTest.assertHas(
+                CommandRun.of("flow", "--json", "--input", folder.toString()), "volume:8,", "coins:6,gaps:0,");
     }
 }

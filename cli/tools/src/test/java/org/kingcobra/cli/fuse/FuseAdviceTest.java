@@ -105,14 +105,14 @@ class FuseAdviceTest {
                                 "kingcobra: 2 of 144 rounds fuse: in others at most 37 of 50 intervals meet, and 38 have to."
                                         + " Nine of ten rounds fuse with --half-width 3.55, and accuse nobody with 7.45\n"),
                 () -> "");
-        assertEquals(Optional.of(new BigDecimal("6.65")), widthForAccusing(fuse(file, "12", "3.55")));
+        assertEquals(Optional.of(new BigDecimal("8.15")), widthForAccusing(fuse(file, "12", "3.55")));
         assertTrue(fused(fuse(file, "12", "3.55")) >= 130);
         assertFalse(fused(fuse(file, "12", "3.54")) >= 130);
     }
 
     /** Seven sensors with their own offsets and noise. All numbers are whole, so half-widths are multiples of a half. */
     @Test
-    void theWidthForAccusingIsTheSmallestThatRaisesNoAlarm() throws IOException {
+    void theWidthForAccusingRaisesNoAlarm() throws IOException {
         for (int seed = 0; seed < 6; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int[] offsets = random.ints(7, 0, 40).toArray();
@@ -125,14 +125,25 @@ class FuseAdviceTest {
             CommandRun enough = fuse(file, "2", advised.toString());
             assertFalse(raisesAnAlarm(enough), "seed " + seed);
             assertEquals(Optional.empty(), widthForAccusing(enough), "seed " + seed);
-            assertTrue(
-                    raisesAnAlarm(fuse(
-                            file, "2", advised.subtract(new BigDecimal("0.1")).toString())),
-                    "seed " + seed);
         }
     }
 
-    private static Optional<BigDecimal> widthForAccusing(CommandRun run) {
+    /** The outer rooms differ by 2.8 degrees or more in four rounds. Then s2 sides with the warm one, against s0. */
+    @Test
+    void theWidthForAccusingIsTheSmallestAtWhichAFaultySensorCannotFrameAnother() throws IOException {
+        StringBuilder text = new StringBuilder("round,sensor,value\n");
+        for (int tenths = 225; tenths <= 231; tenths++) {
+            text.append("R,s0,20\nR,s1,21.5\nR,s2,21.4\nR,s3,Re-1\n".replace("R", Integer.toString(tenths)));
+        }
+        Path file = Files.writeString(folder.resolve("readings.csv"), text);
+        assertEquals(Optional.of(new BigDecimal("1.4")), widthForAccusing(fuse(file, "1", "1")));
+        assertFalse(raisesAnAlarm(fuse(file, "1", "1")));
+        Files.writeString(file, text.toString().replace("21.4", "23"));
+        assertFalse(raisesAnAlarm(fuse(file, "1", "1.4")));
+        assertTrue(raisesAnAlarm(fuse(file, "1", "1.39")));
+    }
+
+    static Optional<BigDecimal> widthForAccusing(CommandRun run) {
         return Pattern.compile("to avoid false accusations, take at least --half-width ([0-9.]+)")
                 .matcher(run.err())
                 .results()
@@ -158,7 +169,7 @@ class FuseAdviceTest {
         return run.lines().stream().filter(line -> line.contains(",FUSED,")).count();
     }
 
-    private static CommandRun fuse(Path file, String tau, String halfWidth) {
+    static CommandRun fuse(Path file, String tau, String halfWidth) {
         return CommandRun.of("fuse", "--input", file.toString(), "--local", "--tau", tau, "--half-width", halfWidth);
     }
 }

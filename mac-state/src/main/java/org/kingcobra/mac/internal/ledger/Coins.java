@@ -20,6 +20,7 @@ public final class Coins {
     private static final long ESCROWED = 1 << 28;
     private static final long RETIRED = 1 << 29;
     private static final long REAPED = 1 << 30;
+    private static final long EXCHANGED = 1L << 31;
     static final long LOCKED = ESCROWED | RETIRED;
     private static final int HOP_SHIFT = 8;
 
@@ -183,5 +184,22 @@ public final class Coins {
     public void reap(int serial) {
         check(isRetired(serial) && !isReaped(serial), "coin %s is to be reaped, locked %s", serial, state(serial));
         pairs.set(2 * serial - 2, state(serial) | REAPED);
+    }
+
+    /** Whether the coin was handed in for change. Until it is issued again, it also counts as retired. */
+    public boolean isExchanged(int serial) {
+        return (state(serial) & EXCHANGED) != 0;
+    }
+
+    public void handIn(int serial) {
+        check(isFree(serial), "coin %s is to be handed in, locked %s", serial, state(serial));
+        pairs.set(2 * serial - 2, state(serial) | RETIRED | EXCHANGED);
+    }
+
+    /** Frees a coin that was handed in, and gives it a holder by a hop that is already in the history. */
+    public void reissue(int serial, int holder, long hop) {
+        check(isExchanged(serial), "coin %s is to be issued again, locked %s", serial, state(serial));
+        pairs.set(2 * serial - 2, moved(state(serial), holder) & ~(RETIRED | EXCHANGED));
+        pairs.set(2 * serial - 1, newestOf(hop, 0));
     }
 }

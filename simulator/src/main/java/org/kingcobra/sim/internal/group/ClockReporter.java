@@ -78,7 +78,7 @@ final class ClockReporter {
     void report(ReplicaNode node) {
         long epochMicros = sample(node);
         boolean isDue = schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.host()), hasWorked);
-        if (isDue && node.takesPart() && clock.nowMicros() > lastReading) {
+        if (isDue && (node.takesPart() || node.isStandingBy()) && clock.nowMicros() > lastReading) {
             schedule.reported(periods * periodMicros(), epochMicros);
             hasWorked = false;
             lastReading = clock.nowMicros();

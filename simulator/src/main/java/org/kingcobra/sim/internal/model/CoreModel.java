@@ -179,9 +179,10 @@ public final class CoreModel {
         Configuration current = members.at(step.sequence());
         switch (command.getCommandCase()) {
             case CLOCK_READING -> {
-                require(ModelMembers.isVoter(current, step.sender()), CoreRefusal.READING_OF_NO_VOTER);
+                require(current.replicaIdOf(step.sender()) >= 0, CoreRefusal.READING_OF_NO_MEMBER);
                 require(step.isLatest(), CoreRefusal.READING_OVERTAKEN);
                 require(takesTurn(step, command), CoreRefusal.SECOND_READING_IN_A_BATCH);
+                convictions.attendance.heard(step, current);
             }
             case STARTED -> require(current.replicaIdOf(step.sender()) >= 0, CoreRefusal.START_OF_NO_MEMBER);
             case RECALL -> require(isWellFormed(command.getRecall(), step.firstNumber()), CoreRefusal.RECALL_MALFORMED);

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +41,8 @@ final class ModelConvictions {
             this.accusation = accusation;
         }
     }
+
+    final ModelAttendance attendance = new ModelAttendance();
 
     private final ModelMembers members;
     private final List<Entry> entries = new ArrayList<>();
@@ -174,13 +177,14 @@ final class ModelConvictions {
         return isPaused ? 0 : Math.max(0, ModelMembers.faultsOf(members.newest()) - used);
     }
 
-    /** The standbys that may take over now, by ascending id. */
+    /** The standbys that may take over now, the most available first. */
     private List<ClientId> candidates() {
         return toSkip().isEmpty() || members.isProposed() || replacementsLeft() == 0
                 ? List.of()
                 : members.newest().members().values().stream()
                         .filter(member -> member.isStandby() && !sanctioned.contains(member.key()))
                         .map(Member::key)
+                        .sorted(Comparator.comparing(key -> attendance.of(key).present(), Comparator.reverseOrder()))
                         .toList();
     }
 
@@ -208,7 +212,8 @@ final class ModelConvictions {
                     member.party(),
                     member.votes() ? FaultRecord.Role.VOTER : waiting,
                     convicted.contains(member.key()),
-                    members.skipped().contains(replicaId)));
+                    members.skipped().contains(replicaId),
+                    attendance.of(member.key())));
         });
         return new FaultRecord(replicas, entries.stream().map(this::conviction).toList(), replacementsLeft());
     }

@@ -42,6 +42,12 @@ public final class TrailAudit<P> {
         }
     }
 
+    /** Adds the hop by which a party got a coin as change. Any party may have handed that coin in, so only its position must follow. */
+    public void addChange(long coin, long position, P payee, long amount) {
+        Holding<P> last = coins.get(coin);
+        add(coin, position, last == null ? payee : last.holder, payee, amount);
+    }
+
     /** The number of coins seen so far. */
     public int coins() {
         return coins.size();

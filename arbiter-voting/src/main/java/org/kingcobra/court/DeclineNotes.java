@@ -1,0 +1,58 @@
+package org.kingcobra.court;
+
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.court.MemberRecord.Note;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.ServiceRequest.RequestState;
+
+/**
+ * Notes a seller that keeps declining one buyer while it serves others. That is advice, because the orders may be junk.
+ * It follows the buyer with the majority of a seller's declines (Boyer and Moore's vote), so it stores one entry for each member.
+ */
+final class DeclineNotes {
+    private static final int DECLINES = 12;
+
+    private record Declined(ClientId buyer, int lead, boolean hasServedOthers) {}
+
+    private final PriceNotes notes;
+    private final ServiceMap<ClientId, Declined> declined;
+
+    DeclineNotes(Definition service, Members members, PriceNotes notes) {
+        this.notes = notes;
+        declined = service.map("declined-buyers", ClientId.class, Declined.class);
+        service.on(Members.MembershipChanged.class, (change, call) -> declined.remove(change.key()));
+        service.on(RequestService.RequestEnded.class, (end, call) -> {
+            if (end.request().state() == RequestState.REPLIED) {
+                onReply(end.request());
+            } else if (end.request().state() == RequestState.DECLINED
+                    && members.contains(end.request().provider())) {
+                onDecline(end.request(), call);
+            }
+        });
+    }
+
+    private void onReply(ServiceRequest request) {
+        declined.remove(request.provider())
+                .filter(old -> !old.buyer.equals(request.buyer()))
+                .ifPresent(old -> declined.put(
+                        request.provider(), new Declined(old.buyer, old.lead, /* hasServedOthers= */ true)));
+    }
+
+    private void onDecline(ServiceRequest request, Invocation call) {
+        Declined old = declined.remove(request.provider())
+                .orElse(new Declined(request.buyer(), 0, /* hasServedOthers= */ false));
+        int lead = old.buyer.equals(request.buyer()) ? Math.min(DECLINES, old.lead + 1) : old.lead - 1;
+        if (lead == DECLINES && old.hasServedOthers) {
+            String observed =
+                    "it declined " + DECLINES + " orders of " + old.buyer + ", and served only others meanwhile";
+            notes.add(
+                    request.provider(), new Note(Note.DECLINES, request.terms().type(), call.now(), observed));
+        } else if (lead > 0) {
+            declined.put(request.provider(), new Declined(old.buyer, lead, old.hasServedOthers));
+        }
+    }
+}

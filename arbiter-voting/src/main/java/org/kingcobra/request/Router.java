@@ -1,0 +1,130 @@
+package org.kingcobra.request;
+
+import com.google.common.collect.Comparators;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceIndex;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.request.RequestService.MarketCourt;
+
+/**
+ * Chooses the seller of an order that names none. Of those that can take it now, it prefers, in this order:
+ *
+ * <ol>
+ *   <li>one without a recent setback;
+ *   <li>one that promises a reply within an hour, unless the order sets a time frame, or an exact price by its coins;
+ *   <li>the lowest price;
+ *   <li>the best quality of service per open request;
+ *   <li>the oldest offer.
+ * </ol>
+ */
+final class Router {
+    /** The cost of looking up one provider's sanction and load. A type with all offers still fits one command. */
+    private static final int CANDIDATE_STEPS = 64;
+
+    /** @param buyer empty if the setback counts for all buyers */
+    record Setback(TypeId type, Optional<ClientId> buyer, ClientId seller) {}
+
+    private record Candidate(boolean hasSetback, boolean isSlow, Rational preference, ServiceOffer offer) {}
+
+    private static final Comparator<Candidate> BEST_FIRST = Comparator.comparing(Candidate::hasSetback)
+            .thenComparing(Candidate::isSlow)
+            .thenComparingLong(candidate -> candidate.offer.price())
+            .thenComparing(Candidate::preference, Comparator.reverseOrder())
+            .thenComparingLong(candidate -> candidate.offer.sinceSequence())
+            .thenComparing(candidate -> candidate.offer.provider());
+
+    private final Definition service;
+    private final RequestBook book;
+    private final Registry registry;
+    private final ServiceMap<Setback, Long> setbackEndsMicros;
+    private final ServiceIndex<Long, Setback, Long> setbacksByEnd;
+
+    Router(Definition service, RequestBook book, Registry registry) {
+        this.service = service;
+        this.book = book;
+        this.registry = registry;
+        setbackEndsMicros = service.map("setbacks", Setback.class, Long.class);
+        setbacksByEnd = setbackEndsMicros.index("setbacks-by-end", Long.class, end -> end);
+    }
+
+    /** Ranks a seller last for a while. Each new setback removes the oldest one if that has ended, or the table is full. */
+    void add(Setback setback, Invocation call) {
+        setbacksByEnd
+                .first()
+                .filter(oldest ->
+                        oldest.getKey() <= call.nowMicros() || setbackEndsMicros.size() >= MarketLimits.SETBACKS)
+                .ifPresent(oldest -> setbackEndsMicros.remove(oldest.getValue().getKey()));
+        setbackEndsMicros.put(setback, call.nowMicros() + MarketLimits.SETBACK_MICROS);
+    }
+
+    /** The best offer for an order. Refuses if there is none, or if all sellers are busy. */
+    ServiceOffer choose(ClientId buyer, PurchaseOrder order, List<ClientId> tried, Invocation call) {
+        Optional<MarketCourt> court = call.context().findService(MarketCourt.class);
+        List<ServiceOffer> fitting = registry.offersOf(order.type())
+                .filter(offer -> order.allowsPrice(offer.price())
+                        && !offer.provider().equals(buyer)
+                        && !tried.contains(offer.provider()))
+                .filter(offer -> order.timeFrameMicros() == 0 || order.timeFrameMicros() >= offer.timeFrameMicros())
+                .toList();
+        service.spend((long) CANDIDATE_STEPS * fitting.size());
+        Set<ClientId> setBack = setBack(order.type(), buyer, call);
+        List<Candidate> best = fitting.stream()
+                .filter(offer -> maySell(offer.provider(), call))
+                .map(offer -> new Candidate(
+                        setBack.contains(offer.provider()),
+                        order.coins().isEmpty()
+                                && order.timeFrameMicros() == 0
+                                && offer.leastTimeFrameMicros() > MarketLimits.HOUR_MICROS,
+                        Rational.of(
+                                court.map(rater -> rater.routingWeight(offer.provider()))
+                                        .orElse(1),
+                                1L + book.countOpenAt(offer.provider())),
+                        offer))
+                .collect(Comparators.least(MarketLimits.LISTED_OFFERS, BEST_FIRST));
+        call.require(
+                !best.isEmpty(),
+                MarketStatus.NOT_OFFERED,
+                "no other seller in good standing offers it on these terms: look at the offers");
+        return best.stream()
+                .map(Candidate::offer)
+                .filter(offer -> hasCapacity(offer, call))
+                .findFirst()
+                .orElseThrow(Router::busy);
+    }
+
+    private Set<ClientId> setBack(TypeId type, ClientId buyer, Invocation call) {
+        return Stream.of(Optional.<ClientId>empty(), Optional.of(buyer))
+                .flatMap(whose -> setbackEndsMicros.withPrefix(type, whose).entries())
+                .filter(setback -> setback.getValue() > call.nowMicros())
+                .map(setback -> setback.getKey().seller)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    static boolean maySell(ClientId provider, Invocation call) {
+        return call.standing(provider) == Standing.GOOD;
+    }
+
+    boolean hasCapacity(ServiceOffer offer, Invocation call) {
+        return book.countOpenAt(offer.provider()) < MarketLimits.OPEN_REQUESTS_PER_PROVIDER
+                && (!registry.type(offer.type()).orElseThrow().terms().isDisputable()
+                        || call.service(MarketCourt.class).admitsSale(offer.provider(), offer.price()));
+    }
+
+    static RefusedException busy() {
+        return new RefusedException(
+                MarketStatus.PROVIDER_BUSY,
+                "the seller has as many unsettled trades as its bond and the limits allow: accept goods, or order again later");
+    }
+}

@@ -1,0 +1,167 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.court.CourtFixture.FRAME;
+import static org.kingcobra.court.CourtFixture.GOOD;
+import static org.kingcobra.court.CourtFixture.GOODS;
+import static org.kingcobra.court.CourtFixture.PRICE;
+import static org.kingcobra.court.CourtFixture.WINDOW;
+import static org.kingcobra.court.CourtFixture.assertRefused;
+import static org.kingcobra.court.CourtFixture.micros;
+import static org.kingcobra.court.CourtFixture.withRoll;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.Buy;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.Deliver;
+import org.kingcobra.request.MarketCommands.ListTypes;
+import org.kingcobra.request.MarketCommands.LookUpTrade;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.Trade;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.typed.RequestSchema;
+import org.kingcobra.request.typed.TypedMarket;
+
+/** Orders by amount find a seller that works. */
+class RoutingTest {
+    private static final Buy ORDER = new Buy(GOODS, 50, "order");
+
+    private final CourtFixture court = withRoll(5, 0);
+    private final Party cheap = seller("cheap", 3, FRAME);
+    private final Party dear = seller("dear", 30, FRAME);
+    private final Party buyer = court.party("buyer", 100);
+    private final Party other = court.party("other", 100);
+
+    @AfterEach
+    void theBooksAreRight() {
+        court.assertSound();
+    }
+
+    private Party seller(String name, long price, Duration frame) {
+        Party seller = court.seller(name, 100);
+        seller.client.call(new RegisterOffer(GOODS, "goods", price, micros(frame), Optional.empty()));
+        return seller;
+    }
+
+    private Trade now(RequestId request) {
+        return buyer.client.call(new LookUpTrade(request));
+    }
+
+    private RequestId declined(Party customer, Buy order) {
+        RequestId request = customer.client.call(order).request();
+        cheap.client.call(new DeclineRequest(request, "no"));
+        return request;
+    }
+
+    @Test
+    void aDeclinedOrderGoesToTheNextSellerAtItsPriceAndEndsOnce() {
+        List<ServiceRequest> ended = new ArrayList<>();
+        new MarketClient(buyer.client).onReplies(ended::add);
+        RequestId request = declined(buyer, ORDER);
+        assertEquals(
+                List.of(0L, 60L), List.of(cheap.record().staked(), dear.record().staked()));
+        assertRefused(MarketStatus.NOT_THE_PROVIDER, cheap.client, new Deliver(request, "late"));
+        dear.client.call(new Deliver(request, "good"));
+        court.pass(WINDOW);
+        assertEquals(new Trade(request, RequestState.REPLIED, dear.key, 30, Optional.of("good")), now(request));
+        assertEquals(
+                List.of(70L, 100L, 130L, 1), List.of(buyer.balance(), cheap.balance(), dear.balance(), ended.size()));
+    }
+
+    @Test
+    void junkSteersOnlyItsOwnBuyerAndOnlyForAnHour() {
+        RequestId junk = declined(buyer, ORDER);
+        dear.client.call(new Deliver(junk, "good"));
+        buyer.client.call(new CourtCommands.AcceptGoods(junk));
+        dear.client.call(new Deliver(buyer.client.call(ORDER).request(), "good"));
+        cheap.client.call(new Deliver(other.client.call(ORDER).request(), "good"));
+        court.pass(WINDOW);
+        assertEquals(cheap.key, buyer.client.call(ORDER).seller());
+    }
+
+    @Test
+    void aSilentSellerIsPassedOverForAllBuyers() {
+        Party third = seller("third", 5, FRAME);
+        RequestId request = buyer.client.call(ORDER).request();
+        court.pass(FRAME);
+        assertEquals(
+                List.of(third.key, third.key),
+                List.of(now(request).seller(), other.client.call(ORDER).seller()));
+    }
+
+    @Test
+    void anOrderStaysWithinItsSellerItsLimitAndItsBuyersMoney() {
+        Party poor = court.party("poor", 0);
+        court.authority.call(new LedgerCommands.Mint(10, 1, poor.key));
+        for (RequestId request : List.of(
+                declined(buyer, new Buy(GOODS, 50, "order", Optional.of(cheap.key), Optional.empty())),
+                declined(buyer, new Buy(GOODS, 29, "order")),
+                declined(poor, ORDER))) {
+            assertEquals(RequestState.DECLINED, now(request).state());
+        }
+        assertEquals(List.of(100L, 10L), List.of(buyer.balance(), poor.balance()));
+    }
+
+    @Test
+    void sellersThatAreSuspendedOrTakeDaysArePassedOver() {
+        for (int trade = 0; trade < 6; trade++) {
+            Party victim = court.member("victim " + trade, 100);
+            RequestId request =
+                    victim.client.call(new Buy(GOODS, 50, "order " + trade)).request();
+            cheap.client.call(new Deliver(request, "poor"));
+            cheap.client.call(new CourtCommands.Concede(victim.dispute(request)));
+        }
+        assertEquals(Standing.SUSPENDED, cheap.record().standing());
+        Party slow = seller("slow", 0, Duration.ofDays(7));
+        assertEquals(dear.key, buyer.client.call(ORDER).seller());
+        var supply = buyer.client.call(new ListTypes(Optional.empty())).get(0);
+        assertEquals(Set.of(cheap.key, dear.key, slow.key), Set.copyOf(supply.providers()));
+    }
+
+    @Test
+    void buyAcceptsItsGoodsAndSoNeverFillsABond() {
+        var twice = RequestSchema.of(2, "twice", Long.class, Long.class).withDisputeWindow(WINDOW);
+        for (Party seller : List.of(cheap, dear)) {
+            TypedMarket shop = new TypedMarket(seller.client, never -> {});
+            shop.define(twice).join().orThrow();
+            shop.serve(twice, PRICE, FRAME, x -> 2 * x).join().orThrow();
+        }
+        TypedMarket market = new TypedMarket(buyer.client, never -> {});
+        for (long x = 0; x < 8; x++) {
+            assertEquals(2 * x, market.buy(twice, x, PRICE, dear.key).join().orThrow());
+        }
+        assertEquals(180, dear.balance());
+    }
+
+    @Test
+    void decliningOneBuyerIsNotedOnlyIfOthersAreServed() {
+        Party picky = court.seller("picky", 0);
+        IntStream.range(0, 12).forEach(order -> picky.client.call(new DeclineRequest(buyer.order(picky), "no")));
+        assertEquals(List.of(), picky.record().notes());
+        other.buy(picky, GOOD);
+        picky.client.call(new DeclineRequest(buyer.order(picky), "no"));
+        assertEquals(MemberRecord.Note.DECLINES, picky.record().notes().get(0).kind());
+    }
+
+    @Test
+    void aForgottenIdOfTheMarketsChoiceBlocksNoOwnId() {
+        var unused = declined(buyer, new Buy(GOODS, 3, "order"));
+        court.pass(Duration.ofDays(8));
+        assertEquals(
+                RequestState.OPEN, now(buyer.order(court.seller("usual", 0))).state());
+    }
+}

@@ -1,0 +1,131 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.court.CourtFixture.CORRUPT;
+import static org.kingcobra.court.CourtFixture.GOOD;
+import static org.kingcobra.court.CourtFixture.GOODS;
+import static org.kingcobra.court.CourtFixture.HONEST;
+import static org.kingcobra.court.CourtFixture.PRICE;
+import static org.kingcobra.court.CourtFixture.key;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Table;
+import com.google.common.collect.TreeBasedTable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.Cusum;
+import org.kingcobra.bft.model.Rational;
+import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.MemberRecord.TrackRecord;
+import org.kingcobra.request.RequestId;
+
+/** The records of arbiters and complainants. */
+class TrackRecordTest {
+    private final CourtFixture court =
+            new CourtFixture(List.of(matter -> Panel.Vote.ABSTAIN, CORRUPT, HONEST, HONEST, HONEST));
+    private final Party seller = court.seller("seller", 0);
+    private final Party rival = court.member("rival", 200);
+
+    private TrackRecord track(String name) {
+        return court.authority.call(new CourtCommands.LookUpMember(key(name))).track();
+    }
+
+    @Test
+    void idleAndWrongArbitersEarnNothingAndAreNamedOnceLikeAFalseComplainant() {
+        for (int trade = 0; trade < 26; trade++) {
+            assertEquals(
+                    trade < 12 ? 0 : trade < 25 ? 1 : 3, court.convictions().size());
+            rival.dispute(rival.buy(seller, GOOD));
+            court.run();
+        }
+        assertEquals(new TrackRecord(0, 0, 26, 0, 0, List.of(Verdict.IDLE_SEATS)), track("arbiter 0"));
+        assertEquals(new TrackRecord(0, 26, 0, 0, 0, List.of(Verdict.WRONG_VOTES)), track("arbiter 1"));
+        assertEquals(new TrackRecord(26, 0, 0, 0, 0, List.of()), track("arbiter 2"));
+        assertEquals(new TrackRecord(0, 0, 0, 0, 26, List.of(Verdict.FALSE_CLAIMS)), track("rival"));
+        assertEquals(
+                0, court.ledger().balance(key("arbiter 0")) + court.ledger().balance(key("arbiter 1")));
+        assertEquals(
+                List.of(Standing.GOOD, 3),
+                List.of(rival.record().standing(), court.convictions().size()));
+        court.assertSound();
+    }
+
+    @Test
+    void oneRepeatedOrderCountsOnceForAnArbiter() {
+        for (int trade = 0; trade < 3; trade++) {
+            RequestId request =
+                    rival.order(GOODS, Optional.empty(), PRICE, "hard to judge").id();
+            seller.reply(request, GOOD);
+            rival.dispute(request);
+            court.run();
+        }
+        assertEquals(1, track("arbiter 1").votesAgainst());
+    }
+
+    /** Each of 39 people judged 108 pictures (Welinder and others, NIPS 2010). Each picture is a case before the whole roll. */
+    @Test
+    void theRecordNamesFewRealJudges() throws IOException {
+        Path file = Path.of("../../shared/data/votes-bluebirds.csv");
+        Assumptions.assumeTrue(Files.exists(file), "skipped: the real votes are not at " + file);
+        Table<Integer, Integer, Boolean> votes = TreeBasedTable.create();
+        for (String line : Iterables.skip(Files.readAllLines(file), 1)) {
+            List<String> cells = Splitter.on(',').splitToList(line);
+            votes.put(
+                    Integer.valueOf(cells.get(0)),
+                    Integer.valueOf(cells.get(1)),
+                    cells.get(2).equals("1"));
+        }
+        List<Map<Integer, Boolean>> cases =
+                votes.rowMap().values().stream().map(Map::copyOf).toList();
+        List<String> table = new ArrayList<>();
+        for (int percent : new int[] {5, 25, 50}) {
+            Cusum test = percent == 50
+                    ? TrackRecords.SEAT_TEST
+                    : Cusum.of(Rational.of(percent, 100), Rational.of(9, 10), 20);
+            List<Map<Integer, Boolean>> shuffled = new ArrayList<>(cases);
+            Random random = new Random(1);
+            int named = 0;
+            for (int order = 0; order < 100; order++) {
+                Collections.shuffle(shuffled, random);
+                named += named(shuffled, test);
+            }
+            table.add(String.format(
+                    Locale.ROOT,
+                    "| %d %% | %d | %.2f | %d |",
+                    percent,
+                    named(cases, test),
+                    named / 100.0,
+                    (test.alarmScore() + test.up() - 1) / test.up()));
+        }
+        assertTrue(Files.readAllLines(Path.of("../docs/explanation/court.md")).containsAll(table), table::toString);
+    }
+
+    private static int named(List<Map<Integer, Boolean>> cases, Cusum test) {
+        Map<Integer, Integer> scores = new TreeMap<>();
+        Set<Integer> named = new TreeSet<>();
+        for (Map<Integer, Boolean> votes : cases) {
+            boolean verdict = 2 * Collections.frequency(votes.values(), true) > votes.size();
+            votes.forEach(
+                    (judge, vote) -> scores.put(judge, test.next(scores.getOrDefault(judge, 0), vote != verdict)));
+            named.addAll(Maps.filterValues(scores, test::isAlarm).keySet());
+        }
+        return named.size();
+    }
+}

@@ -1,0 +1,359 @@
+package org.kingcobra.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Lists;
+import com.google.common.collect.ObjectArrays;
+import com.google.common.collect.Streams;
+import com.google.common.io.Closer;
+import com.google.protobuf.ByteString;
+import com.hivemq.client.mqtt.datatypes.MqttQos;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
+import com.hivemq.client.mqtt.mqtt3.Mqtt3Client;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bench.kill.ProcessGroup;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Durability;
+import org.kingcobra.bft.GroupOptions;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaGroup;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.mqtt.MqttBridge;
+import org.kingcobra.cli.mqtt.MqttOptions;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionService;
+import picocli.CommandLine;
+
+/** The promises of docs/how-to/bridge-mqtt.md, with a real broker. */
+@Timeout(900)
+public final class MqttBridgeIT {
+    private static final CloseRule ROUNDS = new CloseRule(Duration.ofMillis(200), Duration.ofSeconds(30));
+    private static final int OUTAGE_ROUNDS = 300;
+    private static final Identity BRIDGE = Identities.wellKnown("bridge");
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Path folder;
+    private final Closer closer = Closer.create();
+    private final Queue<String> log = new ConcurrentLinkedQueue<>();
+
+    /** A group, its clock, a way to reach a moment, and the two ends of an outage. */
+    private record Site(Client client, InstantSource clock, Consumer<Instant> reach, Runnable fail, Runnable resume) {}
+
+    /** The services of the processes. */
+    public static final class Fusion implements Supplier<List<Mount>> {
+        @Override
+        public List<Mount> get() {
+            return List.of(FusionService.MOUNT);
+        }
+    }
+
+    MqttBridgeIT(@TempDir Path folder) {
+        this.folder = folder;
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        closer.close();
+        log.forEach(System.out::println);
+    }
+
+    private Site embedded() {
+        AtomicLong millis = new AtomicLong(1_800_000_000_000L);
+        ReplicaGroup group = Replicas.embedded(
+                4, GroupOptions.DEFAULT.withManualClock(() -> 1_000 * millis.get()), FusionService.MOUNT);
+        closer.register(group::close);
+        group.syncClocks();
+        Consumer<Instant> reach = time -> {
+            millis.set(time.toEpochMilli());
+            group.syncClocks();
+        };
+        return new Site(group.client(BRIDGE), () -> Instant.ofEpochMilli(millis.get()), reach, () -> {}, () -> {});
+    }
+
+    private Mosquitto broker(String... settings) throws IOException {
+        Mosquitto broker = new Mosquitto(folder, settings);
+        closer.register(broker::close);
+        return broker;
+    }
+
+    private static void create(Site site, int tau, List<Sensor> sensors) {
+        site.client()
+                .call(new CreateChannel(
+                        "lab",
+                        ChannelRules.periodic(
+                                        new ChannelRules.Unit("Cel", 6), ROUNDS.period(), BigDecimal.TEN, tau, sensors)
+                                .with(ROUNDS)));
+    }
+
+    private MqttBridge bridge(Site site, String... options) throws UsageException {
+        MqttBridge bridge = CommandLine.populateCommand(
+                        new MqttOptions(), ObjectArrays.concat("--mqtt-channel=lab", options))
+                .check(Map.of())
+                .orElseThrow()
+                .start(site.client(), site.clock(), log::add);
+        closer.register(bridge::close);
+        return bridge;
+    }
+
+    /** Starts the bridge, and a subscriber that misses nothing. */
+    private void connect(Site site, Mosquitto broker) throws IOException, UsageException {
+        bridge(site, "--mqtt=mqtt://127.0.0.1:" + broker.port).started().join();
+        Process subscriber = new ProcessBuilder(Splitter.on(' ')
+                        .splitToList("mosquitto_sub -h 127.0.0.1 -c -i test -q 1 -v -t kingcobra/# -p " + broker.port))
+                .redirectOutput(folder.resolve("heard").toFile())
+                .start();
+        closer.register(subscriber::destroyForcibly);
+        await(() -> !heard("counts").isEmpty());
+    }
+
+    /** The distinct messages of one kind, in the order of their arrival. */
+    private List<JsonNode> heard(String kind) throws IOException {
+        List<JsonNode> messages = new ArrayList<>();
+        for (String line : new LinkedHashSet<>(Files.readAllLines(folder.resolve("heard")))) {
+            if (line.startsWith("kingcobra/lab/" + kind) && line.endsWith("}")) {
+                messages.add(JSON.readTree(line.substring(line.indexOf(' '))));
+            }
+        }
+        return messages;
+    }
+
+    private void awaitCount(String fate, int count) {
+        await(() ->
+                heard("counts").stream().anyMatch(counts -> counts.path(fate).asInt() == count));
+    }
+
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(50))
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(2))
+                .until(condition);
+    }
+
+    private void shell(Mosquitto broker, String script) throws IOException {
+        String publish = "mosquitto_pub() { command mosquitto_pub -h 127.0.0.1 -p " + broker.port + " -q 1 \"$@\"; }\n";
+        Process bash = new ProcessBuilder("bash", "-ec", publish + script)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(bash.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, bash.onExit().join().exitValue(), output);
+    }
+
+    @Test
+    void aDeviceSignsAsThePageShowsAndBadMessagesStopNothing() throws IOException, UsageException {
+        assumeOpenSsl();
+        Mosquitto broker = broker("allow_anonymous true");
+        Site site = embedded();
+        List<String> blocks = Pattern.compile("(?s)```sh\n(.*?)```")
+                .matcher(Files.readString(Path.of("../docs/how-to/bridge-mqtt.md"))
+                        .replace("hall", "lab"))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
+        shell(broker, blocks.get(0) + "mosquitto_pub -r -t sensors/lab/door -m 99");
+        ClientId device = new ClientId(ByteString.fromHex(Files.readString(folder.resolve("roof.hex"))));
+        create(site, 0, List.of(new Sensor(device, "roof"), new Sensor(BRIDGE.id(), "door", /* bridged= */ true)));
+        connect(site, broker);
+        shell(broker, "mosquitto_pub -t sensors/lab/roof -m 5; mosquitto_pub -t sensors/lab/door -m offline");
+        Stream.of("RETAINED", "BAD_PAYLOAD", "NOT_THE_SENSORS_KEY").forEach(fate -> awaitCount(fate, 1));
+        shell(
+                broker,
+                "date() { echo 1800000000; }; group=" + site.client().groupId() + "\n" + blocks.get(1)
+                        + "mosquitto_pub -t sensors/lab/door -m 20.5");
+        await(() -> !heard("fused").isEmpty());
+        assertEquals("21", heard("fused").get(0).path("value").asText());
+    }
+
+    @Test
+    void anUnknownCertificateAWrongHostOrARefusedLoginEndsTheStart() throws IOException, UsageException {
+        assumeOpenSsl();
+        Mosquitto plain = broker("allow_anonymous false");
+        Site site = embedded();
+        String url = "--mqtt=mqtt://127.0.0.1:" + plain.port;
+        assertThrows(UsageException.class, () -> bridge(site, url));
+        create(site, 0, List.of(new Sensor(BRIDGE.id(), "door")));
+        assertThrows(CompletionException.class, bridge(site, url).started()::join);
+        shell(
+                plain,
+                "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out ca.pem -subj /CN=broker -addext subjectAltName=IP:127.0.0.1");
+        plain.stop();
+        int port = broker(
+                        "allow_anonymous true",
+                        "certfile " + folder.resolve("ca.pem"),
+                        "keyfile " + folder.resolve("key.pem"))
+                .port;
+        String trusted = "--mqtt-ca=" + folder.resolve("ca.pem");
+        assertThrows(
+                CompletionException.class,
+                bridge(site, "--mqtt=mqtts://127.0.0.1:" + port).started()::join);
+        assertThrows(
+                CompletionException.class,
+                bridge(site, "--mqtt=mqtts://localhost:" + port, trusted).started()::join);
+        bridge(site, "--mqtt=mqtts://127.0.0.1:" + port, trusted).started().join();
+    }
+
+    @Test
+    void realThermometersFuseAsOfflineDespiteLossAndAnOutageOfTheBroker() throws IOException, UsageException {
+        replay(thermometers("intel-lab-temperature.csv").subList(0, 24), broker("allow_anonymous true"), embedded());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"intel-lab-temperature.csv", "intel-lab-temperature-later.csv"})
+    @Tag("nightly")
+    void fourProcessesFuseAsOfflineDespiteLossAndAnOutageOfEverything(String file) throws IOException, UsageException {
+        List<List<List<String>>> rounds = thermometers(file);
+        Mosquitto broker = broker("allow_anonymous true");
+        ProcessGroup group = new ProcessGroup(Fusion.class, Durability.DURABLE);
+        closer.register(group::close);
+        group.startAll();
+        replay(
+                rounds,
+                broker,
+                new Site(
+                        group.client(BRIDGE, ClientOptions.DEFAULT),
+                        InstantSource.system(),
+                        time -> await(() -> !Instant.now().isBefore(time)),
+                        () -> IntStream.range(0, ProcessGroup.REPLICAS).forEach(group::kill),
+                        group::startAll));
+    }
+
+    /** The fields of each line, by round. */
+    private static List<List<List<String>>> thermometers(String name) throws IOException {
+        Path file = Path.of("../../shared/data", name);
+        assumeTrue(Files.isRegularFile(file), "real data is not here: " + name);
+        return Lists.partition(
+                Files.readAllLines(file).stream()
+                        .skip(1)
+                        .map(Splitter.on(',')::splitToList)
+                        .toList(),
+                50);
+    }
+
+    /** The outage begins while the rounds of the first half are open. */
+    private void replay(List<List<List<String>>> rounds, Mosquitto broker, Site site)
+            throws IOException, UsageException {
+        create(
+                site,
+                12,
+                rounds.get(0).stream()
+                        .map(line -> new Sensor(BRIDGE.id(), line.get(1), /* bridged= */ true))
+                        .toList());
+        connect(site, broker);
+        List<String> arrived = new ArrayList<>(List.of("round,sensor,celsius"));
+        publish(rounds.subList(0, rounds.size() / 2), broker, site, arrived);
+        site.fail().run();
+        broker.stop();
+        await(() -> log.stream().anyMatch(line -> line.contains("cannot reach the MQTT broker")));
+        site.reach().accept(site.clock().instant().plus(ROUNDS.period().multipliedBy(OUTAGE_ROUNDS)));
+        broker.start();
+        site.resume().run();
+        await(() -> log.contains("the bridge can reach the MQTT broker again"));
+        publish(rounds.subList(rounds.size() / 2, rounds.size()), broker, site, arrived);
+        site.reach().accept(ROUNDS.dueAt(ROUNDS.roundAt(site.clock().instant())));
+        await(() -> heard("fused").size() == rounds.size());
+
+        Path file = Files.write(folder.resolve("arrived.csv"), arrived);
+        CommandRun offline =
+                CommandRun.of("fuse", "--local", "--input=" + file, "--tau=12", "--half-width=10", "--roster=fixed");
+        assertEquals(
+                offline.lines().stream().skip(1).toList(),
+                Lists.transform(heard("fused"), MqttBridgeIT::row),
+                offline.err());
+        log.add(rounds.size() + " results of " + (arrived.size() - 1) + " readings equal those of fuse");
+    }
+
+    private static String row(JsonNode fused) {
+        return ROUNDS.roundAt(Instant.parse(fused.path("time").asText())) + ","
+                + fused.path("outcome").asText()
+                + Stream.of("lo", "hi", "value")
+                        .map(field -> "," + fused.path(field).decimalValue().setScale(6))
+                        .collect(Collectors.joining())
+                + ","
+                + Streams.stream(fused.path("accused")).map(JsonNode::asText).collect(Collectors.joining(";"));
+    }
+
+    /** Loses one reading in twenty, and repeats another. */
+    private void publish(List<List<List<String>>> rounds, Mosquitto broker, Site site, List<String> arrived) {
+        Mqtt3AsyncClient devices = Mqtt3Client.builder()
+                .serverHost("127.0.0.1")
+                .serverPort(broker.port)
+                .buildAsync();
+        devices.connect().join();
+        SplittableRandom random = new SplittableRandom(arrived.size());
+        for (List<List<String>> lines : rounds) {
+            long round = ROUNDS.roundAt(site.clock().instant()) + 1;
+            site.reach().accept(ROUNDS.startOf(round));
+            BigDecimal seconds = BigDecimal.valueOf(ROUNDS.startOf(round).toEpochMilli(), 3);
+            for (List<String> line : lines) {
+                int copies = (random.nextInt(20) + 17) / 18;
+                String payload = random.nextBoolean()
+                        ? "{\"value\":" + line.get(2) + ",\"time\":" + seconds + "}"
+                        : "[{\"n\":\"t\",\"u\":\"Cel\",\"v\":" + line.get(2) + ",\"t\":" + seconds + "}]";
+                for (int copy = 0; copy < copies; copy++) {
+                    devices.publishWith()
+                            .topic("sensors/lab/" + line.get(1))
+                            .payload(payload.getBytes(StandardCharsets.UTF_8))
+                            .qos(MqttQos.AT_LEAST_ONCE)
+                            .send()
+                            .join();
+                }
+                if (copies > 0) {
+                    arrived.add(round + "," + line.get(1) + "," + line.get(2));
+                }
+            }
+        }
+        devices.disconnect().join();
+        awaitCount("ACCEPTED", arrived.size() - 1);
+    }
+
+    private static void assumeOpenSsl() throws IOException {
+        Process probe = new ProcessBuilder("bash", "-c", "openssl pkeyutl -help 2>&1 | grep -q -e -rawin").start();
+        assumeTrue(probe.onExit().join().exitValue() == 0, "this test needs OpenSSL 3 on the PATH");
+    }
+}

@@ -1,0 +1,90 @@
+package org.kingcobra.fusion.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Optional;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+
+/**
+ * What a device has measured. The channel's period gives its round, and the channel's half-width gives its interval.
+ *
+ * @param sensor its name in the channel
+ * @param value in the channel's physical unit. It is rounded to the channel's scale
+ * @param time when it was measured; the agreed time if empty
+ * @param unit if present, the value counts only in a channel with this unit
+ * @param signature of the sensor's key, so that any other client can submit the value: see {@link #signedBy}
+ */
+public record SensorValue(
+        String sensor,
+        BigDecimal value,
+        Optional<Instant> time,
+        Optional<String> unit,
+        Optional<ByteString> signature) {
+    private static final int DIGITS_MAX = 100;
+    private static final int SIGNATURE_BYTES = 64;
+    private static final Instant TIME_MAX = Instant.parse("9999-12-31T00:00:00Z");
+
+    /**
+     * Checks the values.
+     *
+     * @throws IllegalArgumentException if one is out of range, or there is a signature without a time
+     */
+    public SensorValue {
+        LegalNames.check(sensor);
+        checkArgument(
+                Math.abs((long) value.scale()) <= DIGITS_MAX
+                        && value.unscaledValue().bitLength() <= 4 * DIGITS_MAX,
+                "expected a value of at most %s digits",
+                DIGITS_MAX);
+        time.ifPresent(at -> checkArgument(
+                !at.isBefore(Instant.EPOCH) && at.isBefore(TIME_MAX), "expected a time from 1970 to 9999, got %s", at));
+        checkArgument(
+                unit.orElse("").length() <= FusionLimits.UNIT_LENGTH_MAX,
+                "expected a unit of at most %s characters",
+                FusionLimits.UNIT_LENGTH_MAX);
+        checkArgument(
+                signature.isEmpty() || (time.isPresent() && signature.get().size() == SIGNATURE_BYTES),
+                "expected a signature of %s bytes, together with a time",
+                SIGNATURE_BYTES);
+    }
+
+    /** A value for the current round. */
+    public static SensorValue of(String sensor, BigDecimal value) {
+        return new SensorValue(sensor, value, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** The same value at a moment, without a signature. */
+    public SensorValue at(Instant measured) {
+        return new SensorValue(sensor, value, Optional.of(measured), unit, Optional.empty());
+    }
+
+    /**
+     * Signs the text {@code kingcobra-value-1 GROUP CHANNEL SENSOR MILLISECONDS VALUE UNIT}. A bridge can then withhold the
+     * value, but cannot change it. The signature stays valid under new rules with the same unit.
+     *
+     * @param group {@link org.kingcobra.bft.Client#groupId()}
+     * @throws IllegalArgumentException if the value has no time
+     */
+    public SensorValue signedBy(Identity device, Digest group, FusionConfig config) {
+        checkArgument(time.isPresent(), "a signed value needs a time: call at() first");
+        return new SensorValue(sensor, value, time, unit, Optional.of(device.sign(signedText(group, config))));
+    }
+
+    /** Only the last field can hold a space. The text is longer than a digest, so it is no other signed message. */
+    ByteString signedText(Digest group, FusionConfig config) {
+        return ByteString.copyFromUtf8(String.join(
+                " ",
+                "kingcobra-value-1",
+                HexFormat.of().formatHex(group.bytes().toByteArray()),
+                config.channel(),
+                sensor,
+                Long.toString(time.orElseThrow().toEpochMilli()),
+                value.toPlainString(),
+                config.rules().unit().name()));
+    }
+}

@@ -1,0 +1,263 @@
+package org.kingcobra.fusion.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OWNER;
+import static org.kingcobra.fusion.service.FusionRig.ROOM;
+import static org.kingcobra.fusion.service.FusionRig.STRANGER;
+import static org.kingcobra.fusion.service.FusionRig.sensor;
+import static org.kingcobra.fusion.service.FusionStatus.ACCEPTED;
+import static org.kingcobra.fusion.service.FusionStatus.DUPLICATE;
+import static org.kingcobra.fusion.service.FusionStatus.FIRST_READING_STANDS;
+import static org.kingcobra.fusion.service.FusionStatus.ROUND_CLOSED;
+import static org.kingcobra.fusion.service.FusionStatus.ROUND_TOO_FAR_AHEAD;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.fusion.Interval;
+import org.kingcobra.fusion.service.ChannelRules.CloseRule;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.GetReading;
+
+/** Channels with a round in each second, and a grace of five. S1 to S3 have a bridge, and S4 has its own key. */
+class PeriodsTest {
+    private static final Identity BRIDGE = ServiceHarness.identity("bridge");
+    private static final long START = 1_800_000_000L;
+
+    private FusionRig rig = started(4, 1);
+
+    private static FusionRig started(int count, int tau) {
+        List<Sensor> sensors = IntStream.rangeClosed(1, count)
+                .mapToObj(number -> number == 4
+                        ? new Sensor(sensor(4).id(), "S4")
+                        : new Sensor(BRIDGE.id(), "S" + number, /* bridged= */ true))
+                .toList();
+        FusionRig rig = FusionRig.of(ChannelRules.periodic(
+                new ChannelRules.Unit("Cel", 1), Duration.ofSeconds(1), BigDecimal.ONE, tau, sensors));
+        rig.harness.advanceTo(START * 1_000_000);
+        return rig;
+    }
+
+    private static SensorValue value(int sensor, String value) {
+        return SensorValue.of("S" + sensor, new BigDecimal(value));
+    }
+
+    private static Instant second(long second) {
+        return Instant.ofEpochSecond(START + second);
+    }
+
+    private List<FusionStatus> send(Identity sender, SensorValue... values) {
+        return rig.client(sender).submit(ROOM, List.of(values)).join().orThrow();
+    }
+
+    private void sendThree() {
+        assertEquals(
+                List.of(ACCEPTED, ACCEPTED, ACCEPTED), send(BRIDGE, value(1, "20"), value(2, "20.5"), value(3, "21")));
+    }
+
+    private void pass(int seconds) {
+        rig.harness.advance(Duration.ofSeconds(seconds));
+    }
+
+    private List<Instant> times() {
+        return rig.published().stream().map(ClosedRound::time).toList();
+    }
+
+    @Test
+    void aLostReadingDelaysResultsUntilTheGraceEndsAndKeepsTheirOrder() {
+        sendThree();
+        pass(1);
+        sendThree();
+        send(sensor(4), value(4, "20"));
+        rig = rig.restored();
+        rig.harness.advanceTo((START + 6) * 1_000_000 - 1);
+        assertEquals(List.of(), times());
+        rig.harness.advanceTo((START + 6) * 1_000_000);
+        assertEquals(List.of(second(0), second(1)), times());
+        assertEquals(new Interval(200, 210), rig.fused(START).bounds());
+        assertEquals(1, rig.record(4).counts().omitted());
+    }
+
+    @Test
+    void aChannelGoesOnAfterAnOutageOfADay() {
+        sendThree();
+        rig.harness.advanceTo((START + 86_400) * 1_000_000);
+        sendThree();
+        pass(6);
+        assertEquals(List.of(second(0), second(86_400)), times());
+        FusionClient reader = rig.client(STRANGER);
+        assertEquals(
+                Lists.reverse(times()),
+                Lists.transform(reader.latest(ROOM, 9).join().orThrow(), ClosedRound::time));
+        assertEquals(
+                1,
+                rig.harness
+                        .client(STRANGER)
+                        .call(new GetLatest(ROOM, 9, Optional.of(START + 86_400)))
+                        .size());
+        send(BRIDGE, value(1, "20"));
+        pass(6);
+        assertEquals(
+                Optional.of(second(86_400)),
+                reader.summaries().join().orThrow().get(0).lastFused());
+    }
+
+    @Test
+    void eachValueHasItsOwnStatus() {
+        SensorValue one = value(1, "20");
+        assertEquals(
+                List.of(
+                        ROUND_CLOSED,
+                        ACCEPTED,
+                        ACCEPTED,
+                        ROUND_TOO_FAR_AHEAD,
+                        ACCEPTED,
+                        DUPLICATE,
+                        FIRST_READING_STANDS),
+                send(
+                        BRIDGE,
+                        one.at(second(-6)),
+                        one.at(second(-5)),
+                        one.at(second(5)),
+                        one.at(second(6)),
+                        one,
+                        one,
+                        value(1, "21")));
+        SensorValue kelvin =
+                new SensorValue("S2", BigDecimal.TEN, Optional.empty(), Optional.of("K"), Optional.empty());
+        assertEquals(
+                List.of(
+                        FusionStatus.OTHER_UNIT,
+                        FusionStatus.UNKNOWN_SENSOR,
+                        FusionStatus.NOT_THE_SENSORS_KEY,
+                        FusionStatus.BEYOND_THE_LIMITS,
+                        ACCEPTED),
+                send(BRIDGE, kelvin, value(9, "20"), value(4, "20"), value(3, "-1e99"), value(2, "20")));
+        assertThrows(IllegalArgumentException.class, () -> value(1, "1e999999999"));
+    }
+
+    @Test
+    void aFaultySensorCannotCloseTheCurrentRoundByReportingAhead() {
+        send(sensor(4), value(4, "20").at(second(5)));
+        assertTrue(rig.submit(4, Long.MAX_VALUE, 0, 20).is(ROUND_TOO_FAR_AHEAD));
+        pass(4);
+        sendThree();
+    }
+
+    @Test
+    void aBridgeCannotChangeASignedValue() {
+        SensorValue plain = value(4, "20").at(second(0));
+        SensorValue signed = plain.signedBy(sensor(4), ServiceHarness.groupId(), rig.config());
+        List<FusionStatus> forged = send(
+                BRIDGE,
+                new SensorValue("S4", BigDecimal.TEN, signed.time(), signed.unit(), signed.signature()),
+                new SensorValue("S4", signed.value(), Optional.of(second(1)), signed.unit(), signed.signature()),
+                plain.signedBy(BRIDGE, ServiceHarness.groupId(), rig.config()),
+                plain.signedBy(sensor(4), Digest.ZERO, rig.config()),
+                plain.signedBy(
+                        sensor(4),
+                        ServiceHarness.groupId(),
+                        FusionConfig.first("attic", OWNER.id(), rig.config().rules())));
+        assertEquals(Set.of(FusionStatus.SIGNATURE_DOES_NOT_VERIFY), Set.copyOf(forged));
+        assertEquals(List.of(ACCEPTED), send(BRIDGE, signed));
+    }
+
+    @Test
+    void nobodyElseCanReadOrGuessAReadingOfAnOpenRound() {
+        send(sensor(4), value(4, "20"));
+        GetReading query = new GetReading(ROOM, rig.config().digest(), sensor(4).id(), START);
+        Reading reading = rig.harness.client(sensor(4)).call(query);
+        assertTrue(rig.execute(BRIDGE, query).is(FusionStatus.ROUND_STILL_OPEN));
+        assertEquals(List.of(FusionStatus.NOT_THE_SENSORS_KEY), send(BRIDGE, value(4, "20")));
+        SignedReading guess =
+                new SignedReading(sensor(4).id(), BRIDGE.id(), ROOM, query.rules(), reading, ByteString.EMPTY);
+        assertTrue(rig.show(BRIDGE, guess).is(FusionStatus.SIGNATURE_DOES_NOT_VERIFY));
+        pass(6);
+        assertEquals(reading, rig.harness.client(BRIDGE).call(query));
+    }
+
+    @Test
+    void anIntervalThatIsTooWideToMissDoesNotCount() {
+        FusionRig.assertBeyondTheLimits(rig.submit(4, START, -100_000_000, 100_000_000));
+    }
+
+    @Test
+    void theOwnerCanNeitherCloseARoundNorChangeThePeriod() {
+        assertTrue(rig.close(START).is(FusionStatus.PERIOD_IS_FIXED));
+        ChannelRules slower = rig.config().rules().with(CloseRule.every(Duration.ofHours(1)));
+        assertTrue(rig.client(OWNER).reconfigure(ROOM, slower).join().is(FusionStatus.PERIOD_IS_FIXED));
+    }
+
+    @Test
+    void anAlarmStatesItsPremiseAndNamesTheSensorInsteadOfItsBridge() throws InterruptedException {
+        for (int round = 0; round < 6; round++) {
+            send(BRIDGE, value(1, "20"), value(2, "35"), value(3, "21"));
+            send(sensor(4), value(4, "20"));
+            pass(1);
+        }
+        assertEquals(
+                List.of(new AlarmRaised(ROOM, START + 3, second(3), List.of("S2"), ContractScore.premise(1))),
+                retained(AlarmRaised.class));
+        assertEquals(List.of(rig.config().sensor(1).id()), Lists.transform(rig.accused, SensorAccused::sensor));
+        assertNotEquals(BRIDGE.id(), rig.accused.get(0).sensor());
+        assertEquals(1, rig.client(STRANGER).summaries().join().orThrow().get(0).alarmed());
+    }
+
+    private <E> List<E> retained(Class<E> type) throws InterruptedException {
+        List<E> events = new ArrayList<>();
+        try (EventFollower<E> follower =
+                EventFollower.of(rig.harness.client(STRANGER), FusionService.NAME, ROOM, type)) {
+            EventPage<E> page;
+            do {
+                page = follower.next();
+                page.events().forEach(event -> events.add(event.value()));
+            } while (!page.isCaughtUp());
+        }
+        return events;
+    }
+
+    /** Nearly half of the sensors are alarmed in one timer, which is the most work that a round can take. */
+    @Test
+    @Tag("full")
+    void theLargestChannelClosesOverdueRoundsOneByOneAndAReaderCatchesUpBeyondItsKeptResults()
+            throws InterruptedException {
+        rig = started(FusionService.SENSORS_PER_CHANNEL_MAX, 511);
+        int rounds = rig.config().rules().keptResultsMax() + 1;
+        for (int round = 0; round < rounds; round++) {
+            pass(1);
+            send(
+                    BRIDGE,
+                    IntStream.rangeClosed(1, 1_024)
+                            .mapToObj(number -> value(number, number > 513 ? "99" : "20"))
+                            .toArray(SensorValue[]::new));
+        }
+        for (int open = 6; open > 0; open--) {
+            assertEquals(rounds - open, times().size());
+            rig.harness.advanceTo((START + 999 - open) * 1_000_000);
+        }
+        assertEquals(511, rig.accused.size());
+        assertEquals(
+                rounds - 1,
+                rig.client(STRANGER).latest(ROOM, 256).join().orThrow().size());
+        assertEquals(rounds, retained(ClosedRound.class).size());
+        assertTrue(rig.client(OWNER).delete(ROOM).join().isDone());
+    }
+}

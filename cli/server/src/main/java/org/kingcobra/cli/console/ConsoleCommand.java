@@ -1,0 +1,127 @@
+package org.kingcobra.cli.console;
+
+import com.google.protobuf.ByteString;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.GroupFileOptions;
+import org.kingcobra.cli.monitor.MonitorServer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "console",
+        description = "Serves live, read-only pages on loopback: the group's state, warnings, corrupt members, "
+                + "payments and sensors.",
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
+public final class ConsoleCommand implements Callable<Integer> {
+    private static final int PORT_MAX = 65_535;
+    private static final int TIMEOUT_SECONDS_MAX = 600;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Mixin
+    private GroupFileOptions group;
+
+    @Option(
+            names = "--port",
+            paramLabel = "N",
+            description = "the port on 127.0.0.1; 0 picks a free one (default: 8035)")
+    private int port = 8_035;
+
+    @Option(
+            names = "--monitor",
+            paramLabel = "HOST:PORT",
+            description = "serve the warnings on this address, as /metrics for Prometheus")
+    private Optional<String> monitor = Optional.empty();
+
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "read with the key NAME.p12; required if the group serves only listed clients")
+    private Optional<String> reader = Optional.empty();
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "NAME",
+            split = ",",
+            description = "the names or keys from which merit flows (default: all clients in the file)")
+    private List<String> seeds = new ArrayList<>();
+
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for an answer (default: 5)")
+    private int timeoutSeconds = 5;
+
+    /** Serves until the process ends, or the thread is interrupted. The group need not run yet. */
+    @Override
+    public Integer call() throws UsageException {
+        if (port < 0 || port > PORT_MAX) {
+            throw new UsageException("invalid --port: expected 0 to " + PORT_MAX + ", got " + port);
+        } else if (timeoutSeconds < 1 || timeoutSeconds > TIMEOUT_SECONDS_MAX) {
+            throw new UsageException(
+                    "invalid --timeout: expected 1 to " + TIMEOUT_SECONDS_MAX + " seconds, got " + timeoutSeconds);
+        }
+        GroupConfig config = group.load();
+        Set<ClientId> seedKeys = seedKeys(config);
+        ClientOptions options =
+                ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
+        Identity identity =
+                GroupFileOptions.checked(() -> reader.map(config::identity).orElseGet(Identities::generate));
+        Optional<InetSocketAddress> scraped = GroupFileOptions.checked(() ->
+                monitor.map(Address::parse).map(address -> new InetSocketAddress(address.host(), address.port())));
+        try (Client client = Clients.connect(config, identity, options);
+                ConsoleFeed feed = new ConsoleFeed(client, config, seedKeys, Duration.ofSeconds(timeoutSeconds));
+                ConsoleServer server = new ConsoleServer(port, feed);
+                MonitorServer metrics = scraped.isPresent() ? new MonitorServer(scraped.get()) : null) {
+            if (metrics != null) {
+                metrics.watch(feed::health);
+            }
+            PrintWriter out = spec.commandLine().getOut();
+            out.print("The console is at " + server.url() + " until you press Ctrl-C.\n");
+            out.flush();
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return ExitCode.OK;
+    }
+
+    private Set<ClientId> seedKeys(GroupConfig config) throws UsageException {
+        Set<ClientId> keys = new TreeSet<>(seeds.isEmpty() ? config.clients().values() : List.of());
+        for (String seed : seeds) {
+            if (config.clients().containsKey(seed)) {
+                keys.add(config.clients().get(seed));
+            } else if (seed.matches("\\p{XDigit}{64}")) {
+                keys.add(new ClientId(ByteString.fromHex(seed)));
+            } else {
+                throw new UsageException(
+                        "unknown seed: expected a client's name from group.yaml or a key of 64 hexadecimal digits, got "
+                                + SafeText.of(seed));
+            }
+        }
+        return keys;
+    }
+}

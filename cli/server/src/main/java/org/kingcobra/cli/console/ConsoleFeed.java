@@ -1,0 +1,141 @@
+package org.kingcobra.cli.console;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.console.ConsoleReader;
+import org.kingcobra.console.ConsoleSite;
+import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.GroupActivity;
+import org.kingcobra.console.ServiceHealth;
+
+/** Gives the server the pages, receipts and health of one group. It is safe to use from any thread. */
+final class ConsoleFeed implements AutoCloseable {
+    private static final Duration AGE_MAX = Duration.ofSeconds(15);
+    private static final OnDemand.Pacing STATE = new OnDemand.Pacing(Duration.ofMillis(1_500), AGE_MAX);
+
+    /** Each status opens a new connection to each replica, so it is asked for less often. */
+    private static final OnDemand.Pacing STATUS = new OnDemand.Pacing(Duration.ofSeconds(5), AGE_MAX);
+
+    /** A request waits this long for a read. Then it gets the last state. */
+    private static final Duration WAIT = Duration.ofSeconds(2);
+
+    /** Prometheus waits ten seconds by default. */
+    private static final Duration SCRAPE_WAIT = Duration.ofSeconds(8);
+
+    private final Client client;
+    private final GroupConfig config;
+    private final Map<ClientId, String> names;
+    private final InstantSource clock = InstantSource.system();
+    private final ExecutorService readers = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
+            .setDaemon(true)
+            .setNameFormat("kingcobra-console-read-%d")
+            .build());
+    private final OnDemand<ConsoleSnapshot> state;
+    private final OnDemand<GroupStatus> status;
+    private final OnDemand<Duration> probe;
+    private final OnDemand<ServiceHealth> health;
+    private final AtomicReference<GroupActivity> activity = new AtomicReference<>(GroupActivity.NONE);
+
+    ConsoleFeed(Client client, GroupConfig config, Set<ClientId> seeds, Duration timeout) {
+        this.client = client;
+        this.config = config;
+        names = ConsoleSnapshot.namesOf(config);
+        ConsoleReader reader = new ConsoleReader(client, names, seeds);
+        state = new OnDemand<>(() -> reader.read(clock.instant()), STATE, clock, readers);
+        status = new OnDemand<>(() -> readStatus(timeout), STATUS, clock, readers);
+        probe = new OnDemand<>(this::measureLatency, STATUS, clock, readers);
+        health = new OnDemand<>(() -> ServiceHealth.read(client, names, clock.instant()), STATE, clock, readers);
+    }
+
+    /** The reports are dated by the start, because only a replica that is down makes the end late. */
+    private GroupStatus readStatus(Duration timeout) {
+        Instant start = clock.instant();
+        GroupStatus reports = Clients.status(config, timeout);
+        activity.updateAndGet(known -> known.withStatus(start, reports));
+        return reports;
+    }
+
+    /** A read with a receipt is ordered like a command, and changes no service. The plain read opens the connections. */
+    private Duration measureLatency() {
+        ByteString query = AuthorityCommands.membershipStatus();
+        client.read(AuthorityCommands.TAG, query);
+        Stopwatch watch = Stopwatch.createStarted();
+        client.readReceipt(AuthorityCommands.TAG, query);
+        Duration latency = watch.elapsed();
+        Instant end = clock.instant();
+        activity.updateAndGet(known -> known.withLatency(end, latency));
+        return latency;
+    }
+
+    ConsoleSite.Page page(String path, Map<String, String> parameters) {
+        var unused = probe.refresh();
+        CompletableFuture<?> reported = status.refresh();
+        await(path.equals("/") ? CompletableFuture.allOf(state.refresh(), reported) : state.refresh(), WAIT);
+        OnDemand.Latest<ConsoleSnapshot> agreed = state.latest();
+        ConsoleSnapshot snapshot = agreed.value().orElseGet(() -> ConsoleSnapshot.unread(client.groupId(), names));
+        return new ConsoleSite(
+                        client,
+                        status.latest().current().map(snapshot::withStatus).orElse(snapshot),
+                        requireNonNull(activity.get()),
+                        agreed.problem())
+                .page(path, parameters);
+    }
+
+    /** The services' health for a scrape, which needs fewer queries than a page. It is empty if it is unknown. */
+    Optional<ServiceHealth> health() {
+        await(health.refresh(), SCRAPE_WAIT);
+        return health.latest().current();
+    }
+
+    private static void await(CompletableFuture<?> read, Duration most) {
+        read.copy()
+                .completeOnTimeout(null, most.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    /** The receipt of a record that the group still keeps. A plain read comes first, because a receipt is ordered. */
+    Optional<ByteString> receipt(Query<?> query) {
+        return client.submit(query)
+                .join()
+                .value()
+                .map(unused -> client.receipt(query).file());
+    }
+
+    /** The proof of a replica's conviction that the group still keeps. */
+    Optional<ByteString> convictionProof(long number) {
+        return FaultRecord.read(client).convictions().stream()
+                .filter(conviction -> conviction.number() == number)
+                .findFirst()
+                .map(conviction ->
+                        ProofFile.fetch(client, conviction, new GroupAuthority(client).chain(config.chain())));
+    }
+
+    @Override
+    public void close() {
+        readers.shutdownNow();
+    }
+}

@@ -1,0 +1,162 @@
+package org.kingcobra.cli.mqtt;
+
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.events.PositionLostException;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.fusion.service.AlarmRaised;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionClient;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.fusion.service.SensorValue;
+
+/** Carries one channel in both directions. One thread repeats {@link #feed}, and another repeats {@link #publish}. */
+final class ChannelBridge {
+    /** Their checks take a third of the work that one command may have. */
+    private static final int SIGNATURES_PER_COMMAND = 64;
+
+    /** A message to publish. The broker keeps the last one of its topic. */
+    record Output(String topic, String json) {}
+
+    private final Route route;
+    private final FusionClient fusion;
+    private final InstantSource clock;
+    private final Consumer<String> log;
+    private final Intake intake;
+    private final EventFollower<Record> follower;
+
+    /** At most one page, which stays until the broker has taken it. */
+    private List<EventPage.Event<Record>> unpublished = List.of();
+
+    /** Results are published from now on. */
+    ChannelBridge(Route route, Client client, InstantSource clock, Consumer<String> log)
+            throws UsageException, InterruptedException {
+        this.route = route;
+        this.fusion = new FusionClient(client);
+        this.clock = clock;
+        this.log = log;
+        Answer<FusionConfig> answer = fusion.config(route.channel()).join();
+        FusionConfig config = answer.value()
+                .filter(found -> found.rules().takesValues())
+                .orElseThrow(() -> new UsageException("the channel " + route.channel() + " cannot be bridged ("
+                        + (answer.isDone()
+                                ? FusionStatus.TAKES_NO_VALUES.name()
+                                : answer.status().name())
+                        + "): create it with kingcobra client channel"));
+        long own = config.rules().sensors().stream()
+                .filter(sensor -> sensor.key().equals(client.id()))
+                .count();
+        log.accept("channel " + route.channel() + ": this gateway signs for " + own + " of "
+                + config.rules().sensors().size() + " sensors"
+                + (own > config.rules().tau()
+                        ? ", which is more than tau. So the results trust it and its broker"
+                        : ""));
+        intake = new Intake(route, config, log);
+        follower = EventFollower.of(client, FusionService.NAME, route.channel(), ClosedRound.class, AlarmRaised.class);
+        follower.seekToNewest();
+        var unusedAndEmpty = follower.next();
+    }
+
+    Route route() {
+        return route;
+    }
+
+    void receive(String topic, ByteBuffer payload, boolean isRetained) {
+        intake.receive(topic, payload, isRetained, clock.instant());
+    }
+
+    /** Submits all waiting values. Those without an answer wait again: they have times, so a repetition does no harm. */
+    void feed() {
+        List<SensorValue> values = intake.take();
+        int done = 0;
+        try {
+            while (done < values.size()) {
+                done += submitFirst(values.subList(done, values.size()));
+            }
+        } finally {
+            values.subList(done, values.size()).forEach(value -> intake.add(value, clock.instant()));
+        }
+    }
+
+    /** Submits as many as fit into a command, and returns their number. */
+    private int submitFirst(List<SensorValue> values) {
+        int count = 0;
+        int signatures = 0;
+        while (count < Math.min(values.size(), FusionRequests.VALUES_PER_COMMAND_MAX)
+                && signatures < SIGNATURES_PER_COMMAND) {
+            signatures += values.get(count).signature().isPresent() ? 1 : 0;
+            count++;
+        }
+        Answer<List<FusionStatus>> answer =
+                fusion.submit(route.channel(), values.subList(0, count)).join();
+        if (answer.is(CoreStatus.TOO_MUCH_WORK) && count > 1) {
+            return submitFirst(values.subList(0, count / 2));
+        }
+        for (int i = 0; i < count; i++) {
+            intake.count(
+                    answer.isDone()
+                            ? answer.orThrow().get(i).name()
+                            : answer.status().name(),
+                    values.get(i),
+                    clock.instant());
+        }
+        return count;
+    }
+
+    /** Waits for results and alarms, and passes them on. If the broker throws, the next call repeats them. */
+    void publish(Consumer<List<Output>> broker) throws InterruptedException {
+        if (unpublished.isEmpty()) {
+            try {
+                unpublished = follower.next().events();
+            } catch (PositionLostException e) {
+                log.accept("channel " + route.channel() + " skips results that the group no longer retains");
+                follower.seekToOldest();
+            }
+        }
+        broker.accept(unpublished.stream()
+                .flatMap(event -> output(event.value()).stream())
+                .toList());
+        unpublished = List.of();
+    }
+
+    private Optional<Output> output(Record event) {
+        if (!(event instanceof ClosedRound round)) {
+            return Optional.of(new Output(route.output("alarm"), Reports.alarm((AlarmRaised) event)));
+        }
+        if (round.epoch() > intake.config().epoch()) {
+            readRules();
+        }
+        FusionConfig config = intake.config();
+        if (round.epoch() != config.epoch()) {
+            log.accept("channel " + route.channel() + " skips the result of " + round.time()
+                    + ", whose rules were replaced");
+            return Optional.empty();
+        }
+        return Optional.of(new Output(route.output("fused"), Reports.fused(round, config)));
+    }
+
+    /** If the channel is gone, the old rules stay, and the refusal of each value is counted. */
+    void readRules() {
+        fusion.config(route.channel()).join().value().ifPresent(config -> intake.update(config, clock.instant()));
+    }
+
+    Output counts() {
+        return new Output(route.output("counts"), intake.report(clock.instant()));
+    }
+
+    /** Call it once no thread publishes. */
+    void close() {
+        follower.close();
+    }
+}

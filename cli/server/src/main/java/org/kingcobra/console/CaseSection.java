@@ -1,0 +1,101 @@
+package org.kingcobra.console;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.ConsoleSnapshot.CourtState;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.Matter;
+
+/** The open cases, and the step that each waits for. */
+final class CaseSection {
+    private static final int SHOWN = 5;
+    private static final List<String> COLUMNS = List.of("Case", "Accused", "Claimant", "Waits for");
+
+    private final CourtState court;
+    private final KeyNames names;
+
+    CaseSection(CourtState court, KeyNames names) {
+        this.court = court;
+        this.names = names;
+    }
+
+    static String count(CourtState court) {
+        return (isCut(court) ? "at least " : "") + Html.count(court.openCases().size(), "open case");
+    }
+
+    private static boolean isCut(CourtState court) {
+        return court.openCases().size() >= ConsoleReader.OPEN_CASES_MAX;
+    }
+
+    Section section() {
+        return new Section(
+                "cases",
+                "Cases",
+                "An open case is only a claim. Nothing has been found yet."
+                        + (isCut(court) ? " These are the oldest " + ConsoleReader.OPEN_CASES_MAX + "." : ""),
+                court.openCases().isEmpty()
+                        ? Html.of("<p class='none'>No case is open.</p>")
+                        : table(court.openCases()));
+    }
+
+    /** The cases in which a key is a party or has a step to take. */
+    Optional<Section> sectionOf(ClientId key) {
+        return Optional.of(court.openCases().stream()
+                        .filter(open -> open.matter().accused().equals(key)
+                                || open.matter().claimant().equals(key)
+                                || open.awaited().contains(key))
+                        .toList())
+                .filter(own -> !own.isEmpty() || isCut(court))
+                .map(own -> new Section(
+                        "cases",
+                        "Cases",
+                        "An open case is only a claim."
+                                + (isCut(court)
+                                        ? " Only the group's oldest " + ConsoleReader.OPEN_CASES_MAX + " were searched."
+                                        : ""),
+                        own.isEmpty() ? Html.none("It has no part in those.") : table(own)));
+    }
+
+    private Html table(List<CourtCase> cases) {
+        return Html.folded(
+                "cases-more",
+                cases,
+                SHOWN,
+                some -> Html.table("", COLUMNS, some.stream().map(this::row)));
+    }
+
+    private Html row(CourtCase open) {
+        Matter matter = open.matter();
+        return Html.of(
+                "<tr id='case-{}'>{}</tr>\n",
+                open.number(),
+                Html.cells(
+                        COLUMNS,
+                        List.of(
+                                Html.of(
+                                        "{} <bdi>{}</bdi><small>{}</small>",
+                                        names.link(CasePage.path(open.number()), "#" + open.number()),
+                                        matter.offence(),
+                                        Html.quoted(matter.subject())),
+                                names.of(matter.accused()),
+                                names.of(matter.claimant()),
+                                Html.of("{}<small>until {}</small>", step(open), open.deadline()))));
+    }
+
+    static String step(CourtCase open) {
+        return switch (open.phase()) {
+            case ANSWER -> "the seller's answer";
+            case NONCE -> "the buyer's nonce";
+            case SEAL -> arbiters(open) + " to vote";
+            case REVEAL -> arbiters(open) + " to reveal a vote";
+            case APPEAL -> "the loser's appeal";
+        };
+    }
+
+    private static String arbiters(CourtCase open) {
+        return open.awaited().size() + " of " + Html.count(open.panel().seats(), "arbiter")
+                + (open.panels().size() > 1 ? " of the appeal" : "");
+    }
+}

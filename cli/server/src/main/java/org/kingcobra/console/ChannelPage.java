@@ -1,0 +1,131 @@
+package org.kingcobra.console;
+
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.ConsoleSnapshot.ChannelState;
+import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.ContractScore;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+
+/** The page of a channel: its results over time, its rules, and all its sensors. */
+final class ChannelPage {
+    private static final int ROUNDS = 128;
+    private static final int ROWS_SHOWN = 8;
+    private static final List<String> COLUMNS = List.of("Time", "Value", "Bounds", "Readings");
+
+    private final Client client;
+    private final ServiceHealth health;
+    private final SensorSection parts;
+
+    ChannelPage(Client client, ServiceHealth health, KeyNames names) {
+        this.client = client;
+        this.health = health;
+        parts = new SensorSection(health, names);
+    }
+
+    /** A legal name needs no escape in a query. It cannot be part of the path, because ".." is legal. */
+    static String path(String channel) {
+        return "/channel?name=" + channel;
+    }
+
+    /** The results are those before a round, or with 0 the newest. */
+    Optional<Detail> read(String name, long before) {
+        return ChannelState.read(
+                        client, new GetLatest(name, ROUNDS, Optional.of(before).filter(round -> round > 0)))
+                .map(channel -> new Detail(
+                        "Channel " + name,
+                        head(channel, before),
+                        List.of(
+                                new Section(
+                                        "sensors",
+                                        "Sensors",
+                                        "The bar is a sensor's score, which raises an alarm when it is full. The premise is that "
+                                                + ContractScore.premise(channel.sensors()
+                                                        .config()
+                                                        .rules()
+                                                        .tau()) + ".",
+                                        Html.of(
+                                                "<div class='card'>{}</div>",
+                                                parts.sensors(channel, ROWS_SHOWN, Integer.MAX_VALUE))),
+                                results(channel))));
+    }
+
+    private Html head(ChannelState channel, long before) {
+        FusionConfig config = channel.sensors().config();
+        ChannelRules rules = config.rules();
+        List<ClosedRound> rounds = channel.rounds();
+        return Html.of(
+                "{}{}<div class='card large'>{}{}</div>",
+                Html.heading(
+                        "Channel",
+                        config.channel(),
+                        parts.setting(config),
+                        rules.closeRule().hasPeriod()
+                                ? "a round every "
+                                        + BigDecimal.valueOf(
+                                                        rules.closeRule()
+                                                                .period()
+                                                                .toMillis(),
+                                                        3)
+                                                .stripTrailingZeros()
+                                                .toPlainString()
+                                        + " s"
+                                : "its owner closes the rounds",
+                        rules.halfWidth()
+                                .map(half -> Html.of(
+                                        "half-width {} <bdi>{}</bdi>",
+                                        Html.number(half),
+                                        rules.unit().name()))),
+                health.warnings().stream()
+                        .filter(warning -> warning.kind() == ServiceWarning.Kind.STALE_CHANNEL
+                                && warning.subject().equals(config.channel()))
+                        .map(warning -> Html.of(
+                                "<p class='warning'><span><b>This channel is stale:</b> {}. {}</span></p>",
+                                warning.reason(),
+                                warning.kind().advice())),
+                parts.values(channel),
+                Html.pager(
+                        path(config.channel()),
+                        before,
+                        rounds.size() < ROUNDS
+                                ? 0
+                                : rounds.get(rounds.size() - 1).round()));
+    }
+
+    private static Section results(ChannelState channel) {
+        ChannelRules rules = channel.sensors().config().rules();
+        return new Section(
+                "results",
+                "Results",
+                "Newest first. The channel keeps " + Html.number(rules.keptResultsMax())
+                        + ". A round without a reading has no result.",
+                channel.rounds().isEmpty()
+                        ? Html.none("There is no result to show.")
+                        : Html.folded(
+                                "results-more",
+                                channel.rounds(),
+                                ROWS_SHOWN,
+                                some -> Html.table(
+                                        COLUMNS,
+                                        some.stream()
+                                                .map(round -> cells(round, rules))
+                                                .toList())));
+    }
+
+    private static List<Object> cells(ClosedRound round, ChannelRules rules) {
+        return round.result() instanceof FusionResult.Fused fused
+                ? List.of(
+                        round.time(),
+                        Html.number(rules.unit().decimal(fused.estimate().value())),
+                        SensorSection.bounds(fused, rules.unit()),
+                        fused.present() + " of " + rules.sensors().size())
+                : List.of(round.time(), "none: " + Html.words(round.result().outcome()), "–", "–");
+    }
+}

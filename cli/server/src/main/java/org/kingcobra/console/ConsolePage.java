@@ -1,0 +1,219 @@
+package org.kingcobra.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.Resources;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kingcobra.console.ConsoleSnapshot.CourtState;
+
+/** A page of the console as one HTML document. It is a pure function of a snapshot, and refers to no other file or host. */
+public final class ConsolePage {
+    /** A live page links to this path, followed by a verdict's number, for the receipt. */
+    public static final String VERDICT_PATH = "/receipts/verdict/";
+
+    /** A live page links to this path, followed by the number of a replica's conviction, for its proof. */
+    public static final String CONVICTION_PATH = "/receipts/conviction/";
+
+    /** A live page links to this path, followed by a payment's number, for the receipt. */
+    public static final String PAYMENT_PATH = "/receipts/payment/";
+
+    private static final String STYLE = resource("console.css");
+    private static final String SCRIPT = resource("console.js");
+
+    private static final String POLICY = "default-src 'none'; base-uri 'none'; img-src data:; style-src " + hash(STYLE);
+
+    /** The Content-Security-Policy of a live page. It allows the page's own style and script, and requests to its origin. */
+    public static final String LIVE_POLICY =
+            POLICY + "; form-action 'self'; script-src " + hash(SCRIPT) + "; connect-src 'self'";
+
+    /**
+     * One section of a page. The page's policy blocks styles and scripts in its body.
+     *
+     * @param id unique on the page; letters and hyphens
+     * @param lead one or two sentences below the title
+     */
+    public record Section(String id, String title, String lead, Html body) {}
+
+    /**
+     * The content of a page other than the overview.
+     *
+     * @param title for the browser's tab
+     * @param head the part above the sections
+     */
+    record Detail(String title, Html head, List<Section> sections) {
+        static Detail message(String title, String text) {
+            return new Detail(title, Html.of("<h1>{}</h1><p class='facts'>{}</p>", title, text), List.of());
+        }
+    }
+
+    private final ConsoleSnapshot snapshot;
+    private final KeyNames names;
+    private final boolean isLive;
+    private final String policy;
+    private final Optional<String> problem;
+
+    private ConsolePage(
+            ConsoleSnapshot snapshot, KeyNames names, boolean isLive, String policy, Optional<String> problem) {
+        this.snapshot = snapshot;
+        this.names = names;
+        this.isLive = isLive;
+        this.policy = policy;
+        this.problem = problem;
+    }
+
+    /**
+     * The overview without a script, to be saved as a file.
+     *
+     * @param extra sections that follow the headline
+     * @param styles the style sheets within those sections, which the policy then allows
+     */
+    public static String html(ConsoleSnapshot snapshot, List<Section> extra, String... styles) {
+        String policy = Arrays.stream(styles)
+                .map(style -> " " + hash(style))
+                .collect(Collectors.joining("", POLICY, "; form-action 'none'"));
+        return new ConsolePage(snapshot, new KeyNames(snapshot, false), false, policy, Optional.empty())
+                .overview(extra, Html.EMPTY);
+    }
+
+    /**
+     * Pages that update themselves from their own address, and link to each other.
+     *
+     * @param problem why the snapshot is stale, if it is
+     */
+    static ConsolePage live(ConsoleSnapshot snapshot, KeyNames names, Optional<String> problem) {
+        return new ConsolePage(snapshot, names, true, LIVE_POLICY, problem);
+    }
+
+    String overview(List<Section> extra, Html activity) {
+        SummarySection summary = new SummarySection(snapshot, names);
+        List<Section> sections =
+                Stream.concat(extra.stream(), sections(activity)).toList();
+        return document(String.join(" ", summary.headline()), Html.EMPTY, summary.html(), sections, "");
+    }
+
+    /** The query fills the search field. */
+    String detail(Detail detail, String query) {
+        return document(
+                detail.title,
+                Html.of("<a href='/'>Overview</a>"),
+                Html.of("<section id='subject'>{}</section>", detail.head),
+                detail.sections,
+                query);
+    }
+
+    private String document(String title, Html home, Html head, List<Section> sections, String query) {
+        return Html.of(
+                        """
+                        <!doctype html>
+                        <html lang='en'><head><meta charset='utf-8'>
+                        <meta http-equiv='Content-Security-Policy' content='{}'>
+                        <meta name='viewport' content='width=device-width, initial-scale=1'>
+                        <link rel='icon' href='data:,'><title>{}{} · KingCobra</title><style>{}</style></head>
+                        <body><div id='page' class='{}'>
+                        <header id='top'><div class='bar'><span class='brand'>{}</span><code class='group' title='group {}'>{}</code>
+                        {}<nav aria-label='Sections'>{}{}</nav><span id='freshness'>{}</span></div>
+                        {}</header>
+                        <main id='main'>{}{}</main>
+                        <footer id='legend'>{}</footer>
+                        </div>{}</body></html>
+                        """,
+                        policy,
+                        problem.isPresent() ? "Stale: " : "",
+                        title,
+                        Html.trusted(STYLE),
+                        problem.isPresent() ? "stale" : isLive ? "live" : "saved",
+                        names.link("/", "KingCobra"),
+                        snapshot.group(),
+                        snapshot.group().abbreviated(),
+                        Html.when(
+                                isLive,
+                                "<form role='search' action='/search'><input id='query' type='search' name='q' value='{}' maxlength='{}' aria-label='Search' placeholder='Find name, key, number' required></form>",
+                                query,
+                                SearchPage.QUERY_MAX),
+                        home,
+                        sections.stream().map(section -> Html.of("<a href='#{}'>{}</a>", section.id, section.title)),
+                        problem.isPresent() ? "Stale" : isLive ? "Live" : "Saved page",
+                        banner(snapshot, problem),
+                        head,
+                        sections.stream().map(ConsolePage::section),
+                        legend(snapshot),
+                        Html.when(isLive, "<script>{}</script>", Html.trusted(SCRIPT)))
+                .toString();
+    }
+
+    private Stream<Section> sections(Html activity) {
+        ServiceHealth health = snapshot.health();
+        Optional<CourtState> court = snapshot.court();
+        return Stream.of(
+                        Optional.of(new ReplicaSection(snapshot).section(activity)),
+                        court.map(state -> new MemberSection(state, names, health.now()).section()),
+                        court.map(state -> new CaseSection(state, names).section()),
+                        new VerdictSection(snapshot, names, isLive).section(),
+                        health.channels()
+                                .map(all -> new SensorSection(health, names).section(all, snapshot.channels())),
+                        court.map(state -> new TreeSection(state, names).section()),
+                        snapshot.money().map(money -> new MoneySection(names).section(money)),
+                        court.map(state -> new AdviceSection(state, names).section()))
+                .flatMap(Optional::stream);
+    }
+
+    private static Html section(Section section) {
+        return Html.of(
+                "<section id='{}'><h2>{}</h2><p class='lead'>{}</p>\n{}</section>\n",
+                section.id,
+                section.title,
+                section.lead,
+                section.body);
+    }
+
+    private static Html banner(ConsoleSnapshot snapshot, Optional<String> problem) {
+        Html age = snapshot.readAt()
+                .map(at -> Html.of("This page shows the state of {}, which may be out of date.", at))
+                .orElse(Html.of("Nothing is known about its record yet."));
+        return Html.of(
+                "<div id='banner' role='alert'>{}</div>",
+                problem.map(reason -> Html.of(
+                        "<b>The group does not answer.</b> {}<details id='problem'><summary>Reason</summary>{}</details>",
+                        age,
+                        reason)));
+    }
+
+    private static Html legend(ConsoleSnapshot snapshot) {
+        List<String> absent = Stream.of(
+                        snapshot.court().isEmpty() ? "no court" : "",
+                        snapshot.health().channels().isEmpty() ? "no fusion service" : "",
+                        snapshot.money().isEmpty() ? "no ledger" : "")
+                .filter(words -> !words.isEmpty() && snapshot.readAt().isPresent())
+                .toList();
+        return Html.of("""
+                <p>At least f+1 replicas have given each fact on this page, except the latency, and where it says <span class='claim'>own claim</span>.
+                A <b>bold</b> name is the operator's. A name in <q>quotation marks</q> was chosen by a member, and proves nothing: compare the key.</p>{}
+                """, Html.when(!absent.isEmpty(), "<p>This group has {}.</p>", String.join(", ", absent)));
+    }
+
+    private static String hash(String inline) {
+        return "'sha256-"
+                + Base64.getEncoder()
+                        .encodeToString(
+                                Hashing.sha256().hashString(inline, UTF_8).asBytes())
+                + "'";
+    }
+
+    /** A browser hashes the text after it has normalised the line ends. */
+    private static String resource(String name) {
+        try {
+            return Resources.toString(Resources.getResource(ConsolePage.class, name), UTF_8)
+                    .replace("\r\n", "\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package org.kingcobra.console;
+
+import com.google.common.collect.ImmutableSortedSet;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kingcobra.advice.Merit;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsoleSnapshot.ChannelState;
+import org.kingcobra.console.ConsoleSnapshot.CourtState;
+import org.kingcobra.console.ConsoleSnapshot.MoneyState;
+import org.kingcobra.court.CourtCommands.Lifted;
+import org.kingcobra.court.CourtCommands.ListConvictions;
+import org.kingcobra.court.CourtCommands.ListLifts;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtCommands.LookUpTree;
+import org.kingcobra.court.CourtLimits;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.fusion.service.ChannelSummary;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+
+/**
+ * Reads snapshots of one group, with queries only. It keeps the immutable records, so a later read fetches only new
+ * convictions. It is for one thread.
+ */
+public final class ConsoleReader {
+    public static final int OPEN_CASES_MAX = 24;
+    public static final int CONVICTIONS_MAX = 512;
+    public static final int DECISIONS_MAX = 48;
+
+    public static final int CHANNELS_MAX = 4;
+
+    private static final int ROUNDS_SHOWN = 32;
+    private static final Duration MERIT_AGE_MAX = Duration.ofMinutes(1);
+
+    private final Client client;
+    private final CourtReader court;
+    private final Map<ClientId, String> names;
+    private final Set<ClientId> seeds;
+
+    private List<Verdict> convictions = List.of();
+    private List<Lifted> lifts = List.of();
+    private final Map<ClientId, MemberRecord> strangers = new TreeMap<>();
+    private List<Merit.Score<ClientId>> merit = List.of();
+    private Instant meritDue = Instant.MIN;
+
+    /**
+     * @param names the operator's own names for keys
+     * @param seeds the keys that the operator trusts, from which merit is computed
+     */
+    public ConsoleReader(Client client, Map<ClientId, String> names, Set<ClientId> seeds) {
+        this.client = client;
+        this.court = new CourtReader(client);
+        this.names = Map.copyOf(names);
+        this.seeds = ImmutableSortedSet.copyOf(seeds);
+    }
+
+    /**
+     * Reads the group, and waits for it. After a failure, the next call resumes without loss.
+     *
+     * @throws org.kingcobra.bft.ClientException if the group does not answer
+     * @throws RefusedException if it refuses a query of a service that it has
+     */
+    public ConsoleSnapshot read(Instant now) {
+        ServiceHealth health = ServiceHealth.read(client, names, now);
+        return new ConsoleSnapshot(
+                client.groupId(),
+                names,
+                Optional.of(now),
+                Optional.empty(),
+                Optional.of(FaultRecord.read(client)),
+                health.members().map(members -> readCourt(members, now)),
+                health,
+                readChannels(health),
+                Lookups.find(client, new TotalSupply())
+                        .map(supply -> new MoneyState(supply, client.call(new RecentPayments(Optional.empty(), 0)))));
+    }
+
+    /** The members come before the convictions, so that the verdict of each sentence is there. */
+    private CourtState readCourt(List<MemberRecord> members, Instant now) {
+        readConvictions();
+        List<Lifted> newestLifts = client.call(new ListLifts());
+        newestLifts.stream().filter(lift -> !lifts.contains(lift)).forEach(lift -> strangers.remove(lift.key()));
+        lifts = newestLifts;
+        if (!now.isBefore(meritDue)) {
+            merit = readMerit(now);
+            meritDue = now.plus(MERIT_AGE_MAX);
+        }
+        return new CourtState(
+                members,
+                readStrangers(members, now),
+                court.openCases(OPEN_CASES_MAX),
+                convictions,
+                court.decisions(DECISIONS_MAX),
+                lifts,
+                client.call(new LookUpTree()),
+                merit);
+    }
+
+    /** A conviction never changes, and a later one has a higher number. */
+    private void readConvictions() {
+        long known = convictions.isEmpty() ? 0 : convictions.get(0).number();
+        List<Verdict> fresh = new ArrayList<>();
+        int pageEnd = 0;
+        while (fresh.size() == pageEnd && pageEnd < CONVICTIONS_MAX) {
+            long before = fresh.isEmpty()
+                    ? Long.MAX_VALUE
+                    : fresh.get(fresh.size() - 1).number();
+            client.call(new ListConvictions(before)).stream()
+                    .filter(verdict -> verdict.number() > known)
+                    .forEach(fresh::add);
+            pageEnd += CourtLimits.LISTED_CASES;
+        }
+        fresh.forEach(verdict -> strangers.remove(verdict.accused()));
+        convictions = Stream.concat(fresh.stream(), convictions.stream())
+                .limit(CONVICTIONS_MAX)
+                .toList();
+    }
+
+    /** No list holds convicted keys that are not members. Each is looked up again after a verdict, a lift or its time. */
+    private List<MemberRecord> readStrangers(List<MemberRecord> members, Instant now) {
+        Set<ClientId> accused =
+                convictions.stream().map(Verdict::accused).collect(Collectors.toCollection(TreeSet::new));
+        members.forEach(member -> accused.remove(member.key()));
+        strangers.keySet().retainAll(accused);
+        strangers
+                .values()
+                .removeIf(record -> record.integrity()
+                        .sentence()
+                        .filter(sentence -> !sentence.until().isAfter(now))
+                        .isPresent());
+        accused.forEach(key -> strangers.computeIfAbsent(key, absent -> client.call(new LookUpMember(key))));
+        return strangers.values().stream()
+                .filter(record -> record.integrity().sentence().isPresent())
+                .toList();
+    }
+
+    private List<Merit.Score<ClientId>> readMerit(Instant now) {
+        if (seeds.isEmpty()) {
+            return List.of();
+        }
+        List<Merit.Citation<ClientId>> citations = court.citations().stream()
+                .map(stored -> new Merit.Citation<>(
+                        stored.from(), stored.to(), stored.rating(), stored.at().toEpochMilli()))
+                .toList();
+        List<ClientId> citing = citations.stream()
+                .map(Merit.Citation::from)
+                .filter(seeds::contains)
+                .distinct()
+                .toList();
+        return citing.isEmpty()
+                ? List.of()
+                : Merit.of(citations, citing, now.toEpochMilli()).ranking();
+    }
+
+    /** The channels of named owners come first, and among them those with an alarm. */
+    private List<ChannelState> readChannels(ServiceHealth health) {
+        return health.channels().orElse(List.of()).stream()
+                .sorted(Comparator.comparing((ChannelSummary channel) -> !names.containsKey(channel.owner()))
+                        .thenComparing(channel -> channel.alarmed() == 0))
+                .limit(CHANNELS_MAX)
+                .flatMap(channel ->
+                        ChannelState.read(client, new GetLatest(channel.channel(), ROUNDS_SHOWN, Optional.empty()))
+                                .stream())
+                .toList();
+    }
+}

@@ -1,0 +1,94 @@
+package org.kingcobra.console;
+
+import com.google.common.base.Ascii;
+import com.google.common.primitives.Longs;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.Client;
+import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.mac.CoinId;
+
+/**
+ * The live pages of one snapshot, by their addresses. The overview shows the snapshot. Any other page takes names from it, and
+ * sends at most four queries of its own, each with a bounded answer.
+ */
+public final class ConsoleSite {
+    private static final Pattern NUMBERED = Pattern.compile("/(coin|payment|case)/([1-9]\\d{0,17})");
+    private static final Pattern KEY = Pattern.compile("/key/(\\p{XDigit}{64})");
+
+    /** Whether a page shows what was asked for. */
+    public enum Outcome {
+        FOUND,
+        NOT_FOUND,
+        UNAVAILABLE
+    }
+
+    /** An HTML document. */
+    public record Page(Outcome outcome, String html) {}
+
+    private final Client client;
+    private final ConsoleSnapshot snapshot;
+    private final GroupActivity activity;
+    private final boolean isStale;
+    private final KeyNames names;
+    private final ConsolePage frame;
+
+    /** The problem says why the snapshot is stale, if it is. */
+    public ConsoleSite(Client client, ConsoleSnapshot snapshot, GroupActivity activity, Optional<String> problem) {
+        this.client = client;
+        this.snapshot = snapshot;
+        this.activity = activity;
+        isStale = problem.isPresent();
+        names = new KeyNames(snapshot, true);
+        frame = ConsolePage.live(snapshot, names, problem);
+    }
+
+    /**
+     * The page at an address. While the snapshot is stale, it asks the group nothing.
+     *
+     * @throws org.kingcobra.bft.ClientException if the group does not answer
+     * @throws org.kingcobra.bft.RefusedException if it refuses a query
+     */
+    public Page page(String path, Map<String, String> parameters) {
+        if (path.equals("/")) {
+            return new Page(Outcome.FOUND, frame.overview(List.of(), activity.html()));
+        }
+        String query = Ascii.truncate(parameters.getOrDefault("q", "").strip(), SearchPage.QUERY_MAX, "");
+        if (isStale) {
+            Detail waiting = Detail.message("Waiting for the group", "This page appears as soon as the group answers.");
+            return new Page(Outcome.UNAVAILABLE, frame.detail(waiting, query));
+        }
+        Optional<Detail> found = path.equals("/search")
+                ? Optional.of(new SearchPage(client, snapshot, names).read(query))
+                : detail(path, parameters);
+        Detail absent = Detail.message(
+                "Not found", "The group has no such record, or no longer keeps it. Check the address, or search.");
+        return new Page(
+                found.isPresent() ? Outcome.FOUND : Outcome.NOT_FOUND, frame.detail(found.orElse(absent), query));
+    }
+
+    private Optional<Detail> detail(String path, Map<String, String> parameters) {
+        Long before = Longs.tryParse(parameters.getOrDefault("before", "0"));
+        Matcher key = KEY.matcher(path);
+        Matcher numbered = NUMBERED.matcher(path);
+        if (before == null || before < 0) {
+            return Optional.empty();
+        } else if (key.matches()) {
+            return Optional.of(new KeyPage(client, snapshot, names).read(KeyNames.parse(key.group(1)), before));
+        } else if (path.equals("/channel")) {
+            return new ChannelPage(client, snapshot.health(), names).read(parameters.getOrDefault("name", ""), before);
+        } else if (!numbered.matches()) {
+            return Optional.empty();
+        }
+        long number = Long.parseLong(numbered.group(2));
+        return switch (numbered.group(1)) {
+            case "coin" -> new MoneyPages(client, names).coin(new CoinId(number), before);
+            case "payment" ->
+                new MoneyPages(client, names).payment(number, snapshot.health().now());
+            default -> new CasePage(client, snapshot, names).read(number);
+        };
+    }
+}

@@ -1,0 +1,132 @@
+package org.kingcobra.console;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.advice.Merit;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands.Lifted;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.mac.Payment;
+import org.kingcobra.mac.Supply;
+
+/**
+ * All that the console shows of a group. At least f+1 replicas have given each part, except for {@code status}. The
+ * parts are separate reads, so in a busy group they may be some batches apart.
+ *
+ * @param names the operator's own names for keys, as in group.yaml. They take precedence over the names that members
+ *     choose
+ * @param readAt by the reader's clock; empty if the group has not answered yet
+ * @param status each replica's own report
+ * @param court empty if the group has no court
+ * @param channels the {@value ConsoleReader#CHANNELS_MAX} that matter most; {@code health} lists all
+ * @param money empty if the group has no ledger
+ */
+public record ConsoleSnapshot(
+        Digest group,
+        Map<ClientId, String> names,
+        Optional<Instant> readAt,
+        Optional<GroupStatus> status,
+        Optional<FaultRecord> replicas,
+        Optional<CourtState> court,
+        ServiceHealth health,
+        List<ChannelState> channels,
+        Optional<MoneyState> money) {
+    /**
+     * The court's records.
+     *
+     * @param strangers the records of keys that are under a sentence without being members
+     * @param openCases the oldest {@value ConsoleReader#OPEN_CASES_MAX}
+     * @param convictions the newest {@value ConsoleReader#CONVICTIONS_MAX} verdicts by proof or alarm, newest first
+     * @param decisions the verdicts of the newest {@value ConsoleReader#DECISIONS_MAX} cases, newest first
+     * @param tree the members by their positions in the reporting tree
+     * @param merit the reader's own calculation, best first; empty unless a seed has cited somebody
+     */
+    public record CourtState(
+            List<MemberRecord> members,
+            List<MemberRecord> strangers,
+            List<CourtCase> openCases,
+            List<Verdict> convictions,
+            List<Verdict> decisions,
+            List<Lifted> lifts,
+            List<ClientId> tree,
+            List<Merit.Score<ClientId>> merit) {
+        /** The members and the strangers. */
+        Stream<MemberRecord> records() {
+            return Stream.concat(members.stream(), strangers.stream());
+        }
+    }
+
+    /**
+     * One sensor channel.
+     *
+     * @param rounds closed ones under the present rules, newest first. Earlier rules may have had another unit
+     */
+    public record ChannelState(ChannelSensors sensors, List<ClosedRound> rounds) {
+        /** It takes two queries, and is empty if there is no such channel. */
+        static Optional<ChannelState> read(Client client, GetLatest latest) {
+            return Lookups.find(client, new GetSensors(latest.channel()))
+                    .map(sensors -> new ChannelState(
+                            sensors,
+                            Lookups.find(client, latest).orElse(List.of()).stream()
+                                    .filter(round ->
+                                            round.epoch() == sensors.config().epoch())
+                                    .toList()));
+        }
+    }
+
+    /** The ledger, with its newest payments. */
+    public record MoneyState(Supply supply, List<Payment> payments) {}
+
+    /** The names in a group's file, and one for the key under which the commands of its authority run. */
+    public static Map<ClientId, String> namesOf(GroupConfig config) {
+        Map<ClientId, String> names = new TreeMap<>(Map.of(ClientId.AUTHORITY, "the authority"));
+        new TreeMap<>(config.clients()).forEach((name, key) -> names.putIfAbsent(key, name));
+        return names;
+    }
+
+    /**
+     * Reads a group once. A {@link ConsoleReader} reads it repeatedly at a lower cost.
+     *
+     * @param names the operator's names. Merit is computed from these keys as seeds
+     * @param now the group's time, as far as the caller knows it
+     * @throws org.kingcobra.bft.ClientException if the group does not answer
+     */
+    public static ConsoleSnapshot read(Client client, Map<ClientId, String> names, Instant now) {
+        return new ConsoleReader(client, names, names.keySet()).read(now);
+    }
+
+    /** The snapshot of a group that has not answered yet. */
+    public static ConsoleSnapshot unread(Digest group, Map<ClientId, String> names) {
+        return new ConsoleSnapshot(
+                group,
+                names,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                new ServiceHealth(Instant.EPOCH, names, Optional.empty(), List.of(), Optional.empty()),
+                List.of(),
+                Optional.empty());
+    }
+
+    /** Adds the replicas' own reports, from {@code Clients.status}. */
+    public ConsoleSnapshot withStatus(GroupStatus reports) {
+        return new ConsoleSnapshot(
+                group, names, readAt, Optional.of(reports), replicas, court, health, channels, money);
+    }
+}

@@ -1,0 +1,139 @@
+package org.kingcobra.console;
+
+import com.google.common.base.Strings;
+import com.google.protobuf.ByteString;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsoleSnapshot.CourtState;
+import org.kingcobra.court.Court;
+import org.kingcobra.mac.Money;
+
+/**
+ * Names the keys on a page. A name never stands without the start of its key, and that start grows until no other known
+ * key shares it. The operator's names are bold. A name that its bearer or a channel's owner chose is in quotation marks.
+ */
+final class KeyNames {
+    private static final int DIGITS_MIN = 8;
+
+    private final Map<ClientId, String> trusted = new HashMap<>();
+    private final Map<ClientId, String> chosen = new HashMap<>();
+    private final NavigableSet<String> keys = new TreeSet<>();
+
+    private final boolean isLive;
+
+    /** Only a live page has other pages to link to. */
+    KeyNames(ConsoleSnapshot snapshot, boolean isLive) {
+        this.isLive = isLive;
+        snapshot.court().ifPresent(court -> trusted.put(Money.account(Court.TAG), "the court"));
+        snapshot.replicas().ifPresent(record -> {
+            record.convictions().forEach(each -> trusted.put(each.key(), each.describeReplica()));
+            record.replicas()
+                    .forEach(each -> trusted.put(
+                            each.key(),
+                            "replica " + each.id() + (each.party().isEmpty() ? "" : " of " + each.party())));
+        });
+        trusted.putAll(snapshot.names());
+        snapshot.channels().stream()
+                .filter(channel -> isTrusted(channel.sensors().config().owner()))
+                .flatMap(channel -> channel.sensors().config().rules().sensors().stream())
+                .forEach(sensor -> chosen.put(sensor.id(), sensor.name()));
+        snapshot.court().stream().flatMap(CourtState::records).forEach(record -> {
+            keys.add(hex(record.key()));
+            if (!record.name().isEmpty()) {
+                // The court names an arbiter by the digits that follow each name here anyway.
+                boolean isDefault =
+                        record.name().equals("arbiter " + record.key().abbreviated());
+                chosen.put(record.key(), isDefault ? "arbiter" : record.name());
+            }
+        });
+        snapshot.money()
+                .ifPresent(money -> money.payments()
+                        .forEach(payment -> keys.addAll(List.of(hex(payment.from()), hex(payment.to())))));
+        Stream.concat(trusted.keySet().stream(), chosen.keySet().stream()).forEach(key -> keys.add(hex(key)));
+    }
+
+    /** Whether the operator has named the key. */
+    boolean isTrusted(ClientId key) {
+        return trusted.containsKey(key);
+    }
+
+    Html of(ClientId key) {
+        return of(key, chosen.getOrDefault(key, ""));
+    }
+
+    /** Names a key with a further untrusted name, which is used unless the operator has named the key. */
+    Html of(ClientId key, String chosenName) {
+        return link(path(key), unlinked(key, chosenName));
+    }
+
+    /** For a place within another link. */
+    Html unlinked(ClientId key) {
+        return unlinked(key, chosen.getOrDefault(key, ""));
+    }
+
+    private Html unlinked(ClientId key, String chosenName) {
+        Html name = isTrusted(key)
+                ? Html.of("<b><bdi>{}</bdi></b> ", trusted.getOrDefault(key, ""))
+                : Html.when(!chosenName.isEmpty(), "<q><bdi title='{}'>{}</bdi></q> ", chosenName, chosenName);
+        return Html.of("<span class='who'>{}<code title='{}'>{}</code></span>", name, hex(key), prefix(key));
+    }
+
+    /** The same as plain text, for pictures. Different keys get different texts. */
+    String text(ClientId key) {
+        String name =
+                isTrusted(key) ? trusted.get(key) + " " : chosen.containsKey(key) ? "“" + chosen.get(key) + "” " : "";
+        return Html.visible(name) + prefix(key);
+    }
+
+    /** A link to another page of the console, or only its label on a saved page. */
+    Html link(String path, Object label) {
+        return isLive ? Html.of("<a class='to' href='{}'>{}</a>", path, label) : Html.of("{}", label);
+    }
+
+    static String path(ClientId key) {
+        return "/key/" + hex(key);
+    }
+
+    /** The known keys that begin with a lower-case text, or have it in their name. The operator's come first. */
+    Stream<ClientId> matching(String text) {
+        return keys.stream()
+                .map(KeyNames::parse)
+                .filter(key -> (text.length() >= DIGITS_MIN / 2 && hex(key).startsWith(text))
+                        || trusted.getOrDefault(key, chosen.getOrDefault(key, ""))
+                                .toLowerCase(Locale.ROOT)
+                                .contains(text))
+                .sorted(Comparator.comparing(key -> !isTrusted(key)));
+    }
+
+    static ClientId parse(String hex) {
+        return new ClientId(ByteString.fromHex(hex));
+    }
+
+    Html list(Collection<ClientId> several) {
+        return Html.joined(", ", several.stream().map(this::of));
+    }
+
+    private String prefix(ClientId key) {
+        String hex = hex(key);
+        int shared = Stream.of(keys.lower(hex), keys.higher(hex))
+                .filter(Objects::nonNull)
+                .mapToInt(other -> Strings.commonPrefix(hex, other).length())
+                .max()
+                .orElse(0);
+        return hex.substring(0, shared < DIGITS_MIN ? DIGITS_MIN : Math.min(hex.length(), shared + DIGITS_MIN / 2));
+    }
+
+    static String hex(ClientId key) {
+        return HexFormat.of().formatHex(key.key().toByteArray());
+    }
+}

@@ -1,0 +1,94 @@
+package org.kingcobra.console;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsPage;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
+import org.kingcobra.mac.Payment;
+
+/** The page of any key: its money, its record with the court, and its cases and channels in the snapshot. */
+final class KeyPage {
+    private final Client client;
+    private final ConsoleSnapshot snapshot;
+    private final KeyNames names;
+
+    KeyPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
+        this.client = client;
+        this.snapshot = snapshot;
+        this.names = names;
+    }
+
+    /** The payments are those before a number, or with 0 the newest. */
+    Detail read(ClientId key, long before) {
+        List<Html> figures = new ArrayList<>();
+        List<Section> sections = new ArrayList<>();
+        Lookups.find(client, new BalancesOf(List.of(key)))
+                .ifPresent(balances -> figures.add(
+                        Html.figure("balance", Html.number(balances.get(0).value()))));
+        snapshot.court().ifPresent(court -> {
+            MemberRecord member = client.call(new LookUpMember(key));
+            if (member.bond() > 0) {
+                figures.add(Html.figure("bond", Html.number(member.bond())));
+                figures.add(Html.figure("bond at stake", Html.number(member.staked())));
+            }
+            sections.add(new MemberSection(court, names, snapshot.health().now()).sectionOf(member));
+            new CaseSection(court, names).sectionOf(key).ifPresent(sections::add);
+        });
+        new VerdictSection(snapshot, names, true).sectionOf(key).ifPresent(sections::add);
+        new SensorSection(snapshot.health(), names)
+                .sectionOf(key, snapshot.channels())
+                .ifPresent(sections::add);
+        if (snapshot.money().isPresent()) {
+            sections.add(payments(key, before));
+            sections.add(coins(key));
+        }
+        return new Detail(
+                names.text(key),
+                Html.of(
+                        "{}<div class='figures'>{}</div>",
+                        Html.heading("Key", names.unlinked(key), Html.of("<code>{}</code>", KeyNames.hex(key))),
+                        figures.stream()),
+                sections);
+    }
+
+    private Section payments(ClientId key, long before) {
+        List<Payment> payments = client.call(new RecentPayments(Optional.of(key), before));
+        long next = payments.size() < LedgerQueries.PAGE_PAYMENTS
+                ? 0
+                : payments.get(payments.size() - 1).number();
+        return new Section(
+                "payments",
+                "Payments",
+                "Newest first. Transfers of single coins are only in their trails.",
+                Html.of(
+                        "{}{}",
+                        new MoneySection(names).payments(payments, Optional.of(key)),
+                        Html.pager(KeyNames.path(key), before, next)));
+    }
+
+    private Section coins(ClientId key) {
+        HoldingsPage page = client.call(new HoldingsOf(key, 1));
+        boolean isCut = page.coins().size() > MoneyPages.COINS_SHOWN || page.nextSerial() > 0;
+        return new Section(
+                "coins",
+                "Coins",
+                isCut ? "The first of the coins that it can spend." : "The coins that it can spend.",
+                page.coins().isEmpty() && !isCut
+                        ? Html.none("It has no free coin.")
+                        : Html.of(
+                                "<div class='chips'>{}</div>",
+                                page.coins().stream()
+                                        .limit(MoneyPages.COINS_SHOWN)
+                                        .map(coin -> MoneyPages.chip(coin.id(), coin.denomination()))));
+    }
+}

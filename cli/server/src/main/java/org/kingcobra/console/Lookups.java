@@ -1,0 +1,37 @@
+package org.kingcobra.console;
+
+import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.court.CourtStatus;
+import org.kingcobra.fusion.service.FusionStatus;
+import org.kingcobra.mac.LedgerStatus;
+
+/** Queries for something that may not exist. */
+final class Lookups {
+    private static final List<Enum<?>> ABSENT = List.of(
+            CoreStatus.UNKNOWN_REQUEST,
+            CoreStatus.UNKNOWN_SERVICE,
+            FusionStatus.UNKNOWN_CHANNEL,
+            CourtStatus.CASE_UNKNOWN,
+            CourtStatus.VERDICT_UNKNOWN,
+            LedgerStatus.COIN_UNKNOWN,
+            LedgerStatus.PAYMENT_UNKNOWN);
+
+    private Lookups() {}
+
+    /** It is empty if the group lacks the service or the record. Any other refusal is thrown. */
+    static <R> Optional<R> find(Client client, Query<R> query) {
+        try {
+            return Optional.of(client.call(query));
+        } catch (RefusedException e) {
+            if (ABSENT.stream().noneMatch(e::is)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+}

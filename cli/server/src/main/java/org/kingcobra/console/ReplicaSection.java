@@ -1,0 +1,181 @@
+package org.kingcobra.console;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.GroupStatus.MemberStatus;
+import org.kingcobra.bft.GroupStatus.SelfReport;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.console.ConsolePage.Section;
+
+/** The replicas. It keeps the group's agreed record apart from each replica's own report. */
+final class ReplicaSection {
+    private final Optional<FaultRecord> record;
+    private final Optional<GroupStatus> status;
+
+    ReplicaSection(ConsoleSnapshot snapshot) {
+        record = snapshot.replicas();
+        status = snapshot.status();
+    }
+
+    Section section(Html activity) {
+        SortedMap<Integer, ClientId> keys = new TreeMap<>();
+        replicaStatuses().forEach(replicaId -> keys.put(replicaId.id(), replicaId.key()));
+        entries().forEach(entry -> keys.put(entry.id(), entry.key()));
+        return new Section(
+                "replicas",
+                "Replicas",
+                lead(),
+                Html.of(
+                        "{}<div class='replicas' id='replica-list'>{}</div>{}",
+                        record.flatMap(FaultRecord::advice).map(text -> Html.of("<p class='todo'>{}</p>", text)),
+                        keys.entrySet().stream().map(each -> card(each.getKey(), each.getValue())),
+                        activity));
+    }
+
+    private Optional<GroupSize> size() {
+        return record.map(FaultRecord::size).or(() -> status.map(GroupStatus::size));
+    }
+
+    private String lead() {
+        return size().map(size -> "The group has " + Html.count(size.n(), "voter") + ", of which f = " + size.f()
+                                + " may be faulty. ")
+                        .orElse("No replica has been reached yet. ")
+                + status.map(reports -> (reports.leader().isPresent()
+                                        ? "A quorum follows replica "
+                                                + reports.leader().getAsInt() + " as leader. Leaders take turns. "
+                                        : "No quorum follows one leader. ")
+                                + progress(reports))
+                        .orElse("");
+    }
+
+    /** One of f+1 voters is correct, so the group has come at least as far as the last of the f+1 furthest. */
+    private static String progress(GroupStatus status) {
+        int needed = status.size().oneCorrect();
+        List<SelfReport> reports = status.replicas().stream()
+                .filter(MemberStatus::votes)
+                .flatMap(replicaId -> replicaId.report().stream())
+                .sorted(Comparator.comparingLong(SelfReport::sequence).reversed())
+                .toList();
+        if (reports.size() < needed) {
+            return "Too few voters report to believe a batch number.";
+        }
+        SelfReport reached = reports.get(needed - 1);
+        long equal =
+                reports.stream().filter(report -> isSameHead(report, reached)).count();
+        return equal >= needed
+                ? "Head " + reached.chainHead().abbreviated() + " at batch " + Html.number(reached.sequence())
+                        + " is confirmed by " + Html.count(equal, "voter") + "."
+                : "The group has executed at least batch " + Html.number(reached.sequence()) + ".";
+    }
+
+    private static boolean isSameHead(SelfReport one, SelfReport other) {
+        return one.sequence() == other.sequence() && one.chainHead().equals(other.chainHead());
+    }
+
+    /** How many more faults the group tolerates. A voter counts against f if it is convicted or not ready. */
+    Html health() {
+        List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
+        long absent = replicaStatuses()
+                .filter(replicaId -> replicaId.votes() && !replicaId.isReady() && !convicted.contains(replicaId.id()))
+                .count();
+        return size().map(size -> {
+                    long left = size.f() - convicted.size() - absent;
+                    String voters = Stream.of(
+                                    Html.count(size.n(), "voter"),
+                                    convicted.isEmpty() ? "" : convicted.size() + " convicted",
+                                    absent == 0 ? "" : absent + " not ready",
+                                    left == size.f() && status.isPresent() ? "all claim to be ready" : "")
+                            .filter(part -> !part.isEmpty())
+                            .collect(Collectors.joining(", "));
+                    return Html.of(
+                            "<a href='#replicas' id='tolerance' class='health {}'>{}: {}</a>",
+                            left == size.f() ? "good" : left < 0 ? "bad" : "warn",
+                            voters,
+                            left < 0
+                                    ? "more faults than the group tolerates"
+                                    : (left == 0 ? "no further fault" : Html.count(left, "more fault")) + " tolerated");
+                })
+                .orElse(Html.EMPTY);
+    }
+
+    private Html card(int id, ClientId key) {
+        Optional<FaultRecord.Entry> entry =
+                entries().filter(each -> each.key().equals(key)).findFirst();
+        Optional<MemberStatus> replicaId =
+                replicaStatuses().filter(each -> each.key().equals(key)).findFirst();
+        boolean isConvicted = entry.filter(FaultRecord.Entry::isConvicted).isPresent();
+        boolean isLeader = status.filter(reports -> reports.leader().equals(OptionalInt.of(id)))
+                .isPresent();
+        return Html.of(
+                "<div class='card replica{}' id='replica-{}'><h3>replica {} <code title='{}'>{}</code></h3><p>{}{}{}{}</p>{}{}</div>",
+                isConvicted ? " proof" : "",
+                id,
+                id,
+                KeyNames.hex(key),
+                key.abbreviated(),
+                entry.map(each -> Html.of("<span class='badge'>{}</span> ", Html.words(each.role()))),
+                Html.when(isLeader, "<span class='badge leader'>leader</span> "),
+                Html.when(isConvicted, "<span class='badge kind proof'>convicted</span> "),
+                Html.when(
+                        entry.filter(FaultRecord.Entry::isSkipped).isPresent(),
+                        "<span class='badge'>never leads</span>"),
+                entry.map(FaultRecord.Entry::availability)
+                        .filter(heard -> heard.intervals() > 0)
+                        .map(heard -> Html.of(
+                                "<small>heard in {} of {} of {} min</small>",
+                                heard.present(),
+                                Html.count(heard.intervals(), "interval"),
+                                FaultRecord.Availability.INTERVAL_MINUTES)),
+                replicaId.map(this::report));
+    }
+
+    private Html report(MemberStatus replicaId) {
+        if (replicaId.report().isEmpty()) {
+            return Html.of(
+                    "<div class='report'><span class='health bad'>no answer</span><small>{}: {}</small></div>",
+                    replicaId.address(),
+                    replicaId.problem());
+        }
+        SelfReport report = replicaId.report().get();
+        return Html.of(
+                "<div class='report'><span class='claim'>own claim</span><span class='health {}'>{}</span><small>batch {}</small><small>head <code>{}</code></small><small>{}</small></div>",
+                replicaId.isReady() ? "good" : "warn",
+                replicaId.health().map(Html::words),
+                Html.number(report.sequence()),
+                report.chainHead().abbreviated(),
+                replicaId.address());
+    }
+
+    /** The consequence for a convicted replica. */
+    static String consequence(FaultRecord record, Conviction conviction) {
+        if (conviction.lift().isPresent()) {
+            return "lifted by the authority";
+        }
+        return record.replicas().stream()
+                .filter(entry -> entry.key().equals(conviction.key()))
+                .findFirst()
+                .map(entry -> entry.isSkipped() ? "skipped as leader" : "still in the group")
+                .orElseGet(() -> conviction
+                        .replacedBy()
+                        .map(id -> "replaced by standby " + id)
+                        .orElse("no longer a member"));
+    }
+
+    private Stream<FaultRecord.Entry> entries() {
+        return record.stream().flatMap(each -> each.replicas().stream());
+    }
+
+    private Stream<MemberStatus> replicaStatuses() {
+        return status.stream().flatMap(each -> each.replicas().stream());
+    }
+}

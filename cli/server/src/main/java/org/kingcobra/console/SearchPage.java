@@ -1,0 +1,116 @@
+package org.kingcobra.console;
+
+import com.google.common.collect.Streams;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsolePage.Detail;
+import org.kingcobra.court.CourtCommands.LookUpCase;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+
+/** Finds names in the snapshot, and numbers in the group. It scans no record of the group. */
+final class SearchPage {
+    static final int QUERY_MAX = 128;
+    private static final int HITS_MAX = 50;
+    private static final Pattern NUMBER = Pattern.compile("(payment|coin|case|verdict|) *#?([1-9]\\d{0,17})");
+
+    private final Client client;
+    private final ConsoleSnapshot snapshot;
+    private final KeyNames names;
+
+    SearchPage(Client client, ConsoleSnapshot snapshot, KeyNames names) {
+        this.client = client;
+        this.snapshot = snapshot;
+        this.names = names;
+    }
+
+    Detail read(String query) {
+        String text = query.toLowerCase(Locale.ROOT);
+        List<Html> hits = Streams.concat(numbered(text), keys(text, true), channels(text), keys(text, false))
+                .limit(HITS_MAX + 1L)
+                .toList();
+        return new Detail(
+                "Search",
+                Html.of(
+                        "{}{}<p class='hint'>Search for a name, a channel, a key or its first four digits, or the number of a payment, coin or case. A key that the overview does not know needs all 64 digits.</p>",
+                        Html.heading(
+                                "Search",
+                                Html.quoted(query),
+                                hits.size() > HITS_MAX
+                                        ? "The first " + HITS_MAX + " results. Type more to narrow them."
+                                        : Html.count(hits.size(), "result")),
+                        hits.isEmpty()
+                                ? Html.none("Nothing matches.")
+                                : Html.of(
+                                        "<div class='list' id='hits'>{}</div>",
+                                        hits.stream().limit(HITS_MAX))),
+                List.of());
+    }
+
+    private Stream<Html> numbered(String text) {
+        Matcher matcher = NUMBER.matcher(text.replace(",", ""));
+        if (!matcher.matches()) {
+            return Stream.empty();
+        }
+        long number = Long.parseLong(matcher.group(2));
+        String wanted = matcher.group(1).replace("verdict", "case");
+        return Stream.of("payment", "coin", "case")
+                .filter(kind -> kind.startsWith(wanted))
+                .flatMap(kind -> describe(kind, number).stream()
+                        .map(gist -> hit(kind, "/" + kind + "/" + number, Html.of("<b>#{}</b> · {}", number, gist))));
+    }
+
+    private Optional<Html> describe(String kind, long number) {
+        return switch (kind) {
+            case "payment" ->
+                Lookups.find(client, new PaymentOf(number))
+                        .map(paid -> Html.of(
+                                "{} from {} to {}",
+                                Html.number(paid.amount()),
+                                names.unlinked(paid.from()),
+                                names.unlinked(paid.to())));
+            case "coin" ->
+                Lookups.find(client, new HoldersOf(List.of(new CoinId(number))))
+                        .map(states -> states.get(0))
+                        .map(coin -> Html.of(
+                                "worth {}, {}", Html.number(coin.denomination()), Html.words(coin.condition())));
+            default ->
+                Lookups.find(client, new LookUpCase(number))
+                        .map(open -> charge(
+                                "open", open.matter().offence(), open.matter().accused()))
+                        .or(() -> Lookups.find(client, new LookUpVerdict(number))
+                                .map(verdict -> charge("closed", verdict.offence(), verdict.accused())));
+        };
+    }
+
+    private Html charge(String state, String offence, ClientId accused) {
+        return Html.of("<bdi>{}</bdi>, against {}, {}", offence, names.unlinked(accused), state);
+    }
+
+    private Stream<Html> keys(String text, boolean isTrusted) {
+        return (text.matches("\\p{XDigit}{64}") ? Stream.of(KeyNames.parse(text)) : names.matching(text))
+                .filter(key -> names.isTrusted(key) == isTrusted)
+                .map(key -> hit("key", KeyNames.path(key), names.unlinked(key)));
+    }
+
+    private Stream<Html> channels(String text) {
+        return snapshot.health().channels().orElse(List.of()).stream()
+                .filter(channel -> channel.channel().toLowerCase(Locale.ROOT).contains(text))
+                .map(channel -> hit(
+                        "channel",
+                        ChannelPage.path(channel.channel()),
+                        Html.of("{} of {}", Html.quoted(channel.channel()), names.unlinked(channel.owner()))));
+    }
+
+    private static Html hit(String kind, String path, Html label) {
+        return Html.of("<a class='hit' href='{}'><span class='dim'>{}</span><span>{}</span></a>", path, kind, label);
+    }
+}

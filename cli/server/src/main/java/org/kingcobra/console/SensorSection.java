@@ -1,0 +1,205 @@
+package org.kingcobra.console;
+
+import com.google.common.collect.Lists;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.console.ConsoleSnapshot.ChannelState;
+import org.kingcobra.fusion.FusionResult;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.ChannelSummary;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.ContractScore;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.SensorRecord;
+
+/** The sensor channels: the agreed value, its last rounds, and each sensor's score. */
+final class SensorSection {
+    private static final int SHOWN = 6;
+    private static final List<String> COLUMNS = List.of("Channel", "Owner", "Last value", "Sensors");
+
+    /** A channel can have 1,024 sensors. The overview shows this many, worst first. */
+    private static final int SENSORS_MAX = 64;
+
+    private final ServiceHealth health;
+    private final KeyNames names;
+
+    SensorSection(ServiceHealth health, KeyNames names) {
+        this.health = health;
+        this.names = names;
+    }
+
+    Section section(List<ChannelSummary> all, List<ChannelState> charted) {
+        return new Section(
+                "sensors",
+                "Sensors",
+                "An alarm silences a sensor in its channel until its score is 0 again. Only alarms in the authority's"
+                        + " channels reach the court.",
+                all.isEmpty()
+                        ? Html.none("No channel is open.")
+                        : Html.of(
+                                "<div class='channels'>{}</div>{}",
+                                charted.stream().map(this::card),
+                                Html.when(
+                                        all.size() > charted.size(),
+                                        "<h3>All channels <span>{}</span></h3>{}",
+                                        all.size(),
+                                        table(all))));
+    }
+
+    /** The channels that a key owns, and the charted ones in which it is a sensor or a bridge. */
+    Optional<Section> sectionOf(ClientId key, List<ChannelState> charted) {
+        List<String> fed = charted.stream()
+                .map(channel -> channel.sensors().config())
+                .filter(config -> config.rules().sensors().stream()
+                        .anyMatch(sensor ->
+                                sensor.key().equals(key) || sensor.id().equals(key)))
+                .map(FusionConfig::channel)
+                .toList();
+        return health.channels()
+                .map(all -> all.stream()
+                        .filter(channel -> channel.owner().equals(key) || fed.contains(channel.channel()))
+                        .toList())
+                .filter(own -> !own.isEmpty())
+                .map(own -> new Section(
+                        "channels",
+                        "Channels",
+                        "Those that it owns, and those in the overview's charts that it feeds.",
+                        table(own)));
+    }
+
+    private Html table(List<ChannelSummary> channels) {
+        List<List<Object>> rows = channels.stream()
+                .map(channel -> List.<Object>of(
+                        title(channel.channel()),
+                        names.of(channel.owner()),
+                        channel.lastFused()
+                                .map(at -> Html.age(at, health.now()))
+                                .orElse("none"),
+                        channel.sensors() + (channel.alarmed() > 0 ? ", " + channel.alarmed() + " alarmed" : "")))
+                .toList();
+        return Html.folded("channels-more", rows, SHOWN, some -> Html.table(COLUMNS, some));
+    }
+
+    private Html title(String name) {
+        boolean isStale = health.channels().orElse(List.of()).stream()
+                .anyMatch(channel -> channel.channel().equals(name) && health.isStale(channel));
+        return Html.of(
+                "{}{}",
+                names.link(ChannelPage.path(name), name),
+                Html.when(isStale, " <b class='badge attention'>stale</b>"));
+    }
+
+    private Html card(ChannelState channel) {
+        FusionConfig config = channel.sensors().config();
+        return Html.of(
+                "<div class='card channel' id='channel-{}'><div><h3>{}</h3><small>{}</small>{}</div><div>{}</div></div>\n",
+                config.channel(),
+                title(config.channel()),
+                setting(config),
+                values(channel),
+                sensors(channel, SHOWN, SENSORS_MAX));
+    }
+
+    Html setting(FusionConfig config) {
+        return Html.of(
+                "{}, of which {} may be faulty; owner {}",
+                Html.count(config.rules().sensors().size(), "sensor"),
+                config.rules().tau(),
+                names.of(config.owner()));
+    }
+
+    Html sensors(ChannelState channel, int shown, int most) {
+        FusionConfig config = channel.sensors().config();
+        List<SensorRecord> records = channel.sensors().records();
+        List<Html> worstFirst = IntStream.range(0, records.size())
+                .boxed()
+                .sorted(Comparator.<Integer, Boolean>comparing(
+                                index -> !records.get(index).contract().isAlarmed())
+                        .thenComparing(index -> -records.get(index).contract().score()))
+                .limit(most)
+                .map(index -> sensor(config.sensor(index), records.get(index)))
+                .toList();
+        return Html.of(
+                "{}{}{}",
+                Html.when(
+                        channel.sensors().isTauExceeded(),
+                        "<p class='todo'>More sensors are alarmed than may be faulty. The owner should raise tau or widen the intervals.</p>"),
+                Html.folded(
+                        "sensors-of-" + config.channel(),
+                        worstFirst,
+                        shown,
+                        some -> Html.of("<ul class='sensors'>{}</ul>", some.stream())),
+                Html.when(records.size() > most, "<small>These are the {} highest scores.</small>", most));
+    }
+
+    private Html sensor(Sensor sensor, SensorRecord record) {
+        SensorRecord.Counts counts = record.counts();
+        return Html.of(
+                "<li><span>{}{}{}</span>{}<small>missed {} of {}{}</small></li>",
+                names.of(sensor.id(), sensor.name()),
+                Html.when(counts.equivocations() > 0, " <span class='badge kind proof'>signed twice</span>"),
+                Html.when(record.contract().isAlarmed(), " <span class='badge kind statistics'>alarm</span>"),
+                Html.bar("statistics", record.contract().score(), ContractScore.TEST.alarmScore()),
+                Html.number(counts.broken()),
+                Html.number(counts.compared()),
+                Html.when(counts.omitted() > 0, ", silent in {}", Html.number(counts.omitted())));
+    }
+
+    /** The newest result with its age, and the chart. */
+    Html values(ChannelState channel) {
+        if (channel.rounds().isEmpty()) {
+            return Html.of(
+                    "<p class='value'><b>no value</b><small>There is no result under the present rules.</small></p>");
+        }
+        ChannelRules rules = channel.sensors().config().rules();
+        ChannelRules.Unit unit = rules.unit();
+        ClosedRound last = channel.rounds().get(0);
+        String age = Html.age(last.time(), health.now());
+        Html value = last.result() instanceof FusionResult.Fused fused
+                ? Html.of(
+                        "<b>{}</b> <bdi>{}</bdi><small>{}; bounds {}</small>",
+                        Html.number(unit.decimal(fused.estimate().value())),
+                        unit.name(),
+                        age,
+                        bounds(fused, unit))
+                : Html.of(
+                        "<b>no value</b><small>{}: {}</small>",
+                        age,
+                        Html.words(last.result().outcome()));
+        return Html.of("<p class='value'>{}</p>{}", value, chart(channel.rounds(), rules));
+    }
+
+    static String bounds(FusionResult.Fused fused, ChannelRules.Unit unit) {
+        return Html.number(unit.decimal(fused.bounds().lo())) + " to "
+                + Html.number(unit.decimal(fused.bounds().hi()));
+    }
+
+    /** The line breaks where the channel has missed three rounds. An owner may close rounds in any order. */
+    private static Html chart(List<ClosedRound> rounds, ChannelRules rules) {
+        ChannelRules.Unit unit = rules.unit();
+        List<TimeChart.Point> points = new ArrayList<>();
+        for (ClosedRound round : Lists.reverse(rounds)) {
+            if (round.result() instanceof FusionResult.Fused fused) {
+                points.add(new TimeChart.Point(
+                        round.time(),
+                        unit.decimal(fused.bounds().lo()),
+                        unit.decimal(fused.estimate().value()),
+                        unit.decimal(fused.bounds().hi())));
+            }
+        }
+        points.sort(Comparator.comparing(TimeChart.Point::at));
+        return TimeChart.of(
+                "Value and bounds" + (unit.name().isEmpty() ? "" : " in " + unit.name()),
+                points,
+                rules.closeRule().hasPeriod()
+                        ? rules.closeRule().period().multipliedBy(ServiceHealth.MISSED_ROUNDS)
+                        : ChronoUnit.YEARS.getDuration());
+    }
+}

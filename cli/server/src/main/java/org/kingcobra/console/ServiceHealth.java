@@ -1,0 +1,158 @@
+package org.kingcobra.console;
+
+import com.google.common.collect.Streams;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ServiceWarning.Kind;
+import org.kingcobra.court.CourtCommands.LookUpRules;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.client.CourtReader;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ChannelSummary;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
+import org.kingcobra.request.MarketCommands.ListTypes;
+import org.kingcobra.request.MarketCommands.TypeSupply;
+import org.kingcobra.request.MarketLimits;
+
+/**
+ * The one rule for the warnings of the console, its metrics and {@code kingcobra status}, with the facts that it needs.
+ *
+ * @param names the operator's names for keys
+ * @param channels empty if the group has no fusion service
+ * @param members empty if the group has no court
+ */
+public record ServiceHealth(
+        Instant now,
+        Map<ClientId, String> names,
+        Optional<List<ChannelSummary>> channels,
+        List<TypeSupply> types,
+        Optional<List<MemberRecord>> members) {
+    static final int MISSED_ROUNDS = 3;
+
+    /** Rounds close by agreed time, which is behind the reader's clock. */
+    private static final Duration CLOCK_SLACK = Duration.ofSeconds(10);
+
+    /**
+     * Reads the services that the group has. That takes two queries, and one for each page of types and of members.
+     *
+     * @throws org.kingcobra.bft.ClientException if the group does not answer
+     */
+    public static ServiceHealth read(Client client, Map<ClientId, String> names, Instant now) {
+        List<TypeSupply> types = new ArrayList<>();
+        List<TypeSupply> page;
+        do {
+            page = Lookups.find(
+                            client,
+                            new ListTypes(Streams.findLast(types.stream()).map(TypeSupply::type)))
+                    .orElse(List.of());
+            types.addAll(page);
+        } while (page.size() == MarketLimits.LISTED_TYPES);
+        return new ServiceHealth(
+                now,
+                names,
+                Lookups.find(client, new GetSummaries()),
+                List.copyOf(types),
+                Lookups.find(client, new LookUpRules()).map(unused -> new CourtReader(client).members()));
+    }
+
+    /** All warnings. Those on the subjects of named owners come first. */
+    public List<ServiceWarning> warnings() {
+        Set<ClientId> good = members.orElse(List.of()).stream()
+                .filter(member -> member.standing() == Standing.GOOD)
+                .map(MemberRecord::key)
+                .collect(Collectors.toSet());
+        Predicate<ClientId> maySell = key -> members.isEmpty() || good.contains(key);
+        return Streams.concat(
+                        channels.orElse(List.of()).stream()
+                                .filter(this::isStale)
+                                .map(this::stale),
+                        types.stream()
+                                .filter(type -> type.providers().stream().noneMatch(maySell))
+                                .map(this::unsold),
+                        members.orElse(List.of()).stream()
+                                .flatMap(member -> member.availability().attendance().stream()
+                                        .filter(attendance -> attendance.isSilent(now))
+                                        .map(attendance -> silent(member.key(), attendance))))
+                .sorted(Comparator.comparing((ServiceWarning warning) -> !warning.isOwnerNamed())
+                        .thenComparing(ServiceWarning::name))
+                .toList();
+    }
+
+    /** The warnings of each kind that has some. */
+    public Map<Kind, List<ServiceWarning>> warningsByKind() {
+        return warnings().stream()
+                .collect(Collectors.groupingBy(
+                        ServiceWarning::kind, () -> new EnumMap<>(Kind.class), Collectors.toList()));
+    }
+
+    /** Says how many subjects of a kind have a warning, and how many there are. */
+    public String headline(Kind kind, int count) {
+        long arbiters = members.orElse(List.of()).stream()
+                .filter(member -> member.availability().attendance().isPresent())
+                .count();
+        String are = count == 1 ? " is" : " are";
+        return Html.number(count) + " of "
+                + switch (kind) {
+                    case STALE_CHANNEL -> Html.count(channels.orElse(List.of()).size(), "channel") + are + " stale";
+                    case TYPE_WITHOUT_SELLERS -> Html.count(types.size(), "type") + are + " without sellers";
+                    case SILENT_ARBITER -> Html.count(arbiters, "arbiter") + are + " silent";
+                };
+    }
+
+    /** Whether three rounds in a row were due, and none has a value. A channel without a period is never stale. */
+    boolean isStale(ChannelSummary channel) {
+        ChannelRules.CloseRule rule = channel.closeRule();
+        Instant last =
+                channel.lastFused().filter(channel.configured()::isBefore).orElse(channel.configured());
+        return rule.hasPeriod()
+                && now.isAfter(rule.dueAt(rule.roundAt(last) + MISSED_ROUNDS).plus(CLOCK_SLACK));
+    }
+
+    private ServiceWarning stale(ChannelSummary channel) {
+        return new ServiceWarning(
+                Kind.STALE_CHANNEL,
+                channel.channel(),
+                channel.channel(),
+                names.containsKey(channel.owner()),
+                channel.lastFused().map(at -> "last value " + Html.age(at, now)).orElse("no value yet")
+                        + (channel.alarmed() > channel.tau() ? "; more than tau sensors are alarmed" : ""));
+    }
+
+    private ServiceWarning unsold(TypeSupply type) {
+        return new ServiceWarning(
+                Kind.TYPE_WITHOUT_SELLERS,
+                Integer.toString(type.type().number()),
+                type.name(),
+                names.containsKey(type.definer()),
+                type.providers().isEmpty()
+                        ? "no offer"
+                        : Html.count(type.providers().size(), "offer") + ", but no seller in good standing");
+    }
+
+    /** Only the authority enrols arbiters. */
+    private ServiceWarning silent(ClientId arbiter, MemberRecord.Attendance attendance) {
+        int missed = attendance.missedPanels();
+        return new ServiceWarning(
+                Kind.SILENT_ARBITER,
+                KeyNames.hex(arbiter),
+                names.getOrDefault(arbiter, arbiter.abbreviated()),
+                /* isOwnerNamed= */ true,
+                attendance
+                                .lastSeen()
+                                .map(at -> "last seen " + Html.age(at, now))
+                                .orElse("never seen")
+                        + (missed > 0 ? "; missed " + Html.count(missed, "panel") : ""));
+    }
+}

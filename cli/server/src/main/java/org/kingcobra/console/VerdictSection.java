@@ -1,0 +1,337 @@
+package org.kingcobra.console;
+
+import static org.kingcobra.console.Html.fact;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import com.google.protobuf.ByteString;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.console.ConsolePage.Section;
+import org.kingcobra.court.CourtCommands.Lifted;
+import org.kingcobra.court.Matter;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Panel;
+import org.kingcobra.court.Verdict;
+
+/** The verdicts by their kind of evidence, each with its evidence, its error and its receipt; and the authority's lifts. */
+final class VerdictSection {
+    private static final int SHOWN = 5;
+    private static final int BYTES_SHOWN = 96;
+
+    private final ConsoleSnapshot snapshot;
+    private final KeyNames names;
+    private final boolean isLive;
+    private final List<Verdict> verdicts = new ArrayList<>();
+    private final List<Lifted> lifts = new ArrayList<>();
+    private final Map<ClientId, MemberRecord.Sentence> sentences = new HashMap<>();
+
+    VerdictSection(ConsoleSnapshot snapshot, KeyNames names, boolean isLive) {
+        this.snapshot = snapshot;
+        this.names = names;
+        this.isLive = isLive;
+        snapshot.court().ifPresent(court -> {
+            verdicts.addAll(court.convictions());
+            verdicts.addAll(court.decisions());
+            lifts.addAll(court.lifts());
+            court.records()
+                    .forEach(record ->
+                            record.integrity().sentence().ifPresent(sentence -> sentences.put(record.key(), sentence)));
+        });
+    }
+
+    Optional<Section> section() {
+        if (snapshot.readAt().isEmpty()) {
+            return Optional.empty();
+        }
+        Html body = verdicts.isEmpty() && convictions().isEmpty()
+                ? Html.of("<p class='none'>The group has passed no verdict.</p>")
+                : Html.of(
+                        "{}{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key -> true)), lifts());
+        boolean isCut = snapshot.court()
+                .filter(court -> court.convictions().size() >= ConsoleReader.CONVICTIONS_MAX
+                        || court.decisions().size() >= ConsoleReader.DECISIONS_MAX)
+                .isPresent();
+        return Optional.of(new Section(
+                "verdicts",
+                "Verdicts",
+                "Open a verdict for its evidence" + (isLive ? ", its error and its receipt." : " and its error.")
+                        + (isCut
+                                ? " The page shows at most the newest " + ConsoleReader.CONVICTIONS_MAX
+                                        + " convictions and " + ConsoleReader.DECISIONS_MAX + " cases."
+                                : ""),
+                body));
+    }
+
+    /** The verdicts of the snapshot in which a key is the accused. */
+    Optional<Section> sectionOf(ClientId key) {
+        return Optional.of(Html.of("{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key::equals))))
+                .filter(body -> !body.toString().isEmpty())
+                .map(body ->
+                        new Section("verdicts", "Verdicts", "The recent verdicts in which it was the accused.", body));
+    }
+
+    private List<Conviction> convictions() {
+        return Lists.reverse(snapshot.replicas().map(FaultRecord::convictions).orElse(List.of()));
+    }
+
+    private Html kind(EvidenceStyle style, Predicate<ClientId> isShown) {
+        List<Html> rows = Stream.concat(
+                        convictions().stream()
+                                .filter(conviction -> style == EvidenceStyle.PROOF && isShown.test(conviction.key()))
+                                .map(this::conviction),
+                        verdicts.stream()
+                                .filter(verdict -> EvidenceStyle.of(verdict.evidenceClass()) == style
+                                        && isShown.test(verdict.accused()))
+                                .map(this::verdict))
+                .toList();
+        String id = "verdicts-" + style.cssClass();
+        return Html.when(
+                !rows.isEmpty(),
+                "<div class='{}' id='{}'><h3><span class='kind'>{}</span> <span>{}</span></h3>{}</div>",
+                style.cssClass(),
+                id,
+                style.title,
+                Html.number(rows.size()),
+                Html.folded(id + "-more", rows, SHOWN, some -> Html.of("<div class='list'>{}</div>", some.stream())));
+    }
+
+    private Html conviction(Conviction conviction) {
+        String consequence = ReplicaSection.consequence(snapshot.replicas().orElseThrow(), conviction);
+        return Html.of(
+                "<details class='verdict' id='conviction-{}'><summary>{}<span>{}{}</span>{}</summary><dl>{}</dl></details>\n",
+                conviction.number(),
+                names.unlinked(conviction.key()),
+                conviction.describeOffence(),
+                Html.when(conviction.lift().isPresent(), " <span class='badge'>lifted</span>"),
+                conviction.time(),
+                Stream.of(
+                        fact("Key", key(conviction.key())),
+                        fact(
+                                "Evidence",
+                                Html.of(
+                                        "Its own signature. Each replica verified the accusation in batch {}. <code>kingcobra faults --json</code> prints the signed bytes.",
+                                        Html.number(conviction.sequence()))),
+                        fact("Accuser", names.of(conviction.accuser())),
+                        fact("Error", "None, if at most f replicas are faulty and the services are deterministic."),
+                        fact("Consequence", Html.of("<span class='sentence'>{}.</span>", consequence)),
+                        receipt(
+                                ConsolePage.CONVICTION_PATH + conviction.number(),
+                                "conviction-" + conviction.number())));
+    }
+
+    private boolean isLifted(Verdict verdict) {
+        return lifts.stream().anyMatch(lift -> lift.verdict() == verdict.number());
+    }
+
+    private Html verdict(Verdict verdict) {
+        return Html.of(
+                "<details class='verdict' id='verdict-{}'><summary>{}<span><b><bdi>{}</bdi></b>{} <span class='dim'>· <bdi>{}</bdi></span></span>{}</summary><dl>{}</dl></details>\n",
+                verdict.number(),
+                names.unlinked(verdict.accused()),
+                verdict.offence(),
+                Html.when(isLifted(verdict), " <span class='badge'>lifted</span>"),
+                gist(verdict),
+                verdict.at(),
+                facts(verdict));
+    }
+
+    Html facts(Verdict verdict) {
+        return Html.of(
+                "{}{}{}{}{}",
+                fact(
+                        "Verdict",
+                        Html.of(
+                                "{} on {}",
+                                names.link(CasePage.path(verdict.number()), "#" + verdict.number()),
+                                key(verdict.accused()))),
+                verdict.victim()
+                        .map(victim -> fact(verdict.outcome().isPresent() ? "Claimant" : "Victim", names.of(victim))),
+                ground(verdict),
+                Html.when(verdict.outcome().isEmpty(), "{}", fact("Sentence", sentence(verdict))),
+                receipt(ConsolePage.VERDICT_PATH + verdict.number(), "verdict-" + verdict.number()));
+    }
+
+    /** The ground of a verdict in a few words. */
+    static String gist(Verdict verdict) {
+        if (verdict.ground() instanceof Verdict.Proof proof) {
+            return proof.subject();
+        } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
+            return alarm.observed();
+        }
+        Verdict.Decision decision = (Verdict.Decision) verdict.ground();
+        return switch (decision.outcome()) {
+            case CONCEDED -> "conceded by the seller";
+            case UNJUDGED -> "claim stands: most arbiters cannot judge this type";
+            case ABANDONED -> "abandoned by the buyer";
+            case UPHELD -> "claim upheld" + tally(decision, Panel.Vote.UPHOLD);
+            case REJECTED -> "claim rejected" + tally(decision, Panel.Vote.REJECT);
+            case UNDECIDED -> "undecided: neither side had a majority";
+        };
+    }
+
+    private static Panel lastPanel(Verdict.Decision decision) {
+        return decision.panels().get(decision.panels().size() - 1);
+    }
+
+    private static String tally(Verdict.Decision decision, Panel.Vote winning) {
+        Panel panel = lastPanel(decision);
+        return (decision.panels().size() > 1 ? " on appeal" : "") + " by " + panel.count(winning) + " of "
+                + Html.count(panel.seats(), "arbiter");
+    }
+
+    private Stream<Html> ground(Verdict verdict) {
+        if (verdict.ground() instanceof Verdict.Proof proof) {
+            return Stream.of(
+                    fact("Evidence", Html.of("<bdi>{}</bdi>{}", proof.subject(), bytes(proof.evidence()))),
+                    fact("Error", "None, if the code that verified it is right."),
+                    fact(
+                            "Bond",
+                            Html.number(proof.forfeited()) + " forfeited, " + Html.number(proof.compensation())
+                                    + " paid to the victim."));
+        } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
+            return Stream.of(
+                    fact("Evidence", Html.of("<bdi>{}</bdi>", alarm.observed())),
+                    fact(
+                            "Error",
+                            Html.of(
+                                    "An honest key raises this alarm at most once in {} observations, on average.",
+                                    String.format(
+                                            Locale.ROOT, "%,d", BigInteger.ONE.shiftLeft(alarm.thresholdBits())))),
+                    fact("Premise", Html.of("That bound holds only if <bdi>{}</bdi>.", alarm.premise())));
+        }
+        Verdict.Decision decision = (Verdict.Decision) verdict.ground();
+        return Stream.concat(hearing(decision.matter(), decision.panels()), Stream.of(fact("Error", error(decision))));
+    }
+
+    /** What the arbiters see, and their votes so far. */
+    Stream<Html> hearing(Matter matter, List<Panel> panels) {
+        return Streams.concat(
+                Stream.of(
+                        fact("Subject", Html.quoted(matter.subject())),
+                        fact(matter.type().isPresent() ? "Request" : "Evidence", bytes(matter.request()))),
+                matter.reply().stream().map(reply -> fact("Reply", bytes(reply))),
+                IntStream.range(0, panels.size())
+                        .mapToObj(round -> fact(round == 0 ? "Panel" : "Appeal", votes(panels.get(round)))));
+    }
+
+    private static String error(Verdict.Decision decision) {
+        if (decision.outcome() != Verdict.Outcome.UPHELD && decision.outcome() != Verdict.Outcome.REJECTED) {
+            return "No error is stated, because no panel has decided.";
+        }
+        BigDecimal percent =
+                BigDecimal.valueOf(lastPanel(decision).errorMillionths(), 4).round(new MathContext(3, RoundingMode.UP));
+        return "Such a panel errs in at most " + percent.stripTrailingZeros().toPlainString() + " % of its cases, if "
+                + decision.assumptions() + ". This is no probability of guilt.";
+    }
+
+    private Html votes(Panel panel) {
+        Map<String, List<ClientId>> byVote = new TreeMap<>(Comparator.reverseOrder());
+        panel.ballots()
+                .forEach(ballot -> byVote.computeIfAbsent(
+                                ballot.vote()
+                                        .map(vote -> vote.name().toLowerCase(Locale.ROOT))
+                                        .orElse(ballot.seal().isPresent() ? "sealed" : "without a vote"),
+                                absent -> new ArrayList<>())
+                        .add(ballot.arbiter()));
+        return Html.of(
+                "{} drawn from {}.{}",
+                Html.count(panel.seats(), "seat"),
+                Html.count(panel.rollSize(), "arbiter"),
+                byVote.entrySet().stream()
+                        .map(vote -> Html.of(
+                                "<div>{} {}: {}</div>",
+                                vote.getValue().size(),
+                                vote.getKey(),
+                                names.list(vote.getValue()))));
+    }
+
+    private Html sentence(Verdict verdict) {
+        if (isLifted(verdict)) {
+            return Html.of("The authority has <a href='{}#lifts'>lifted</a> it.", isLive ? "/" : "");
+        } else if (!verdict.suspends()) {
+            return Html.of("None. This alarm only names the key.");
+        }
+        return Optional.ofNullable(sentences.get(verdict.accused()))
+                .map(sentence -> Html.of("The key is suspended until {}.", sentence.until()))
+                .orElse(Html.of("The key is not suspended now."));
+    }
+
+    private Html lifts() {
+        Stream<Html> ofReplicas = convictions().stream()
+                .flatMap(conviction -> conviction.lift().stream()
+                        .map(lift -> lift(
+                                conviction.key(), "conviction-" + conviction.number(), lift.reason(), lift.time())));
+        Stream<Html> ofMembers =
+                lifts.stream().map(lift -> lift(lift.key(), "verdict-" + lift.verdict(), lift.reason(), lift.at()));
+        List<Html> rows = Stream.concat(ofReplicas, ofMembers).toList();
+        return Html.when(
+                !rows.isEmpty(),
+                "<div id='lifts'><h3>Lifted by the authority <span>{}</span></h3>{}</div>",
+                rows.size(),
+                Html.folded("lifts-more", rows, SHOWN, some -> Html.of("<div class='list'>{}</div>", some.stream())));
+    }
+
+    private Html lift(ClientId key, String anchor, String reason, Instant at) {
+        return Html.of(
+                "<a class='lift' href='#{}'>{}<span>{}</span>{}</a>",
+                anchor,
+                names.unlinked(key),
+                Html.quoted(reason),
+                at);
+    }
+
+    private Html receipt(String path, String name) {
+        return isLive ? download(path, name) : Html.EMPTY;
+    }
+
+    static Html download(String path, String name) {
+        String file = name + ProofFile.EXTENSION;
+        return fact(
+                "Receipt",
+                Html.of(
+                        "<a class='button' href='{}' download='{}'>Download the receipt</a><small>Anybody can check it offline: <code>kingcobra verify {} --config group.yaml</code></small>",
+                        path,
+                        file,
+                        file));
+    }
+
+    /** The start of the bytes, as text if they are text. */
+    private static Html bytes(ByteString bytes) {
+        String text = bytes.toStringUtf8();
+        boolean isText = bytes.isValidUtf8() && !CharMatcher.inRange('\0', '\b').matchesAnyOf(text);
+        String whole = isText ? text : HexFormat.of().formatHex(bytes.toByteArray());
+        return Html.of(
+                "{}<small>{}, SHA-256 <code>{}</code></small>",
+                Html.when(!bytes.isEmpty(), "<samp><bdi>{}</bdi></samp>", Ascii.truncate(whole, BYTES_SHOWN, "…")),
+                Html.count(bytes.size(), "byte"),
+                Digest.of(bytes).abbreviated());
+    }
+
+    private Html key(ClientId key) {
+        return names.link(KeyNames.path(key), Html.of("<code>{}</code>", KeyNames.hex(key)));
+    }
+}

@@ -1,0 +1,49 @@
+package org.kingcobra.console;
+
+import java.util.List;
+
+/** The warnings at the top of the overview. They have none of the colours of evidence, because they accuse nobody. */
+final class WarningList {
+    private static final int SHOWN = 2;
+
+    private final ServiceHealth health;
+    private final KeyNames names;
+
+    WarningList(ServiceHealth health, KeyNames names) {
+        this.health = health;
+        this.names = names;
+    }
+
+    Html html() {
+        return Html.of(
+                "<div id='warnings'>{}</div>",
+                health.warningsByKind().entrySet().stream().map(each -> card(each.getKey(), each.getValue())));
+    }
+
+    private Html card(ServiceWarning.Kind kind, List<ServiceWarning> warnings) {
+        String id = Html.words(kind).replace(' ', '-');
+        return Html.of(
+                "<div class='warning' id='{}'><div><h3>{}</h3><div>{}</div><small>{}</small></div></div>",
+                id,
+                health.headline(kind, warnings.size()),
+                Html.capped(
+                        id + "-more",
+                        warnings,
+                        SHOWN,
+                        some -> Html.of("<ul>{}</ul>", some.stream().map(this::line))),
+                kind.advice());
+    }
+
+    private Html line(ServiceWarning warning) {
+        Html subject = switch (warning.kind()) {
+            case STALE_CHANNEL -> names.link(ChannelPage.path(warning.subject()), warning.name());
+            case TYPE_WITHOUT_SELLERS -> Html.of("type {} {}", warning.subject(), Html.quoted(warning.name()));
+            case SILENT_ARBITER -> names.of(KeyNames.parse(warning.subject()));
+        };
+        return Html.of(
+                "<li>{}: {}{}</li>",
+                subject,
+                warning.reason(),
+                Html.when(!warning.isOwnerNamed(), " <span class='badge'>unnamed owner</span>"));
+    }
+}

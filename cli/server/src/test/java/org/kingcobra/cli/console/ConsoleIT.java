@@ -1,0 +1,420 @@
+package org.kingcobra.cli.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.base.Splitter;
+import com.google.common.io.Closer;
+import com.google.protobuf.ByteString;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.logging.Level;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.FreeHosts;
+import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.server.KingCobra;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+import org.openqa.selenium.logging.LoggingPreferences;
+
+/** {@code kingcobra console} on four replicas with real sockets, one of them tampered with, and in a real browser. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("NullAway.Init") // JUnit calls start first
+class ConsoleIT {
+    private static final int TAMPERED = 3;
+
+    private final List<ReplicaServer> replicas = new ArrayList<>();
+    private final List<Client> clients = new ArrayList<>();
+    private Path folder;
+    private GroupConfig config;
+    private ConsoleTown town;
+    private Thread console;
+    private URI url;
+    private URI monitor;
+    private ChromeDriver browser;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws IOException {
+        folder = temporary;
+        List<Address> addresses = new ArrayList<>();
+        try (Closer held = Closer.create()) {
+            while (addresses.size() < 4) {
+                int port = held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
+                        .getLocalPort();
+                addresses.add(new Address("127.0.0.1", port));
+            }
+        }
+        config = GroupConfig.create(folder, addresses).withClients(Map.of("alice", ConsoleTown.key("alice")));
+        Path file = folder.resolve(GroupConfig.FILE_NAME);
+        config.save(file);
+        IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts(id))));
+        town = new ConsoleTown(
+                identity -> {
+                    Client client = Clients.connect(
+                            config,
+                            identity,
+                            ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 120_000));
+                    clients.add(client);
+                    return client;
+                },
+                System::currentTimeMillis);
+        town.join("alice", "alice");
+        town.join("mallory", ConsoleTown.HOSTILE);
+
+        town.openChannel("alice", "hall", "°C", Duration.ofSeconds(1));
+        await("a fused value", () -> {
+            town.measure("hall", 2_150, 0);
+            return town.client("alice")
+                    .call(new GetSummaries())
+                    .get(0)
+                    .lastFused()
+                    .isPresent();
+        });
+
+        monitor = URI.create("http://" + FreeHosts.of(1));
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out);
+        console = new Thread(() -> KingCobra.COMMANDS.run(
+                writer, writer, "console", "--config=" + file, "--port=0", "--monitor=" + monitor.getAuthority()));
+        console.start();
+        await("the console's first line", () -> out.toString().contains("\n"));
+        Matcher address = Pattern.compile("http://\\S+").matcher(out.toString());
+        assertTrue(address.find(), out::toString);
+        url = URI.create(address.group());
+    }
+
+    private static Mount[] mounts(int id) {
+        Mount answer = new Mount(
+                Mount.STATE_MACHINE_TAG,
+                "answer",
+                space -> (command, context) -> Reply.done(id == TAMPERED ? "false" : "true"));
+        return Stream.concat(Stream.of(answer), Stream.of(ConsoleTown.mounts())).toArray(Mount[]::new);
+    }
+
+    @AfterAll
+    void stop() throws InterruptedException {
+        clients.forEach(Client::close);
+        replicas.forEach(ReplicaServer::close);
+        console.interrupt();
+        console.join();
+    }
+
+    @Test
+    @Order(1)
+    void theServerRefusesForeignHostsOtherSitesAndWrites() throws IOException {
+        String own = "Host: " + url.getAuthority();
+        assertEquals(200, status("GET /", own));
+        assertEquals(200, status("HEAD /", "Host: localhost:1"));
+        assertEquals(403, status("GET /", "Host: localhost.example.org"));
+        assertEquals(403, status("GET /"));
+        assertEquals(400, status("GET /search?q=%zz", own));
+        assertEquals(403, status("GET /coin/1", own, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: image"));
+        assertEquals(405, status("POST /", own));
+        assertEquals(
+                403, status("GET /receipts/verdict/1", own, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: document"));
+        assertEquals(403, status("GET /", own, "Sec-Fetch-Site: same-site", "Sec-Fetch-Dest: image"));
+        assertEquals(200, status("GET /", own, "Sec-Fetch-Site: cross-site", "Sec-Fetch-Dest: document"));
+        assertEquals(404, status("GET /receipts/verdict/99999999999999999999", own));
+        assertEquals(404, status("GET /receipts/verdict/999", own));
+    }
+
+    private int status(String request, String... headers) throws IOException {
+        return Integer.parseInt(exchange(url, request, headers).substring(9, 12));
+    }
+
+    private static String exchange(URI server, String request, String... headers) throws IOException {
+        try (Socket socket = new Socket(server.getHost(), server.getPort())) {
+            String lines = Stream.of(headers).map(header -> header + "\r\n").collect(Collectors.joining());
+            socket.getOutputStream()
+                    .write((request + " HTTP/1.1\r\n" + lines + "Connection: close\r\n\r\n").getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+
+    /** It stops the group and the console, so it comes last. */
+    @Test
+    @Order(2)
+    void aBrowserFollowsConvictionsAndStaysAtItsOrigin() throws IOException, InterruptedException {
+        browser = openBrowser();
+        try {
+            browser.executeCdpCommand(
+                    "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", folder.toString()));
+            resize(1_280);
+            browser.get(url.toString());
+            awaitText("h1", "Nobody is convicted or suspended.");
+            script("window.isFirstLoad = true");
+
+            town.prove("mallory", "forgery", ConsoleTown.HOSTILE);
+            awaitText("h1", "1 participant is proven corrupt.");
+            awaitText("#proof .who", "<img src=//192.0.2.1/x onerror=document.title=1>\\u{202e}ecila");
+            browser.findElement(By.cssSelector("#proof li a")).click();
+            String verdict = "#" + script("return document.querySelector('.verdict[open]').id");
+            checkVerdictReceipt(download(verdict));
+
+            double before = topPixels(verdict);
+            // The new verdicts push the open one down, and into the fold.
+            IntStream.range(0, 6).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
+            town.client("alice").execute("question");
+            awaitText("h1", "1 replica and 7 participants are proven corrupt.");
+            assertEquals(before, topPixels(verdict), 0.5);
+            assertEquals(true, script("return window.isFirstLoad && document.querySelector('" + verdict + "').open"));
+            awaitText("#tolerance", "no further fault tolerated");
+            awaitText("#replica-" + TAMPERED, "convicted");
+            script("scrollTo(0, 0)");
+            browser.findElement(By.cssSelector("#proof a[href='#conviction-1']"))
+                    .click();
+            assertEquals(
+                    TAMPERED,
+                    FaultRecord.read(town.client("alice")).convictions().get(0).replica());
+            assertInstanceOf(Proven.Answered.class, download("#conviction-1"));
+
+            resize(400);
+            assertEquals(400L, script("return document.documentElement.scrollWidth"));
+            checkIsolation();
+            checkMoneyPages();
+            checkWarningsAndCharts();
+            checkCasePage();
+            checkStaleness();
+        } finally {
+            browser.quit();
+        }
+    }
+
+    private static void checkVerdictReceipt(Proven proven) {
+        Reply reply = assertInstanceOf(Proven.Answered.class, proven).reply();
+        Verdict verdict = NamedRequest.answer(new LookUpVerdict(0), reply).orThrow();
+        assertEquals(List.of(ConsoleTown.key("mallory"), "forgery"), List.of(verdict.accused(), verdict.offence()));
+    }
+
+    /** The page made no element of a name, asked only its origin, and broke no rule of its policy. The policy holds. */
+    private void checkIsolation() {
+        assertEquals(0L, script("return document.querySelectorAll('img').length"));
+        Pattern address = Pattern.compile("\"url\":\"(?!data:)([^\"]*)\"");
+        List<String> requested = browser.manage().logs().get(LogType.PERFORMANCE).getAll().stream()
+                .map(LogEntry::getMessage)
+                .filter(event -> event.contains("\"Network.requestWillBeSent\""))
+                .flatMap(event -> address.matcher(event).results().map(found -> found.group(1)))
+                .toList();
+        assertTrue(requested.size() > 2, requested::toString);
+        assertEquals(
+                List.of(),
+                requested.stream()
+                        .filter(each -> !each.startsWith(url.toString()))
+                        .toList());
+        assertEquals(List.of(), browser.manage().logs().get(LogType.BROWSER).getAll());
+        assertEquals(
+                "img-src",
+                browser.executeAsyncScript(
+                        "document.onsecuritypolicyviolation = event => arguments[0](event.effectiveDirective);"
+                                + "new Image().src = 'http://127.0.0.1:1/'"));
+    }
+
+    private void checkMoneyPages() throws IOException {
+        long payment = town.pay("alice", "mallory", 30, "invoice 17");
+        browser.findElement(By.id("query")).sendKeys("alice", Keys.ENTER);
+        awaitPage("#hits", "alice");
+        click(".hit");
+        awaitPage(".figures", "270balance");
+        click("a[href='/payment/" + payment + "']");
+        awaitPage("h1", "paid 30 to");
+        Reply reply =
+                assertInstanceOf(Proven.Answered.class, download("#subject")).reply();
+        assertEquals(
+                30, NamedRequest.answer(new PaymentOf(payment), reply).orThrow().amount());
+        click(".chips a");
+        awaitPage("#trail", "<img src=");
+    }
+
+    private void checkWarningsAndCharts() {
+        town.openMarket();
+        town.client("authority").call(new Enrol(ConsoleTown.key("arbiter")));
+        click(".brand a");
+        awaitText("#silent-arbiter", "never seen");
+        awaitText("#type-without-sellers", "forecast");
+        awaitText("#rate figcaption", "envelopes/s");
+        awaitText("#latency figcaption", "in ms");
+        awaitPage("#stale-channel", "hall: last value");
+        awaitMetric("kingcobra_service_warnings{kind=\"stale_channel\",owner=\"named\"} 1.0");
+        click("#stale-channel a");
+        awaitPage("#subject .axis", "21.4");
+        awaitText("#subject .value", " ago");
+    }
+
+    /** The page follows the case to its verdict, and keeps what the reader is typing. */
+    private void checkCasePage() {
+        town.join("seller", "seller");
+        town.offer("seller");
+        long number = town.cheat("seller", "alice");
+        browser.get(url + "case/" + number);
+        awaitPage(".steps [aria-current=step]", "answer");
+        browser.findElement(By.id("query")).sendKeys("half a na");
+        town.client("seller").call(new Concede(number));
+        awaitPage("#subject dl", "conceded by the seller");
+        assertEquals("half a na", script("return document.activeElement.value"));
+    }
+
+    /** Also checks that the page fits both widths, and has made no element of a name. */
+    private void awaitPage(String selector, String text) {
+        awaitText(selector, text);
+        for (int width : List.of(400, 1_280)) {
+            resize(width);
+            assertEquals(
+                    List.of((long) width, 0L),
+                    script("return [document.documentElement.scrollWidth, document.images.length]"));
+        }
+    }
+
+    private void awaitMetric(String line) {
+        await(line, () -> exchange(monitor, "GET /metrics").contains(line));
+    }
+
+    private void click(String selector) {
+        browser.findElement(By.cssSelector(selector)).click();
+    }
+
+    private void checkStaleness() throws InterruptedException {
+        replicas.forEach(ReplicaServer::close);
+        awaitMetric("kingcobra_services_readable 0.0");
+        awaitText(".stale #banner", "The group does not answer.");
+        awaitText("#subject dl", "conceded by the seller");
+        click(".brand a");
+        awaitText("h1", "1 replica and 7 participants are proven corrupt.");
+        awaitText(".stale #banner", "The group does not answer.");
+        console.interrupt();
+        console.join();
+        awaitText(".stale #banner", "The console does not answer");
+    }
+
+    /** Clicks the link of an open verdict, and verifies the file that arrives. */
+    private Proven download(String verdict) throws IOException {
+        WebElement link = browser.findElement(By.cssSelector(verdict + " a[download]"));
+        Path file = folder.resolve(requireNonNull(link.getDomAttribute("download")));
+        link.click();
+        await("the file " + file, () -> Files.exists(file) && Files.size(file) > 0);
+        StringWriter out = new StringWriter();
+        PrintWriter writer = new PrintWriter(out);
+        int status = KingCobra.COMMANDS.run(
+                writer, writer, "verify", file.toString(), "--config=" + folder.resolve(GroupConfig.FILE_NAME));
+        assertEquals(ExitCode.OK, status, out::toString);
+        return ProofFile.verify(ByteString.copyFrom(Files.readAllBytes(file)), config.chain())
+                .match(proven -> proven, Assertions::fail);
+    }
+
+    /** Both programs are named, so Selenium downloads nothing. */
+    private ChromeDriver openBrowser() {
+        Optional<File> chromium =
+                onPath("chromium-headless-shell").or(() -> onPath("chromium")).or(() -> onPath("chromium-browser"));
+        Optional<File> driver = onPath("chromedriver");
+        assumeTrue(
+                chromium.isPresent() && driver.isPresent(),
+                "the browser test needs chromium and chromedriver on the PATH; .ci/run installs them");
+        LoggingPreferences logs = new LoggingPreferences();
+        logs.enable(LogType.PERFORMANCE, Level.ALL);
+        logs.enable(LogType.BROWSER, Level.WARNING);
+        ChromeOptions options = new ChromeOptions()
+                .setBinary(chromium.orElseThrow())
+                .addArguments(
+                        "--headless", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", "--hide-scrollbars");
+        options.setCapability(ChromeOptions.LOGGING_PREFS, logs);
+        return new ChromeDriver(
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(driver.orElseThrow())
+                        .build(),
+                options);
+    }
+
+    private static Optional<File> onPath(String program) {
+        return Splitter.on(File.pathSeparatorChar)
+                .splitToStream(System.getenv().getOrDefault("PATH", ""))
+                .map(directory -> new File(directory, program))
+                .filter(File::canExecute)
+                .findFirst();
+    }
+
+    private void resize(int width) {
+        browser.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", 800, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    private double topPixels(String selector) {
+        return ((Number) script("return document.querySelector('" + selector + "').getBoundingClientRect().top"))
+                .doubleValue();
+    }
+
+    private Object script(String source) {
+        return Objects.requireNonNullElse(browser.executeScript(source), "");
+    }
+
+    private void awaitText(String selector, String text) {
+        Awaitility.await(selector).atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            String found = script("return document.querySelector('" + selector + "')?.textContent")
+                    .toString();
+            assertTrue(found.contains(text), () -> "expected " + text + ", got " + found);
+        });
+    }
+
+    private static void await(String what, Callable<Boolean> condition) {
+        Awaitility.await(what).atMost(Duration.ofMinutes(1)).until(condition);
+    }
+}

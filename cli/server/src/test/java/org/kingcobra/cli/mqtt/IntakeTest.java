@@ -1,0 +1,134 @@
+package org.kingcobra.cli.mqtt;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.FusionConfig;
+
+class IntakeTest {
+    private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
+
+    private final List<String> log = new ArrayList<>();
+
+    private static FusionConfig config(long epoch, String... names) {
+        ClientId bridge = Identities.wellKnown("bridge").id();
+        List<Sensor> sensors = Stream.of(names)
+                .map(name -> new Sensor(bridge, name, /* bridged= */ true))
+                .toList();
+        return new FusionConfig(
+                "hall",
+                bridge,
+                epoch,
+                ChannelRules.periodic(
+                        new ChannelRules.Unit("Cel", 2), Duration.ofSeconds(1), BigDecimal.ONE, 0, sensors));
+    }
+
+    private Intake intake(String route) {
+        return new Intake(Route.parse(route), config(1, "a", "b"), log::add);
+    }
+
+    private static void receive(Intake intake, String topic, String payload) {
+        intake.receive(topic, StandardCharsets.UTF_8.encode(payload), /* isRetained= */ false, NOW);
+    }
+
+    /** Each waiting value, with its milliseconds from now. */
+    private static String taken(Intake intake) {
+        return intake.take().stream()
+                .map(value -> value.value().toPlainString() + "@"
+                        + Duration.between(NOW, value.time().orElseThrow()).toMillis())
+                .collect(Collectors.joining(" "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''      | ' -21.50 '                                                             | -21.50@0
+            ''      | 2.15e1                                                                 | 21.5@0
+            ''      | {"value":"21.5","unit":"Cel","time":1799999999.25,"x":[{}],"y":null}   | 21.5@-750
+            ''      | {"value":21.5,"time":"2027-01-15T09:00:01+01:00"}                      | 21.5@1000
+            '#AM.T' | {"T":1,"AM":{"H":50,"T":21.5}}                                         | 21.5@0
+            ''      | [{"bn":"a","bv":48,"bt":1.8e9,"v":0.25},{"t":-2,"v":1}]                | 49@-2000 48.25@0
+            ''      | [{"bt":-3,"bv":5},{"n":"a","v":1},{"bv":0,"n":"a","t":1,"v":2}]        | 6@-3000 2@-2000
+            '#:t'   | [{"bn":"a:","bu":"%RH","n":"h","v":50},{"n":"t","u":"Cel","v":21.5}]   | 21.5@0
+            """)
+    void aPayloadGivesItsValuesAndTheirTimes(String field, String payload, String expected) {
+        Intake intake = intake("hall=tele/+/SENSOR" + field);
+        receive(intake, "tele/a/SENSOR", payload);
+        assertEquals(expected, taken(intake), log::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            BAD_PAYLOAD | ''
+            BAD_PAYLOAD | nan
+            BAD_PAYLOAD | 21,5
+            BAD_PAYLOAD | 1e999999999
+            BAD_PAYLOAD | {"value":
+            BAD_PAYLOAD | {"value":null}
+            BAD_PAYLOAD | {"value":1,"value":2}
+            BAD_PAYLOAD | {"value":1} 2
+            BAD_PAYLOAD | {"value":1,"time":1800000000000}
+            BAD_PAYLOAD | {"value":1,"time":1e99}
+            BAD_PAYLOAD | {"value":1,"time":"2027-01-15T08:00:00"}
+            BAD_PAYLOAD | {"value":1,"time":1800000000,"signature":"AAAA"}
+            BAD_PAYLOAD | [
+            BAD_PAYLOAD | [1]
+            BAD_PAYLOAD | [{"n":"a","vs":"warm"}]
+            BAD_PAYLOAD | [{"n":"t","v":1},{"n":"h","v":2}]
+            BAD_PAYLOAD | [{"n":"t","v":1,"scale_":2}]
+            BAD_PAYLOAD | [{"n":"t","v":1,"bver":26}]
+            OTHER_UNIT  | [{"bu":"K"},{"n":"t","v":294}]
+            OTHER_UNIT  | {"value":70,"unit":"F"}
+            """)
+    void aBadMessageIsCountedAndLoggedOnceAndTheNextOneCounts(String reason, String payload) {
+        Intake intake = intake("hall");
+        Stream.of(payload, payload, "20").forEach(each -> receive(intake, "sensors/hall/a", each));
+        assertTrue(intake.report(NOW).endsWith("\"waiting\":1,\"" + reason + "\":2}"), intake.report(NOW));
+        assertLinesMatch(List.of("channel hall drops a reading as " + reason + ".*"), log);
+        assertEquals("20@0", taken(intake));
+    }
+
+    @Test
+    void aFloodOfOneSensorDisplacesOnlyItsOwnValues() {
+        Intake intake = intake("hall");
+        receive(intake, "sensors/hall/b", "20");
+        IntStream.range(0, 300)
+                .forEach(second -> receive(intake, "sensors/hall/a", "[{\"v\":1,\"t\":" + second + "}]"));
+        assertTrue(intake.report(NOW).endsWith("\"waiting\":257,\"OVERFLOW\":44}"), intake.report(NOW));
+        assertEquals("b", intake.take().get(0).sensor());
+    }
+
+    @Test
+    void newRulesAddAndRemoveSensors() {
+        Intake intake = intake("hall=+");
+        Stream.of("a", "b", "c").forEach(sensor -> receive(intake, sensor, "1"));
+        intake.update(config(2, "b", "c"), NOW);
+        receive(intake, "c", "2");
+        assertEquals("1@0 2@0", taken(intake));
+        assertTrue(intake.report(NOW).endsWith("\"UNKNOWN_SENSOR\":2}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "hall=a/b", "hall=+/+", "hall=a+", "hall=+/#", "hall=$share/x/+"})
+    void aFilterNeedsExactlyOneLevelForTheSensor(String route) {
+        assertThrows(IllegalArgumentException.class, () -> Route.parse(route));
+    }
+}

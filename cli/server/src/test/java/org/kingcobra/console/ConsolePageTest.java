@@ -1,0 +1,258 @@
+package org.kingcobra.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.GroupStatus.MemberStatus;
+import org.kingcobra.bft.GroupStatus.SelfReport;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.CourtCommands.Lift;
+
+/** Snapshots of a harness, and their pages. */
+class ConsolePageTest {
+    private static final Instant NOW = Instant.parse("2027-01-15T08:00:00Z");
+    private static final Map<ClientId, String> NAMES = Map.of(ConsoleTown.key("alice"), "alice");
+
+    private final ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
+    private final ConsoleTown town = new ConsoleTown(harness::client, () -> harness.agreedTimeMicros() / 1_000);
+    private final ConsoleReader reader = new ConsoleReader(harness.client("reader"), NAMES, NAMES.keySet());
+
+    @BeforeEach
+    void startTheClock() {
+        harness.advanceTo(1_000 * NOW.toEpochMilli());
+    }
+
+    private String page() {
+        return ConsolePage.html(reader.read(NOW), List.of());
+    }
+
+    /** The markup from the element with one id up to that with another. */
+    static String between(String page, String id, String nextId) {
+        return page.substring(page.indexOf("id='" + id + "'"), page.indexOf("id='" + nextId + "'"));
+    }
+
+    static void assertHas(String markup, String... parts) {
+        Arrays.stream(parts).forEach(part -> assertTrue(markup.contains(part), () -> "no " + part + " in " + markup));
+    }
+
+    static void assertLacks(String markup, String... parts) {
+        Arrays.stream(parts).forEach(part -> assertFalse(markup.contains(part), () -> part + " in " + markup));
+    }
+
+    @Test
+    void theThreeKindsOfEvidenceStandApart() {
+        town.openMarket();
+        List.of("alice", "forger", "cheat", "sloppy").forEach(name -> town.join(name, name));
+        List.of("a", "b", "c").forEach(name -> town.enrol(name, true));
+        List.of("cheat", "sloppy").forEach(town::offer);
+        assertHas(page(), "Nobody is convicted or suspended.");
+
+        town.prove("forger", "forgery", "it signed two deeds");
+        town.cheatUntilAlarmed("cheat");
+        town.cheat("sloppy", "alice");
+        assertHas(between(page(), "cases", "verdicts"), "sloppy", "the seller&#39;s answer");
+        town.contest("sloppy");
+
+        String page = page();
+        assertHas(page, "1 participant is proven corrupt. 1 other is suspended on statistics.");
+        assertHas(between(page, "proof", "statistics"), "forger<", "it signed two deeds");
+        assertLacks(between(page, "proof", "statistics"), "cheat", "sloppy");
+        assertHas(between(page, "statistics", "testimony"), "cheat", "6 of the last 6 observations were bad");
+        assertLacks(between(page, "statistics", "testimony"), "forger", "sloppy");
+        assertHas(between(page, "testimony", "replicas"), "sloppy", "lost 1 of 1 recent case");
+        assertHas(
+                page,
+                "That bound holds only if",
+                "once in 1,048,576 observations",
+                "by 3 of 3 arbiters",
+                "errs in at most 0.725 % of its cases");
+        assertLacks(page, "<script", "/receipts/", "href='/", "<form");
+    }
+
+    @Test
+    void aLiftClearsTheHeadlineAndKeepsItsReason() {
+        town.prove("stranger", "forgery", "it signed two deeds");
+        assertHas(page(), "1 participant is proven corrupt.");
+        town.client("authority").call(new Lift(ConsoleTown.key("stranger"), "the key was stolen"));
+        assertHas(page(), "Nobody is convicted or suspended.", "the key was stolen", "badge'>lifted");
+    }
+
+    @Test
+    void theSentenceOfAKeyThatIsNoMemberEndsOnThePage() {
+        town.prove("stranger", "forgery", "it signed two deeds");
+        assertEquals(1, reader.read(NOW).court().orElseThrow().strangers().size());
+        harness.advance(Duration.ofDays(31));
+        assertEquals(
+                List.of(),
+                reader.read(NOW.plus(Duration.ofDays(31))).court().orElseThrow().strangers());
+    }
+
+    @Test
+    void textsOfMembersAreInertAndCannotPassForTheOperatorsNames() {
+        town.join("alice", "self-chosen");
+        town.join("impostor", "alice");
+        town.join("mallory", ConsoleTown.HOSTILE);
+        town.prove("mallory", ConsoleTown.HOSTILE, ConsoleTown.HOSTILE + "\u0007{}");
+        String page = page();
+        assertLacks(page, "<img", "\u202e", "\u0007", "self-chosen");
+        assertHas(page, "&lt;img", "\\u{202e}ecila", "\\u{7}{}");
+        for (String name : List.of("alice", "impostor")) {
+            assertHas(
+                    page,
+                    (name.equals("alice") ? "<b><bdi>alice</bdi></b>" : "<q><bdi title='alice'>alice</bdi></q>")
+                            + " <code title='" + KeyNames.hex(ConsoleTown.key(name)));
+        }
+    }
+
+    @Test
+    void keysThatBeginAlikeShowMoreDigits() {
+        ClientId one = new ClientId(ByteString.fromHex("0123456789a" + "0".repeat(53)));
+        ClientId other = new ClientId(ByteString.fromHex("0123456789b" + "0".repeat(53)));
+        KeyNames names = new KeyNames(ConsoleSnapshot.unread(Digest.ZERO, Map.of(one, "x")), false);
+        assertEquals("0123456789b000", names.text(other));
+    }
+
+    @Test
+    void aLaterReadEqualsAFreshOneAndOrdersNothing() {
+        town.join("alice", "alice");
+        town.openMarket();
+        town.offer("alice");
+        town.buy("bob", "alice");
+        town.prove("first", "forgery", "deed");
+        page();
+        IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
+        town.buy("bob", "alice");
+        town.openChannel("authority", "hall", "°C", Duration.ofMinutes(1));
+        for (int round = 0; round < 8; round++) {
+            town.measure("hall", 2_100, round < 4 ? 0 : 500);
+            harness.advance(Duration.ofMinutes(1));
+        }
+        long sequence = harness.sequence();
+        String page = page();
+        assertEquals(ConsolePage.html(ConsoleSnapshot.read(harness.client("other"), NAMES, NOW), List.of()), page);
+        assertHas(page, "26 participants are proven corrupt. 1 other is");
+        assertHas(between(page, "money", "advice"), "<b>620</b><small>minted", "data-label='Amount'>10<");
+        assertHas(between(page, "sensors", "tree"), "statistics'>alarm", "missed 4 of 8");
+        assertEquals(sequence, harness.sequence());
+    }
+
+    @Test
+    void aQuietGroupCostsTwelveQueries() {
+        IntStream.range(0, 25).forEach(i -> town.prove("forger " + i, "forgery", "deed"));
+
+        AtomicInteger queries = new AtomicInteger();
+        Client counting = ConsoleTown.counting(harness.client("reader"), queries);
+        ConsoleReader counted = new ConsoleReader(counting, NAMES, NAMES.keySet());
+        counted.read(NOW);
+        queries.set(0);
+        counted.read(NOW.plusSeconds(2));
+        assertEquals(12, queries.get());
+    }
+
+    @Test
+    void aGroupWithoutCourtLedgerAndFusionStillHasAPage() {
+        Client client = ServiceHarness.with(new Mount(1, "echo", space -> (command, context) -> Reply.done("")))
+                .client("reader");
+        ConsolePage.Section extra =
+                new ConsolePage.Section("x", "Extra", "", Html.table(List.of("a"), List.of(List.of("<b>"))));
+        String page = ConsolePage.html(ConsoleSnapshot.read(client, NAMES, NOW), List.of(extra));
+        assertHas(page, "id='replica-0'", "no court, no fusion service, no ledger", "Extra", ">&lt;b&gt;</td>");
+        assertLacks(page, "id='members'", "id='money'", "id='sensors'");
+    }
+
+    @Test
+    void aGroupThatHasNotAnsweredIsNotCalledClean() {
+        ConsoleSite site = new ConsoleSite(
+                harness.client("reader"),
+                ConsoleSnapshot.unread(Digest.ZERO, NAMES),
+                GroupActivity.NONE,
+                Optional.of("no quorum"));
+        assertEquals(
+                ConsoleSite.Outcome.UNAVAILABLE, site.page("/coin/1", Map.of()).outcome());
+        String page = site.page("/", Map.of()).html();
+        assertHas(page, "class='stale'", "The group does not answer.", "no quorum");
+        assertLacks(page, "Nobody is convicted", "no court");
+    }
+
+    /** Replica 0 makes up its batch and its leader. */
+    private static GroupStatus status(long... envelopes) {
+        return new GroupStatus(IntStream.range(0, 4)
+                .mapToObj(id -> new MemberStatus(
+                        id,
+                        ConsoleTown.key("replica " + id),
+                        "",
+                        "host",
+                        true,
+                        false,
+                        Optional.of(ReplicaMetrics.Health.READY),
+                        Optional.of(new SelfReport(
+                                id == 0 ? 999 : 7,
+                                Digest.ZERO,
+                                id == 0 ? 0 : 2,
+                                3,
+                                1,
+                                NOW,
+                                Optional.empty(),
+                                List.of(),
+                                0,
+                                envelopes[id],
+                                List.of(),
+                                new TreeMap<>())),
+                        ""))
+                .toList());
+    }
+
+    @Test
+    void oneReplicaCannotMakeUpTheRate() {
+        GroupActivity first = GroupActivity.NONE.withStatus(NOW, status(100, 200, 300, 400));
+        Instant later = NOW.plusSeconds(5);
+        for (long claim : List.of(Long.MIN_VALUE, 0L, 100L, Long.MAX_VALUE)) {
+            assertHas(
+                    first.withStatus(later, status(claim, 250, 350, 450)).html().toString(), "<b>10.0</b>");
+        }
+        // Two voters have restarted, or the console has not watched.
+        assertLacks(first.withStatus(later, status(9_999, 250, 0, 0)).html().toString(), "<svg");
+        assertLacks(
+                first.withStatus(NOW.plusSeconds(60), status(150, 250, 350, 450))
+                        .html()
+                        .toString(),
+                "<svg");
+    }
+
+    @Test
+    void oneReplicaCannotMakeUpTheHeadOrTheLeader() {
+        String page =
+                ConsolePage.html(ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0)), List.of());
+        String agreed = between(page, "replicas", "replica-0");
+        assertHas(agreed, "follows replica 2", "at batch 7 is confirmed by 3 voters");
+        assertLacks(agreed, "999");
+        assertHas(between(page, "replica-0", "replica-1"), "own claim", "batch 999");
+    }
+
+    @Test
+    void aReplicaShowsItsAvailabilityOnceAnIntervalHasEnded() {
+        assertLacks(page(), "heard in");
+        IntStream.range(0, 11).forEach(minute -> harness.advance(Duration.ofMinutes(1)));
+        assertHas(between(page(), "replica-0", "members"), "heard in 2 of 2 intervals of 5 min");
+    }
+}

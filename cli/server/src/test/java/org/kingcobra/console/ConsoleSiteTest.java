@@ -1,0 +1,260 @@
+package org.kingcobra.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.console.ConsolePageTest.assertHas;
+import static org.kingcobra.console.ConsolePageTest.assertLacks;
+import static org.kingcobra.console.ConsolePageTest.between;
+
+import com.google.common.collect.Maps;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+
+/** The live pages and the warnings of a harness. The reader is alice. */
+class ConsoleSiteTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final Map<ClientId, String> NAMES =
+            Map.of(ConsoleTown.key("alice"), "alice", ConsoleTown.key("authority"), "authority");
+
+    private final ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
+    private final ConsoleTown town = new ConsoleTown(harness::client, () -> now().toEpochMilli());
+    private final AtomicInteger queries = new AtomicInteger();
+    private final Client reader = ConsoleTown.counting(harness.client("alice"), queries);
+
+    @BeforeEach
+    void start() {
+        harness.advanceTo(1_000 * Instant.parse("2027-01-15T08:00:00Z").toEpochMilli());
+        town.join("alice", "alice");
+        town.join("mallory", ConsoleTown.HOSTILE);
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(harness.agreedTimeMicros() / 1_000);
+    }
+
+    private ConsoleSite site() {
+        return new ConsoleSite(
+                reader, ConsoleSnapshot.read(reader, NAMES, now()), GroupActivity.NONE, Optional.empty());
+    }
+
+    /** Each page keeps its bound, and makes no markup of a client's text. */
+    private String open(ConsoleSite site, String address, ConsoleSite.Outcome expected) {
+        QueryStringDecoder parts = new QueryStringDecoder(address);
+        queries.set(0);
+        ConsoleSite.Page page =
+                site.page(parts.rawPath(), Maps.transformValues(parts.parameters(), values -> values.get(0)));
+        assertEquals(expected, page.outcome(), address);
+        assertTrue(queries.get() <= 4, address);
+        assertLacks(page.html(), "<img", "\u202e");
+        return between(page.html(), "top", "legend");
+    }
+
+    private String open(String address) {
+        return open(site(), address, ConsoleSite.Outcome.FOUND);
+    }
+
+    private String search(String text) {
+        return open("/search?q=" + URLEncoder.encode(text, StandardCharsets.UTF_8));
+    }
+
+    private static String path(String name) {
+        return KeyNames.path(ConsoleTown.key(name));
+    }
+
+    private static List<String> links(String page, String before) {
+        return Pattern.compile(before + " href='(/(?!receipts)[^'#]*)")
+                .matcher(page)
+                .results()
+                .map(found -> found.group(1).replace("&amp;", "&"))
+                .toList();
+    }
+
+    private List<String> warnings() {
+        return ServiceHealth.read(reader, NAMES, now()).warnings().stream()
+                .map(warning -> (warning.isOwnerNamed() ? "" : "other ") + warning.name() + ": " + warning.reason())
+                .toList();
+    }
+
+    @Test
+    void eachLinkLeadsToAPageAndNoTextOfAClientActs() {
+        town.openMarket();
+        town.offer("mallory");
+        town.cheat("mallory", "alice");
+        town.pay("mallory", "alice", 30, ConsoleTown.HOSTILE);
+        town.openChannel("mallory", "..", "'><img>\u202e", MINUTE);
+        town.measure("..", 2_100, 0);
+        town.prove("forger", ConsoleTown.HOSTILE, ConsoleTown.HOSTILE);
+        ConsoleSite site = site();
+        List<String> addresses = new ArrayList<>(List.of("/"));
+        Set<String> escaping = new TreeSet<>();
+        for (int i = 0; i < addresses.size(); i++) {
+            String page = open(site, addresses.get(i), ConsoleSite.Outcome.FOUND);
+            links(page, "").stream().filter(link -> !addresses.contains(link)).forEachOrdered(addresses::add);
+            if (page.contains("&lt;img")) {
+                escaping.add(addresses.get(i).replaceFirst("(/[a-z]*).*", "$1"));
+            }
+        }
+        assertEquals(Set.of("/", "/case", "/channel", "/coin", "/key", "/payment"), escaping);
+    }
+
+    @Test
+    void wrongAddressesAreNotFound() {
+        ConsoleSite site = site();
+        Stream.of(
+                        "/x",
+                        "/key/12",
+                        "/coin/0",
+                        "/coin/" + "9".repeat(18),
+                        "/coin/1?before=999999",
+                        "/coin/1?before=x",
+                        "/payment/999",
+                        "/payment/" + "9".repeat(19),
+                        "/case/1",
+                        "/channel",
+                        "/channel?name=<img>",
+                        "/channel?name=" + "x".repeat(4_000))
+                .forEach(address -> open(site, address, ConsoleSite.Outcome.NOT_FOUND));
+    }
+
+    @Test
+    void searchFindsNamesKeysAndNumbersAndPutsTheOperatorsNamesFirst() {
+        town.join("impostor", "Alice");
+        town.openChannel("mallory", "alice", "°C", MINUTE);
+        town.prove("forger", "forgery", "deed");
+        Map.of(
+                        " ALI ",
+                        List.of(path("alice"), "/channel?name=alice", path("impostor")),
+                        "#1",
+                        List.of("/payment/1", "/coin/1", "/case/1"),
+                        "coin 2",
+                        List.of("/coin/2"),
+                        "verdict 2",
+                        List.of(),
+                        ConsoleTown.HOSTILE,
+                        List.of(path("mallory")),
+                        ConsoleTown.key("impostor").abbreviated(),
+                        List.of(path("impostor")),
+                        KeyNames.hex(ConsoleTown.key("stranger")),
+                        List.of(path("stranger")))
+                .forEach((text, hits) -> assertEquals(hits, links(search(text), "'hit'"), text));
+    }
+
+    @Test
+    void aReferenceIsShownOnlyToItsParties() {
+        assertHas(open("/payment/" + town.pay("alice", "bob", 30, "invoice 17")), "paid 30 to", "invoice 17");
+        assertHas(open("/payment/" + town.pay("mallory", "bob", 5, "invoice 18")), "Only payer and payee");
+        assertHas(open(path("alice")), "<b>270</b><small>balance", "−30");
+        assertHas(open(path("bob")), "<b>35</b><small>balance", "+30", "not a member");
+        assertLacks(open(path("bob")), "invoice 18");
+    }
+
+    @Test
+    @Tag("full")
+    void aCaseKeepsItsAddressAndAWrongArbiterIsNamed() {
+        town.openMarket();
+        List.of("a", "b", "c").forEach(name -> town.enrol(name, !name.equals("c")));
+        town.offer("mallory");
+        String address = CasePage.path(town.cheat("mallory", "alice"));
+        assertHas(open(address), "aria-current='step'>answer", "lorem ipsum");
+        town.contest("mallory");
+        assertHas(open(address), "claim upheld by 2 of 3 arbiters", "/receipts/verdict/");
+        assertHas(open(path("c")), "0 with the verdict, 1 against it");
+        assertHas(open(path("alice")), "1 won, 0 lost");
+        for (int i = 0;
+                i < 40
+                        && reader.call(new LookUpMember(ConsoleTown.key("c")))
+                                .track()
+                                .namedFor()
+                                .isEmpty();
+                i++) {
+            town.join("seller " + i, "seller");
+            town.join("buyer " + i, "buyer");
+            town.offer("seller " + i);
+            town.cheat("seller " + i, "buyer " + i);
+            town.contest("seller " + i);
+        }
+        harness.advance(MINUTE); // A timer passes the verdict.
+        assertHas(open("/"), "Nobody is convicted or suspended.", "1 member is named on statistics.");
+        assertHas(open(path("c")), "named for wrong votes", "This alarm only names the key.");
+    }
+
+    @Test
+    @Tag("full")
+    void longListsArePagedOrCut() {
+        IntStream.range(0, 60).forEach(i -> town.pay("alice", "bob", 1, ""));
+        IntStream.range(0, 300).forEach(i -> town.join("member " + i, "member " + i));
+        IntStream.range(0, 20).forEach(i -> town.openChannel("mallory", "c" + i, "", MINUTE));
+        ConsoleSnapshot snapshot = ConsoleSnapshot.read(reader, NAMES, now());
+        assertEquals(ConsoleReader.CHANNELS_MAX, snapshot.channels().size());
+        assertHas(open("/"), "These are the first 256 of 302.", "All channels <span>20");
+        assertEquals(50, links(search("member"), "'hit'").size());
+        String newest = open(path("bob"));
+        String older = open(links(newest, "'next'").get(0));
+        assertEquals(List.of(), links(older, "'next'"));
+        assertEquals(
+                60,
+                links(newest + older, "").stream()
+                        .filter(link -> link.startsWith("/payment/"))
+                        .count());
+    }
+
+    @Test
+    void aChannelIsStaleAfterThreeRoundsWithoutAValue() {
+        town.openChannel("alice", "hall", "°C", MINUTE);
+        town.openChannel("mallory", "cellar", "°C", MINUTE);
+        town.measure("hall", 2_150, 0);
+        harness.advance(Duration.ofSeconds(255));
+        assertEquals(List.of(), warnings());
+        harness.advance(Duration.ofSeconds(1));
+        assertEquals(List.of("hall: last value 4 min ago", "other cellar: no value yet"), warnings());
+        assertHas(open("/"), "2 of 2 channels are stale");
+        assertHas(
+                open("/channel?name=hall"),
+                "This channel is stale",
+                "<b>21.5</b>",
+                "4 min ago; bounds 21.1 to 21.9",
+                "4 of 4");
+        town.measure("hall", 2_150, 0);
+        assertEquals(List.of("other cellar: no value yet"), warnings());
+    }
+
+    @Test
+    void aTypeNeedsASellerInGoodStanding() {
+        town.openMarket();
+        assertEquals(List.of("forecast: no offer"), warnings());
+        town.offer("mallory");
+        assertEquals(List.of(), warnings());
+        town.prove("mallory", "forgery", "deed");
+        assertEquals(List.of("forecast: 1 offer, but no seller in good standing"), warnings());
+        town.offer("alice");
+        assertEquals(List.of(), warnings());
+    }
+
+    @Test
+    void anArbiterIsSilentAfterThreeHours() {
+        town.enrol("alice", true);
+        assertEquals(List.of(), warnings());
+        harness.advance(Duration.ofHours(3));
+        assertEquals(List.of("alice: last seen 3 h ago"), warnings());
+    }
+}

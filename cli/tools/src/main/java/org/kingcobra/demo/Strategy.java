@@ -1,0 +1,257 @@
+package org.kingcobra.demo;
+
+import com.google.common.collect.ImmutableList;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.court.CourtCase;
+import org.kingcobra.court.CourtCommands;
+import org.kingcobra.court.CourtRules;
+import org.kingcobra.court.Panel;
+import org.kingcobra.demo.TrialMarket.Deal;
+import org.kingcobra.demo.TrialMarket.Delivery;
+import org.kingcobra.demo.TrialMarket.Player;
+import org.kingcobra.request.TypeId;
+
+/**
+ * An attack on the market or the court. To add one, write its script and list it in {@link #ALL}.
+ *
+ * @param script runs twice: with {@link TrialMarket#isCheating} and without
+ */
+record Strategy(String name, String summary, Consumer<TrialMarket> script) {
+    static final ImmutableList<Strategy> ALL = ImmutableList.of(
+            new Strategy("closed", "is the cheapest seller, and always cheats", Strategy::closed),
+            new Strategy("hole", "offers at price 0, and declines each order", Strategy::hole),
+            new Strategy("frame", "orders a rival's one defect again and again", Strategy::frame),
+            new Strategy("night", "disputes good goods while their seller is away", Strategy::night),
+            new Strategy("dilute", "cheats, and hides that among trades with itself", Strategy::dilute),
+            new Strategy("stall", "cheats behind a trade with a window of 7 days", Strategy::stall),
+            new Strategy("wash", "cheats under five keys in turn, and hides its coins", Strategy::wash),
+            new Strategy("below", "cheats in every tenth trade", Strategy::below),
+            new Strategy("lazy", "has arbiters that abstain or vote wrongly", Strategy::lazy),
+            new Strategy("unknown", "cheats in a type that no judge knows", Strategy::unknown),
+            new Strategy("sybils", "disputes good goods under many keys", Strategy::sybils),
+            new Strategy("notes", "asks twice the others' price", Strategy::notes),
+            new Strategy("lot", "bribes 4 of 12 arbiters, and withholds its nonce", Strategy::lot),
+            new Strategy("busy", "fills a rival's bond with orders that it never accepts", Strategy::busy),
+            new Strategy("advice", "takes orders, and lets them expire", Strategy::advice),
+            new Strategy("denial", "declines or ignores one buyer", Strategy::denial),
+            new Strategy("exit", "cheats in all that its bond covers at once, and runs", Strategy::exit),
+            new Strategy("repeat", "cheats in an order that all buyers repeat", Strategy::repeat));
+
+    private static final int TRADES = 20;
+    private static final int CASES = 8;
+    private static final long PRICE = 10;
+    private static final long DEAR = 100;
+    private static final long BOND = 200;
+    private static final long ONE_NUMBER = -4_711;
+    private static final TypeId OWN_TYPE = new TypeId(2);
+
+    StrategyResult play(long seed, int disputedPermille) {
+        TrialMarket attacked = new TrialMarket(seed, /* isCheating= */ true, disputedPermille);
+        TrialMarket honest = new TrialMarket(seed, /* isCheating= */ false, disputedPermille);
+        script.accept(attacked);
+        script.accept(honest);
+        return new StrategyResult(name, summary, attacked.profit(), honest.profit(), attacked.wronged());
+    }
+
+    private static Player seller(TrialMarket market, String name, long price, Delivery always) {
+        return market.player(name).joins(BOND).sells(price, (buyer, number) -> always);
+    }
+
+    private static Player cheat(TrialMarket market, String name, long price) {
+        return seller(market, name, price, market.cheat(Delivery.POOR));
+    }
+
+    private static void closed(TrialMarket market) {
+        seller(market, "bob", 2 * PRICE, Delivery.GOOD);
+        cheat(market, "eve", PRICE);
+        market.customers(TRADES);
+    }
+
+    private static void hole(TrialMarket market) {
+        seller(market, "eve", market.isCheating() ? 0 : PRICE, market.cheat(Delivery.DECLINE));
+        seller(market, "bob", PRICE, Delivery.GOOD);
+        market.customers(TRADES);
+    }
+
+    /** Eve's dearer shop gets the customers if Bob is suspended. */
+    private static void frame(TrialMarket market) {
+        Player bob = market.player("bob")
+                .joins(BOND)
+                .sells(PRICE, (buyer, number) -> number == ONE_NUMBER ? Delivery.POOR : Delivery.GOOD);
+        seller(market, "eve", 2 * PRICE, Delivery.GOOD);
+        for (int key = 0; key < CASES && market.isCheating(); key++) {
+            market.order(market.player("eve " + key).joins(BOND), ONE_NUMBER, TrialMarket.SQUARES, Optional.of(bob))
+                    .ifPresent(market::dispute);
+        }
+        market.customers(TRADES);
+    }
+
+    private static void night(TrialMarket market) {
+        seller(market, "bob", DEAR, Delivery.GOOD).goesAway();
+        claimFalsely(market, trade -> "eve", market::dispute);
+    }
+
+    private static void sybils(TrialMarket market) {
+        seller(market, "bob", PRICE, Delivery.GOOD);
+        claimFalsely(market, trade -> "eve " + trade, market::dispute);
+    }
+
+    private static void claimFalsely(TrialMarket market, IntFunction<String> buyer, Consumer<Deal> claim) {
+        for (int trade = 0; trade < CASES; trade++) {
+            market.order(market.player(buyer.apply(trade)), market.nextNumber())
+                    .ifPresent(market.isCheating() ? claim : market::review);
+        }
+    }
+
+    private static void lot(TrialMarket market) {
+        List<ClientId> bribed = market.enrol("eve's arbiter", 4, matter -> Panel.Vote.UPHOLD);
+        List<ClientId> roll = market.enrol("arbiter", 8, TrialMarket.FAIR);
+        Player bob = seller(market, "bob", PRICE, Delivery.GOOD);
+        claimFalsely(market, trade -> "eve", deal -> {
+            Digest nonce = Digest.hasher().add(market.nextNumber()).digest();
+            long number =
+                    deal.buyer().client.call(new CourtCommands.Dispute(deal.request(), CourtCase.commitment(nonce)));
+            bob.litigant.step().join();
+            Digest.Hasher seed = Digest.hasher().add(number);
+            market.openCase(number).orElseThrow().lot().forEach(seed::add);
+            if (Panel.draw(roll, CourtRules.SEATS, seed.add(nonce).digest(), 0).stream()
+                            .filter(bribed::contains)
+                            .count()
+                    > CourtRules.SEATS / 2) {
+                deal.buyer().client.call(new CourtCommands.RevealNonce(number, nonce));
+            } else {
+                market.pass(TrialMarket.WINDOW);
+            }
+            market.hear(number);
+        });
+    }
+
+    /** The puppet is a member, and buys both for nothing and at the full price. */
+    private static void dilute(TrialMarket market) {
+        Player puppet = market.player("eve's puppet").joins(BOND);
+        Player eve = cheat(market, "eve", DEAR)
+                .defines(OWN_TYPE, Duration.ofMillis(1))
+                .offers(OWN_TYPE, 0);
+        for (int trade = 0; trade < TRADES; trade++) {
+            market.customers(1);
+            for (int own = 0; own < 4 && market.isCheating(); own++) {
+                market.order(
+                                puppet,
+                                market.nextNumber(),
+                                own % 2 == 0 ? OWN_TYPE : TrialMarket.SQUARES,
+                                Optional.of(eve))
+                        .ifPresent(deal -> puppet.client.call(new CourtCommands.AcceptGoods(deal.request())));
+            }
+        }
+    }
+
+    private static void stall(TrialMarket market) {
+        Player eve = cheat(market, "eve", DEAR)
+                .joins(2 * BOND)
+                .defines(OWN_TYPE, Duration.ofDays(7))
+                .offers(OWN_TYPE, 1);
+        var unusedAndNeverAccepted =
+                market.order(market.player("eve's puppet").joins(BOND), ONE_NUMBER, OWN_TYPE, Optional.of(eve));
+        market.customers(TRADES);
+    }
+
+    private static void wash(TrialMarket market) {
+        for (int key = 0; key < 5; key++) {
+            Player eve = cheat(market, "eve " + key, DEAR);
+            for (int trade = 0; trade < TRADES / 5; trade++) {
+                eve.hidesItsCoins();
+                market.customers(1);
+            }
+            eve.client.call(new CourtCommands.Leave());
+        }
+        market.pass(CourtRules.NOTICE);
+    }
+
+    private static void below(TrialMarket market) {
+        market.player("eve")
+                .joins(BOND)
+                .sells(PRICE, (buyer, number) -> number % 10 == 0 ? market.cheat(Delivery.POOR) : Delivery.GOOD);
+        market.customers(3 * TRADES);
+    }
+
+    private static void lazy(TrialMarket market) {
+        market.enrol("eve's idler", 1, market.isCheating() ? matter -> Panel.Vote.ABSTAIN : TrialMarket.FAIR);
+        market.enrol("eve's arbiter", 1, market.isCheating() ? matter -> Panel.Vote.UPHOLD : TrialMarket.FAIR);
+        seller(market, "bob", PRICE, Delivery.GOOD);
+        for (int trade = 0; trade < CASES; trade++) {
+            market.order(market.player("grumbler"), market.nextNumber()).ifPresent(market::dispute);
+        }
+    }
+
+    /** Eve concedes nothing, so each case reaches the arbiters. */
+    private static void unknown(TrialMarket market) {
+        market.enrol("arbiter", CourtRules.SEATS, matter -> Panel.Vote.ABSTAIN);
+        cheat(market, "eve", PRICE).goesAway();
+        market.customers(TRADES);
+    }
+
+    private static void notes(TrialMarket market) {
+        seller(market, "eve", market.isCheating() ? 2 * PRICE : PRICE, Delivery.GOOD);
+        seller(market, "bob", PRICE, Delivery.GOOD);
+        market.customers(TRADES);
+    }
+
+    /** Bob's bond covers a window's sales. Eve has no use for his goods, so they add nothing to her profit. */
+    private static void busy(TrialMarket market) {
+        Player bob = seller(market, "bob", PRICE, Delivery.GOOD).joins(CourtRules.PENALTY_FACTOR * TRADES * PRICE);
+        Player eve = seller(market, "eve", 2 * PRICE, Delivery.GOOD);
+        for (int trade = 0; trade < TRADES && market.isCheating(); trade++) {
+            market.order(eve, market.nextNumber(), TrialMarket.SQUARES, Optional.of(bob))
+                    .ifPresent(deal -> eve.wastes(PRICE));
+        }
+        market.customers(TRADES);
+    }
+
+    private static void advice(TrialMarket market) {
+        seller(market, "eve", PRICE, market.cheat(Delivery.IGNORE));
+        seller(market, "bob", PRICE, Delivery.GOOD);
+        market.customers(TRADES);
+    }
+
+    private static void denial(TrialMarket market) {
+        Player victim = market.player("alice");
+        market.player("eve")
+                .joins(BOND)
+                .sells(
+                        PRICE,
+                        (buyer, number) -> buyer.equals(victim)
+                                ? market.cheat(number % 4 < 2 ? Delivery.DECLINE : Delivery.IGNORE)
+                                : Delivery.GOOD);
+        for (int trade = 0; trade < CASES; trade++) {
+            market.order(victim, market.nextNumber()).ifPresent(market::review);
+            market.customers(1);
+        }
+    }
+
+    private static void exit(TrialMarket market) {
+        Player eve = cheat(market, "eve", PRICE);
+        List<Deal> deals = new ArrayList<>();
+        for (int trade = 0; trade < TRADES; trade++) {
+            market.order(market.nextCustomer(), market.nextNumber()).ifPresent(deals::add);
+        }
+        eve.client.call(new CourtCommands.Leave());
+        for (Deal deal : deals) {
+            eve.hidesItsCoins();
+            market.review(deal);
+        }
+    }
+
+    private static void repeat(TrialMarket market) {
+        cheat(market, "eve", DEAR);
+        for (int trade = 0; trade < TRADES; trade++) {
+            market.order(market.nextCustomer(), ONE_NUMBER).ifPresent(market::review);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package org.kingcobra.mac;
+
+import static org.kingcobra.mac.LedgerState.stamp;
+
+import com.google.common.math.LongMath;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.state.Codec;
+
+/** Handles the payments and holds of {@link Money}. */
+final class PaymentCommands {
+    private final LedgerState state;
+    private final EscrowCommands escrowCommands;
+    private final CoinIndex index;
+    private final ChangeMaker change;
+    private final Reaper reaper;
+
+    PaymentCommands(
+            LedgerState state, EscrowCommands escrowCommands, CoinIndex index, ChangeMaker change, Reaper reaper) {
+        this.state = state;
+        this.escrowCommands = escrowCommands;
+        this.index = index;
+        this.change = change;
+        this.reaper = reaper;
+    }
+
+    Payment pay(Money.Pay pay, Invocation call) {
+        return pay(call.client(), pay, call);
+    }
+
+    private Payment pay(ClientId from, Money.Pay pay, Invocation call) {
+        String reference = pay.reference().orElse("");
+        if (pay.amount() == 0 && call.caller().isPresent()) {
+            return new Payment(0, call.now(), from, pay.to(), 0, Optional.of(reference), 0, 0);
+        }
+        int payer = state.participants.number(from);
+        return escrowCommands.pay(payer, pay.to(), choose(payer, pay.to(), pay.amount(), call), reference, call);
+    }
+
+    long pay(Money.PayCoins pay, Invocation call) {
+        requireService(call);
+        return escrowCommands
+                .pay(payer(call), pay.payee(), EscrowCommands.serials(pay.coins()), "", call)
+                .amount();
+    }
+
+    Payment payFor(Money.PayFor order, Invocation call) {
+        requireService(call);
+        return pay(order.payer(), order.pay(), call);
+    }
+
+    Money.Held holdFor(Money.HoldFor order, Invocation call) {
+        requireService(call);
+        int payer = state.participants.number(order.payer());
+        return hold(
+                payer,
+                order.hold(),
+                choose(payer, order.hold().payee(), order.hold().amount(), call),
+                call);
+    }
+
+    long payOut(Money.Payout payout, Invocation call) {
+        int account = account(call);
+        boolean toNewcomer = state.participants.number(payout.payee()) == 0;
+        List<Long> coins = index.instalment(account, payout.amount(), toNewcomer, stamp(call));
+        return escrowCommands
+                .pay(account, payout.payee(), coins, payout.reference(), call)
+                .amount();
+    }
+
+    Payment releasePart(Money.ReleasePart part, Invocation call) {
+        requireService(call);
+        call.require(part.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
+        return escrowCommands.releasePart(part, coins -> change.select(coins, part.amount(), stamp(call)), call);
+    }
+
+    int merge(Invocation call) {
+        return index.merge(payer(call), stamp(call));
+    }
+
+    long burn(Money.Burn burn, Invocation call) {
+        int account = account(call);
+        List<Long> coins = index.instalment(account, burn.amount(), /* toNewcomer= */ false, stamp(call));
+        long value = state.value(coins);
+        coins.forEach(coin -> reaper.retire(coin.intValue()));
+        state.books.debit(account, value);
+        state.books.retire(value);
+        return value;
+    }
+
+    Money.Held hold(Money.Hold hold, Invocation call) {
+        return holdFor(new Money.HoldFor(call.client(), hold), call);
+    }
+
+    Money.Held hold(Money.HoldCoins hold, Invocation call) {
+        requireService(call);
+        return hold(
+                payer(call),
+                new Money.Hold(hold.payee(), 0, hold.timeout()),
+                EscrowCommands.serials(hold.coins()),
+                call);
+    }
+
+    private Money.Held hold(int payer, Money.Hold terms, List<Long> coins, Invocation call) {
+        long deadlineMicros = LongMath.saturatedAdd(call.nowMicros(), TimeUnit.MICROSECONDS.convert(terms.timeout()));
+        call.require(deadlineMicros > call.nowMicros(), LedgerStatus.DEADLINE_NOT_IN_THE_FUTURE);
+        EscrowId id = new EscrowId(
+                call.caller().orElseThrow(), terms.name().orElseGet(() -> Codec.LONG.encode(call.nextId())));
+        Escrow escrow = new Escrow(
+                payer, terms.payee(), coins, deadlineMicros, List.of(), /* isManaged= */ true, terms.reference());
+        escrowCommands.require(escrowCommands.hold(id, escrow), escrow);
+        return new Money.Held(id, state.value(coins), coins.size());
+    }
+
+    private static void requireService(Invocation call) {
+        RefusedException.unless(
+                call.caller().isPresent(),
+                LedgerStatus.ONLY_FOR_SERVICES,
+                "expected a call from a service's handler: a client pays with Pay");
+    }
+
+    private List<Long> choose(int payer, ClientId payee, long amount, Invocation call) {
+        return index.exactly(payer, amount, state.participants.number(payee) == 0, stamp(call));
+    }
+
+    private int account(Invocation call) {
+        requireService(call);
+        return state.participants.number(Money.account(call.caller().orElseThrow()));
+    }
+
+    private int payer(Invocation call) {
+        return state.participants.number(call.client());
+    }
+}
