@@ -1,5 +1,7 @@
 package org.kingcobra.formats;
 
+import org.kingcobra.bft.internal.message.Body;
+
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -114,6 +116,7 @@ final class FormatSamples {
                 new Message.StableCheckpoint(CHECKPOINT),
                 new Message.Ping(2),
                 new Message.Pong(),
+ new Message.Probe(7), new Message.Echo(7), new Message.Have(Body.decisions(2, 3), 100), new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, BATCH.digest())),
                 new Message.Suspect(1, 2));
     }
 

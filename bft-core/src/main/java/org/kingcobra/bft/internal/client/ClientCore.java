@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.client;
 
+import org.kingcobra.bft.internal.message.Body;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
@@ -344,7 +346,7 @@ public final class ClientCore<C> {
         }
         OutgoingEnvelope<C> outgoing = new OutgoingEnvelope<>(bytes, first, asked, collector);
         outgoing.setRouting(routing);
-        outgoing.sendingAt(sentMicros, settings.retryMicros());
+        outgoing.sendingAt(sentMicros, firstRetryMicros(bytes));
         sent.put(outgoing);
         if (asked.get(0).wantsReceipt()) {
             receipts.put(first, new ReceiptCollector<>(bytes, asked.get(0).caller(), io));
@@ -355,6 +357,12 @@ public final class ClientCore<C> {
             leader = OptionalInt.of(choice.leader());
         }
         effects.add(new ClientEffect.Send<>(bytes, first, floor, operations, leader));
+    }
+
+    /** A repeat would only queue behind the first copies. So it waits until a slow link has carried all that is in flight. */
+    private long firstRetryMicros(ByteString envelope) {
+        long transitMicros = Body.transitMicros(configuration.size().n() * (sent.bytesInFlight() + envelope.size()));
+        return Math.max(settings.retryMicros(), Math.min(settings.timeoutMicros() / 2, choice.overdueMicros() + 2 * transitMicros));
     }
 
     /** After a large envelope, a few small ones go to all as well, so that their batches can be proposed by digests. */
@@ -725,7 +733,7 @@ public final class ClientCore<C> {
                 .orElseThrow(() -> new IllegalArgumentException(
                         "expected one of the last operations whose outcome is indeterminate"));
         if (envelope.isOverdue()) { // Otherwise its caller was interrupted, or another retry has resent it.
-            envelope.sendingAt(nowMicros, settings.retryMicros());
+            envelope.sendingAt(nowMicros, firstRetryMicros(envelope.bytes()));
             sent.put(envelope);
             effects.add(new ClientEffect.Repeat<>(envelope.bytes()));
         }

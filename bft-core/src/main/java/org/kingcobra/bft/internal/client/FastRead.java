@@ -106,6 +106,15 @@ public final class FastRead {
                 .toList();
     }
 
+    /** Whether the replica has answered, and will do so again from a state at {@link #minimum()} or later, unasked. */
+    boolean willAnswerAgain(int replica) {
+        return accepted.getOrDefault(replica, -1L) >= minimum();
+    }
+
+    boolean hasQuorum() {
+        return accepted.size() >= size.quorum();
+    }
+
     /** The sequence whose effects the result must show; 0 before a quorum has answered. */
     public long minimum() {
         int quorum = size.quorum();

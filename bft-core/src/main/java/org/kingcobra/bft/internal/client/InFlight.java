@@ -126,6 +126,14 @@ final class InFlight<C> {
         return next;
     }
 
+    long bytesInFlight() {
+        long bytes = 0;
+        for (OutgoingEnvelope<C> envelope : awaited.values()) {
+            bytes += envelope.isOverdue() ? 0 : envelope.bytes().size();
+        }
+        return bytes;
+    }
+
     int inFlight() {
         return inFlight;
     }

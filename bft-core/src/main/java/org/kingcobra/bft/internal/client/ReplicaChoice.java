@@ -151,6 +151,11 @@ final class ReplicaChoice {
         return Math.min(waitMaxMicros, Math.max(WAIT_MIN_MICROS, estimate));
     }
 
+    /** When an answer is overdue even with a change of the leader. That is at most twice the configured retry interval. */
+    long overdueMicros() {
+        return WAITS_PER_RETRY * Math.max(0, roundTripMicros);
+    }
+
     /** Takes the time from an envelope's departure to its first answer. One long stall counts as two waits. */
     void onRoundTrip(long micros) {
         long sample = Math.min(micros, 2 * (roundTripMicros < 0 ? waitMaxMicros : waitMicros()));

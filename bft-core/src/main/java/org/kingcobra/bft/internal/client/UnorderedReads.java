@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.client;
 
+import java.util.function.IntPredicate;
+import com.google.common.primitives.Longs;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.TreeMap;
@@ -25,22 +28,30 @@ final class UnorderedReads<C> {
     /** When a quorum has answered without agreement, the others get this fraction of a try. They may have crashed. */
     private static final int GRACE_DIVISOR = 8;
 
+    /** A try lasts this many round trips, within the configured time and a multiple of it. */
+    private static final int ROUND_TRIPS_PER_TRY = 3;
+
+    private static final int STRETCH_MAX = 8;
+
     private final class Open {
         final long number;
         final Asked<C> asked;
+ final long askedMicros;
         final FastRead answers = new FastRead(configuration.voters(), membership);
         int triesLeft = TRIES;
         long sentMinimum;
         long wakeMicros;
 
-        Open(long number, Asked<C> asked) {
+        Open(long number, Asked<C> asked, long askedMicros) {
+ this.askedMicros = askedMicros;
             this.number = number;
             this.asked = asked;
         }
     }
 
     private Configuration configuration;
-    private final long tryMicros;
+    private final long leastTryMicros;
+ private long tryMicros;
     private final boolean needsSignatures;
     private final OperationQueue<C> ordered;
     private final Consumer<ClientEffect<C>> effects;
@@ -54,7 +65,8 @@ final class UnorderedReads<C> {
             OperationQueue<C> ordered,
             Consumer<ClientEffect<C>> effects) {
         this.configuration = configuration;
-        this.tryMicros = settings.readMicros();
+        this.leastTryMicros = settings.readMicros();
+ this.tryMicros = leastTryMicros;
         this.needsSignatures = settings.verifiesAll();
         this.ordered = ordered;
         this.effects = effects;
@@ -70,7 +82,7 @@ final class UnorderedReads<C> {
         }
         // Numbers follow the clock, so a restarted client ignores answers to its predecessor.
         lastNumber = Math.max(lastNumber + 1, nowMicros);
-        Open read = new Open(lastNumber, asked);
+        Open read = new Open(lastNumber, asked, nowMicros);
         open.put(read.number, read);
         tryAgain(read, nowMicros);
     }
@@ -90,13 +102,17 @@ final class UnorderedReads<C> {
             return; // Another configuration has another quorum.
         }
         GroupSize size = configuration.size();
+        boolean hadQuorum = read.answers.hasQuorum();
         read.answers.add(replica, answer);
+        if (!hadQuorum && read.answers.hasQuorum()) { // Faulty replicas cannot delay a quorum of answers.
+            tryMicros = Longs.constrainToRange(ROUND_TRIPS_PER_TRY * (nowMicros - read.askedMicros), leastTryMicros, STRETCH_MAX * leastTryMicros);
+        }
         membership = Math.max(membership, read.answers.membership());
         FastRead.Next next = read.answers.next();
         if (next == FastRead.Next.DONE || next == FastRead.Next.FALL_BACK) {
             finish(read);
         } else if (next == FastRead.Next.ASK_AGAIN && read.answers.minimum() != read.sentMinimum) {
-            send(read);
+ send(read, read.answers::willAnswerAgain);
         } else if (next == FastRead.Next.WAIT
                 && size.n() - read.answers.behind().size() >= size.quorum()) {
             read.triesLeft = 0;
@@ -125,14 +141,16 @@ final class UnorderedReads<C> {
         } else {
             read.triesLeft--;
             read.wakeMicros = nowMicros + tryMicros;
-            send(read);
+ send(read, replica -> false);
         }
     }
 
-    private void send(Open read) {
+    private void send(Open read, IntPredicate isSpared) {
         read.sentMinimum = read.answers.minimum();
         for (int replica : read.answers.behind()) {
-            effects.accept(new ClientEffect.SendRead<>(replica, read.number, read.sentMinimum, read.asked.operation()));
+            if (!isSpared.test(replica)) {
+effects.accept(new ClientEffect.SendRead<>(replica, read.number, read.sentMinimum, read.asked.operation()));
+}
         }
     }
 

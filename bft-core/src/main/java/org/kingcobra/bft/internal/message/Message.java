@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.Digest;
  * signed.
  */
 public sealed interface Message {
-    /** Whether the message only requests missing data. An amnesiac replica may send no other kind (rule 11). */
+    /** Whether the message only requests missing data or measures a link. An amnesiac replica may send no other kind (rule 11). */
     default boolean isFetch() {
         return false;
     }
@@ -115,6 +115,33 @@ public sealed interface Message {
 
     /** A decided batch with its certificate. */
     record Decided(Certificate certificate, Batch batch) implements Message {}
+
+    /** The sender holds a body of this size, which the receiver seems to lack. */
+    record Have(Body body, int bytes) implements Message {}
+
+    /** The answer to one HAVE: the receiver is to send that body. */
+    record Want(Body body) implements Message {
+        @Override
+        public boolean isFetch() {
+            return true;
+        }
+    }
+
+    /** The sender measures its round trip to the receiver. The time is by its own clock. */
+    record Probe(long sentMicros) implements Message {
+        @Override
+        public boolean isFetch() {
+            return true;
+        }
+    }
+
+    /** The answer to a PROBE. */
+    record Echo(long sentMicros) implements Message {
+        @Override
+        public boolean isFetch() {
+            return true;
+        }
+    }
 
     /** The sender's stable checkpoint, for a lagging replica. */
     record StableCheckpoint(Certificate certificate) implements Message {}

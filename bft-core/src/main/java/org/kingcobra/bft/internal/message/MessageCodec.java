@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.message;
 
+import org.kingcobra.bft.internal.wire.BodyProto;
+import com.google.protobuf.WireFormat;
+import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -28,6 +31,9 @@ import org.kingcobra.bft.model.FormatVersion;
  * Encodes and decodes messages, certificates and evidence. Decoding never throws: malformed bytes give an empty result.
  */
 public final class MessageCodec {
+    private static final int URGENT_BYTES_MAX = 32 << 10;
+    private static final List<Body.Kind> BODY_KINDS = List.of(Body.Kind.values());
+
     private MessageCodec() {}
 
     /** Encodes in the newest version. A link uses the version that its ends have agreed on. */
@@ -67,6 +73,14 @@ public final class MessageCodec {
             encoded.setSuspect(SuspectProto.newBuilder()
                     .setMembership(suspect.membership())
                     .setRegency(suspect.regency()));
+        } else if (message instanceof Message.Probe probe) {
+            encoded.setProbe(probe.sentMicros());
+        } else if (message instanceof Message.Echo echo) {
+            encoded.setEcho(echo.sentMicros());
+        } else if (message instanceof Message.Have have) {
+            encoded.setHave(bodyProto(have.body()).setSize(have.bytes()));
+        } else if (message instanceof Message.Want want) {
+            encoded.setWant(bodyProto(want.body()));
         } else if (message instanceof Message.Status status) {
             encoded.setStatus(statusProto(status));
         } else if (message instanceof Message.Forward forward) {
@@ -87,6 +101,25 @@ public final class MessageCodec {
             throw new IllegalArgumentException("unknown message: " + message);
         }
         return encoded.build();
+    }
+
+    /** Whether an encoded message takes the second connection to its peer, so that votes overtake it. Decisions come in bursts. */
+    public static boolean isBulk(ByteString message) {
+        return message.size() > URGENT_BYTES_MAX
+                || (!message.isEmpty() && WireFormat.getTagFieldNumber(message.byteAt(0)) == OrderMessage.DECIDED_FIELD_NUMBER);
+    }
+
+    private static BodyProto.Builder bodyProto(Body body) {
+        return BodyProto.newBuilder()
+                .setKind(BODY_KINDS.indexOf(body.kind()))
+                .setFirst(body.first())
+                .setLast(body.last())
+                .setDigest(body.digest().bytes());
+    }
+
+    private static Body body(BodyProto body) {
+        checkArgument(body.getKind() >= 0 && body.getKind() < BODY_KINDS.size(), "expected a known kind of body");
+        return new Body(BODY_KINDS.get(body.getKind()), body.getFirst(), body.getLast(), new Digest(body.getDigest()));
     }
 
     private static StatusProto.Builder statusProto(Message.Status status) {
@@ -131,6 +164,10 @@ public final class MessageCodec {
             case CHECKPOINT -> new Message.Checkpoint(WireParts.vote(message.getCheckpoint()));
             case STATUS -> status(message.getStatus());
             case PING -> new Message.Ping(message.getPing());
+            case PROBE -> new Message.Probe(message.getProbe());
+            case ECHO -> new Message.Echo(message.getEcho());
+            case HAVE -> new Message.Have(body(message.getHave()), message.getHave().getSize());
+            case WANT -> new Message.Want(body(message.getWant()));
             case PONG -> new Message.Pong();
             case SUSPECT ->
                 new Message.Suspect(

@@ -53,6 +53,9 @@ public final class Connection {
     /** How often a paused key is looked at again. */
     private static final int PAUSE_MILLIS_MAX = 50;
 
+    /** Three heartbeats. */
+    private static final int DOUBTFUL_TICKS = 3 * Transport.TICKS_PER_SECOND;
+
     private static final int SLICE_BYTES = 64 << 10;
     private static final int REASON_CHARS_MAX = 300;
     private static final Duration REFRESH_DELAY_MIN = Duration.ofSeconds(5);
@@ -76,6 +79,7 @@ public final class Connection {
     private int frameBytesMax;
     private int ageTicks;
     private int silentTicks;
+    private int ticksWithoutBytes;
     private long windowBytes;
     private long frames;
     private boolean isGreeted;
@@ -175,9 +179,9 @@ public final class Connection {
         return heldBytes.get();
     }
 
-    /** Whether a certificate expires so soon that a new connection should take over. */
+    /** Whether a new connection should take over: a certificate expires soon, or a NAT may have forgotten this one. */
     boolean needsRefresh(Instant now) {
-        return now.isAfter(refreshAt);
+        return now.isAfter(refreshAt) || ticksWithoutBytes > DOUBTFUL_TICKS;
     }
 
     void establish(int agreedFormat, int newFrameBytesMax) {
@@ -246,6 +250,7 @@ public final class Connection {
     void tick(Instant now, int deadlineMillis) {
         ageTicks++;
         silentTicks += isPaused ? 0 : 1;
+        ticksWithoutBytes += isPaused ? 0 : 1;
         if (silentTicks > deadlineMillis / Transport.TICK_MILLIS) {
             close((isEstablished ? "no complete frame" : "no complete handshake") + " within " + deadlineMillis
                     + " ms");
@@ -364,7 +369,8 @@ public final class Connection {
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-            try {
+ ticksWithoutBytes = 0;
+ try {
                 if (isOpen()) {
                     Packet.read(in, frameBytesMax).ifPresent(out::add);
                 } else {

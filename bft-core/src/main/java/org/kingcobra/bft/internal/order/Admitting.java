@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
+import org.kingcobra.bft.internal.message.Body;
+import com.google.common.math.LongMath;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashSet;
@@ -45,6 +48,7 @@ public final class Admitting {
     private final RequestPool pool;
     private final LeaderTimeout timeout;
     private final TimeFreshness freshness;
+    private final Offering offering;
     private final PeerRateLimit strangers = new PeerRateLimit(STRANGERS_PER_SECOND, 1_000_000);
 
     /** Envelopes that were executed and answered here before their request arrived, oldest first. */
@@ -53,7 +57,8 @@ public final class Admitting {
     private final PeerRateLimit overtakenAnswers;
     private long executedMicros = Long.MIN_VALUE;
 
-    Admitting(OrderState state, LeaderTimeout timeout, TimeFreshness freshness) {
+    Admitting(OrderState state, LeaderTimeout timeout, TimeFreshness freshness, Offering offering) {
+        this.offering = offering;
         this.state = state;
         this.pool = state.pool;
         this.timeout = timeout;
@@ -74,7 +79,7 @@ public final class Admitting {
 
     private Admission admit(ByteString envelope, Digest digest) {
         if (pool.find(digest).isPresent()) {
-            long lateMicros = pool.arrivedMicros(digest) + state.settings.leaderTimeoutMicros() / 2;
+            long lateMicros = pool.arrivedMicros(digest) + timeout.undoubledMicros() / 2;
             return executedMicros > lateMicros ? Admission.QUEUED : Admission.KNOWN;
         }
         Validation.Applicant applicant = state.validation.admits(envelope, digest);
@@ -210,7 +215,8 @@ public final class Admitting {
             if (state.validation.admits(oldest.envelope(), oldest.digest()).isStranger()) {
                 pool.remove(oldest.digest(), state.nowMicros);
             } else {
-                state.send(state.regencies.leader(), new Message.Forward(oldest.envelope()));
+                Body body = new Body(Body.Kind.FORWARD, state.instances.executed() + 1, oldest.digest());
+                offering.offer(state.regencies.leader(), body, oldest.envelope().size());
                 pool.forwarded(state.nowMicros);
             }
         }
@@ -219,6 +225,8 @@ public final class Admitting {
     /** A replica also forwards after its own STOP, because the others may stay in the regency. */
     long nextWakeMicros() {
         boolean mayForward = state.takesPart() && state.regencies.isSynced() && !state.leads();
-        return mayForward ? pool.forwardAtMicros(timeout.timeoutMicros()) : Long.MAX_VALUE;
+        return mayForward
+                ? LongMath.saturatedAdd(pool.forwardAtMicros(timeout.timeoutMicros()), state.roundTrips.toQuorumMicros())
+                : Long.MAX_VALUE;
     }
 }

@@ -19,6 +19,10 @@ final class FailureDetector {
     private static final int PROMPTED_PINGS_PER_TIMEOUT = 16;
     private static final int DOUBLINGS_MAX = 4;
 
+    /** A PONG may take this many round trips beside the ping timeout, so that TCP can repeat a lost packet. */
+    private static final int ROUND_TRIPS_PER_PONG = 3;
+
+
     /** One doubling of a ping timeout lasts this many leader timeouts, and a round of terms: only the leader is pinged. */
     private static final int TIMEOUTS_PER_HALVING = 10;
 
@@ -122,7 +126,7 @@ final class FailureDetector {
      */
     void onPong(int from) {
         Peer peer = peer(from);
-        long waitedMicros = peer.pingedMicros == NEVER ? 0 : state.nowMicros - peer.pingedMicros;
+        long waitedMicros = peer.pingedMicros == NEVER ? 0 : state.nowMicros - peer.pingedMicros - travelMicros(from);
         peer.pingedMicros = NEVER;
         long leaderMicros = state.settings.leaderTimeoutMicros();
         if (waitedMicros > pingTimeoutMicros(peer) / 2) { // Its doublings are still needed.
@@ -174,11 +178,11 @@ final class FailureDetector {
         return state.regencies.carried() > state.regencies.installed();
     }
 
-    /** The turn of a replica whose link was closed before it began is passed over. That is no leader change to report. */
+    /** The turn of a replica that is far, or whose link was closed before, is passed over. That is no leader change to report. */
     private void blame() {
         boolean isAbsent = state.regencies.installed() > 0
                 && !state.regencies.isSynced()
-                && peer(state.regencies.leader()).isUnlinked;
+                && (peer(state.regencies.leader()).isUnlinked || isIncomingLeaderFar());
         if (!isAbsent && !state.regencies.isPassingOver()) {
             term.blame();
         }
@@ -310,7 +314,7 @@ final class FailureDetector {
         if (sinceMicros == NEVER || !takesHints(sinceMicros)) {
             return NEVER;
         }
-        long timeoutMicros = state.settings.pingTimeoutMicros();
+        long timeoutMicros = state.settings.pingTimeoutMicros() + travelMicros(state.regencies.leader());
         return isPrompted
                 ? Math.max(sinceMicros, quietSinceMicros + Math.max(1, timeoutMicros / PROMPTED_PINGS_PER_TIMEOUT))
                 : Math.max(sinceMicros, quietSinceMicros) + Math.max(1, timeoutMicros / PINGS_PER_TIMEOUT);
@@ -323,7 +327,24 @@ final class FailureDetector {
                         || closedLinks() <= state.membership.size().f())) {
             return state.nowMicros;
         }
-        return takesHints(sinceMicros) && sinceMicros <= quietSinceMicros ? pongDueMicros : NEVER;
+        if (!takesHints(sinceMicros) || state.roundTrips.areUnknown()) {
+            return NEVER;
+        } else if (isIncomingLeaderFar()) {
+            return state.nowMicros;
+        }
+        return sinceMicros <= quietSinceMicros
+                ? LongMath.saturatedAdd(pongDueMicros, travelMicros(state.regencies.leader()))
+                : NEVER;
+    }
+
+    /** A far leader would slow the near replicas, which are a quorum without it. A term that has begun is served. */
+    private boolean isIncomingLeaderFar() {
+        return !state.regencies.isSynced() && state.roundTrips.isFar(state.regencies.leader());
+    }
+
+    /** A faulty leader gains nothing by stretching this, because it could also answer each PING. */
+    private long travelMicros(int replicaId) {
+        return ROUND_TRIPS_PER_PONG * state.roundTrips.toPeerMicros(replicaId);
     }
 
     /** Up to f closed links are believed for as long as they last. More point to this replica's own network. */
@@ -337,7 +358,7 @@ final class FailureDetector {
      * Other hints are ignored once they have not helped for a whole leader timeout. The doubling timeout takes over.
      */
     private boolean takesHints(long sinceMicros) {
-        return isWatching() && !state.leads() && sinceMicros > state.nowMicros - state.settings.leaderTimeoutMicros();
+        return isWatching() && !state.leads() && sinceMicros > state.nowMicros - timeout.undoubledMicros();
     }
 
     private long waitingSinceMicros(OptionalLong waiting) {

@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.Optional;
@@ -50,6 +53,8 @@ final class Instance {
     private Optional<Vote> ownAccept = Optional.empty();
     private Optional<Certificate> lock = Optional.empty();
     private Optional<Certificate> decision = Optional.empty();
+    private List<Digest> named = List.of();
+    private long namedMicros;
     private boolean logged;
     private long votedMicros;
     private Optional<Proposal> awaitingTime = Optional.empty();
@@ -89,7 +94,36 @@ final class Instance {
                 sequence,
                 made.regency());
         proposal = Optional.of(made);
+        named = List.of();
         batches.keySet().removeIf(digest -> !needs(digest) && !written.contains(digest));
+    }
+
+    /** The proposal has named these envelopes, and some of them have not arrived. */
+    void awaitEnvelopes(List<Digest> digests, long nowMicros) {
+        named = digests;
+        namedMicros = nowMicros;
+    }
+
+    /** The envelopes that the proposal has named; empty once its batch is here. */
+    List<Digest> awaitedEnvelopes() {
+        return proposal.filter(made -> batch(made.digest()).isEmpty()).isPresent() ? named : List.of();
+    }
+
+    long awaitedSinceMicros() {
+        return namedMicros;
+    }
+
+    /** A certificate whose batch this replica needs and lacks. */
+    Optional<Certificate> missing(int quorum) {
+        return Stream.of(decision, writes.anyCertificate(quorum), chosen())
+                .flatMap(Optional::stream)
+                .filter(certificate -> batch(certificate.digest()).isEmpty())
+                .findFirst();
+    }
+
+    /** Whether a proposal or a certificate names this batch. */
+    boolean hasUseFor(Digest digest, int quorum) {
+        return needs(digest) || missing(quorum).map(Certificate::digest).equals(Optional.of(digest));
     }
 
     Optional<Batch> batch(Digest digest) {

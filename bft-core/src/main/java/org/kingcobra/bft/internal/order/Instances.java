@@ -98,6 +98,11 @@ final class Instances {
         return isOpen(sequence) && sequence > executed && sequence <= executed + settings.window();
     }
 
+    /** Whether the sequence lies within two windows. Only such batches are fetched one by one (rule 9). */
+    boolean isNear(long sequence) {
+        return sequence <= executed + 2L * settings.window();
+    }
+
     Instance at(long sequence) {
         check(isOpen(sequence), "sequence %s, stable %s", sequence, stableSequence());
         return make(sequence);

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.order;
 
+import com.google.common.primitives.Longs;
 import java.util.OptionalLong;
 
 /**
@@ -12,7 +13,14 @@ final class LeaderTimeout {
     /** A timeout that is more than half used is halved only after this number of timeouts. */
     private static final int TIMEOUTS_BEFORE_A_TRY = 8;
 
+    /** A large envelope may be awaited, forwarded and fetched before its round, on connections that start slowly. */
+    private static final int ROUND_TRIPS = 24;
+
+    /** Distance stretches the configured timeout by this factor at most. */
+    private static final int STRETCH_MAX = 4;
+
     private final OrderSettings settings;
+    private final RoundTrips roundTrips;
     private int doublings;
     /** The time when the regency began, or the timeout was last halved. */
     private long sinceMicros;
@@ -20,7 +28,8 @@ final class LeaderTimeout {
     /** The time when the timeout was last doubled or halved. */
     private long changedMicros;
 
-    LeaderTimeout(OrderSettings settings) {
+    LeaderTimeout(OrderSettings settings, RoundTrips roundTrips) {
+        this.roundTrips = roundTrips;
         this.settings = settings;
     }
 
@@ -57,7 +66,13 @@ final class LeaderTimeout {
     }
 
     long timeoutMicros() {
-        return settings.leaderTimeoutMicros() << doublings;
+        return Math.min(undoubledMicros() << doublings, settings.leaderTimeoutMicros() << DOUBLINGS_MAX);
+    }
+
+    /** The configured timeout, or more if the quorum is far away. */
+    long undoubledMicros() {
+        long leastMicros = settings.leaderTimeoutMicros();
+        return Longs.constrainToRange(ROUND_TRIPS * roundTrips.toQuorumMicros(), leastMicros, STRETCH_MAX * leastMicros);
     }
 
     /** The time at which the leader is suspected, given the start of the oldest wait. */

@@ -38,6 +38,7 @@ final class OrderState {
     final Instances instances;
     final RequestPool pool;
     final RetainedDecisions retained;
+    final RoundTrips roundTrips;
     private final Identity identity;
     private final Digest incarnation;
     private final PastVotes past;
@@ -73,6 +74,7 @@ final class OrderState {
         this.firstSequences.put(roster.firstSequence(), roster.membership());
         this.membership = replica.membership().of(roster);
         this.regencies = new Regencies(membership, past);
+        this.roundTrips = new RoundTrips(settings, () -> membership);
         configure();
     }
 
@@ -350,6 +352,11 @@ final class OrderState {
         if (Math.max(regencies.stopped(), past.regency(membership.id())) < regencies.installed()) {
             emit(new Effect.Append(new LogRecord.Entered(slot(0))));
         }
+    }
+
+    /** A decision with its batch, if this replica still holds both. */
+    Optional<Message.Decided> decision(long sequence) {
+        return instances.find(sequence).flatMap(Instance::asDecided).or(() -> retained.decision(sequence));
     }
 
     int quorum() {

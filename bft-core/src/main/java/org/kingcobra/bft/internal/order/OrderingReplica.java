@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
+import com.google.common.primitives.Longs;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -34,6 +36,8 @@ public final class OrderingReplica {
     private final LeaderChange leaderChange;
     private final Checkpoints checkpoints;
     private final Retransmission retransmission;
+    private final Offering offering;
+    private final Pulling pulling;
     private final Voting voting;
     private final Proposing proposing;
 
@@ -54,15 +58,17 @@ public final class OrderingReplica {
     /** Starts from the checkpoint and the log records of an incarnation. */
     public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
         state = new OrderState(replica, settings, validation, incarnation);
-        timeout = new LeaderTimeout(settings);
+        timeout = new LeaderTimeout(settings, state.roundTrips);
+        offering = new Offering(state);
+        pulling = new Pulling(state, timeout);
         freshness = new TimeFreshness(timeout::timeoutMicros);
-        admitting = new Admitting(state, timeout, freshness);
+        admitting = new Admitting(state, timeout, freshness, offering);
         term = new LeaderTerm(state, timeout);
         leaderChange = new LeaderChange(state, timeout, term);
         voting = new Voting(state, leaderChange, freshness);
         proposing = new Proposing(state, admitting, voting, leaderChange, term);
         checkpoints = new Checkpoints(state, timeout);
-        retransmission = new Retransmission(state, leaderChange, checkpoints);
+        retransmission = new Retransmission(state, leaderChange, checkpoints, offering);
         detector = new FailureDetector(state, timeout, leaderChange, term);
         early = new EarlyMessages(state);
     }
@@ -120,7 +126,13 @@ public final class OrderingReplica {
             retransmission.onFoundBatch(found);
         } else if (message instanceof Message.Decided decided) {
             retransmission.onDecided(decided);
-        } else {
+        } else if (message instanceof Message.Have have) {
+            pulling.onHave(from, have);
+        } else if (message instanceof Message.Want want) {
+            offering.onWant(from, want.body());
+        } else if (message instanceof Message.Echo echo) {
+            state.roundTrips.onEcho(from, echo, state.nowMicros);
+        } else if (!(message instanceof Message.Probe)) { // The node answers it, because an effect would wait for the disk.
             throw new IllegalArgumentException("unknown message: " + message);
         }
     }
@@ -146,9 +158,12 @@ public final class OrderingReplica {
             mayRejoin = true;
         } else if (event instanceof Event.Linked linked) {
             detector.onLink(linked.peer(), true);
+            pulling.forget(linked.peer());
             retransmission.onLinked(linked.peer());
         } else if (event instanceof Event.Unlinked unlinked) {
             detector.onLink(unlinked.peer(), false);
+            pulling.forget(unlinked.peer());
+            state.roundTrips.onUnlinked(unlinked.peer());
         } else if (event instanceof Event.HandOver) {
             isStopping = true;
             stepDownIfStopping();
@@ -156,7 +171,9 @@ public final class OrderingReplica {
             if (state.isLeaderVacant()) {
                 leaderChange.suspectLeader();
             }
+            proposing.matchEnvelopes();
             voting.onSettled();
+            pulling.advance();
             proposing.proposePending();
         } else if (event instanceof Event.Tick) {
             onTick();
@@ -189,7 +206,9 @@ public final class OrderingReplica {
             retransmission.onStatusTimer();
             askToRejoin();
         }
+        proposing.matchEnvelopes();
         voting.advanceAll();
+        pulling.advance();
         proposing.proposePending();
     }
 
@@ -210,6 +229,7 @@ public final class OrderingReplica {
 
         early.take().forEach(this::onReceived);
         if (wasSynced) {
+            pulling.onRegencyStarted();
             retransmission.onRegencyStarted();
         }
         stepDownIfStopping();
@@ -262,9 +282,7 @@ public final class OrderingReplica {
     /** The time of the next {@link Event.Tick}, by this replica's clock. Each step may change it. */
     public long nextWakeMicros() {
         OptionalLong waiting = state.waitingSinceMicros();
-        return Math.min(
-                Math.min(detector.nextWakeMicros(waiting), retransmission.nextWakeMicros(waiting)),
-                Math.min(admitting.nextWakeMicros(), voting.nextWakeMicros()));
+        return Longs.min(detector.nextWakeMicros(waiting), retransmission.nextWakeMicros(waiting), admitting.nextWakeMicros(), voting.nextWakeMicros(), proposing.nextWakeMicros(), pulling.nextWakeMicros());
     }
 
     /** A summary of the replica's progress, for reports. */
@@ -315,6 +333,11 @@ public final class OrderingReplica {
     /** The rule that holds commands back while agreed time is old. The caller gives it the clocks and the state. */
     public TimeFreshness freshness() {
         return freshness;
+    }
+
+    /** The measured round trips. The caller sends their PROBEs, and answers those of the peers. */
+    public RoundTrips roundTrips() {
+        return state.roundTrips;
     }
 
     /** The current leader timeout, with its doublings. */
@@ -405,7 +428,7 @@ public final class OrderingReplica {
 
     /** A decision with its batch, if this replica still holds both. */
     public Optional<Message.Decided> decision(long sequence) {
-        return state.instances.find(sequence).flatMap(Instance::asDecided).or(() -> state.retained.decision(sequence));
+        return state.decision(sequence);
     }
 
     /** The highest sequence that this replica has executed, or sent an ACCEPT for. */

@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
+import org.kingcobra.bft.model.Digest;
+import java.util.List;
+
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -21,12 +24,17 @@ final class Proposing {
      */
     static final long AHEAD_BYTES_MAX = 64L << 20;
 
+    /** With a shorter round trip, a round's time is mostly work. More batches would then only slow the group. */
+    private static final long PACED_ROUND_TRIP_MICROS = 8_000;
+
     private final OrderState state;
     private final Admitting admitting;
     private final Voting voting;
     private final LeaderChange leaderChange;
     private final LeaderTerm term;
     private Slot lastProposed;
+    private long proposedMicros;
+    private long heldUntilMicros = Long.MAX_VALUE;
 
     Proposing(OrderState state, Admitting admitting, Voting voting, LeaderChange leaderChange, LeaderTerm term) {
         this.term = term;
@@ -42,6 +50,7 @@ final class Proposing {
      * free sequences of the window (rule 6).
      */
     void proposePending() {
+        heldUntilMicros = Long.MAX_VALUE;
         if (!lastProposed.at(0).equals(state.slot(0))) {
             lastProposed = state.slot(0);
         }
@@ -86,7 +95,22 @@ final class Proposing {
                         .size();
             }
         }
-        return state.pool.fillsBatchOf(undecided) || mustBeFilled(sequence);
+        boolean isDue = state.pool.fillsBatchOf(undecided) || mustBeFilled(sequence) || state.nowMicros >= pacedMicros();
+        heldUntilMicros = !isDue && state.pool.fillsBatchOf(1) ? pacedMicros() : Long.MAX_VALUE;
+        return isDue;
+    }
+
+    /** Across a distance, a batch waits no longer than it takes to spread the window over the three delays of a round. */
+    private long pacedMicros() {
+        long roundTripMicros = state.roundTrips.toQuorumMicros();
+        return roundTripMicros < PACED_ROUND_TRIP_MICROS
+                ? Long.MAX_VALUE
+                : proposedMicros + 3 * roundTripMicros / 2 / Math.max(1, state.settings.window() - 1);
+    }
+
+    /** The time at which a batch that is held back becomes due. */
+    long nextWakeMicros() {
+        return heldUntilMicros;
     }
 
     /** An empty batch fills an ending membership, a new configuration up to its first checkpoint, and gaps before a vote. */
@@ -116,6 +140,7 @@ final class Proposing {
 
     private void propose(long sequence, Batch batch) {
         lastProposed = state.slot(sequence);
+        proposedMicros = state.nowMicros;
         state.beginToLead();
         Vote vote = state.sign(SignedKind.PROPOSE, lastProposed, batch.digest());
         Instance instance = state.instances.at(sequence);
@@ -150,18 +175,34 @@ final class Proposing {
         if (isFromLeader(vote) && state.require(isIntact, Refusal.MALFORMED)) {
             admitting
                     .find(message.envelopes())
-                    .ifPresentOrElse(batch -> onPropose(new Message.Propose(vote, batch)), () -> fetch(vote));
+                    .ifPresentOrElse(batch -> onPropose(new Message.Propose(vote, batch)), () -> fetch(vote, message.envelopes()));
         }
     }
 
     /** The size of the batch is unknown, so only those of two windows are fetched (rule 9). */
-    private void fetch(Vote vote) {
+    private void fetch(Vote vote, List<Digest> envelopes) {
         long sequence = vote.slot().sequence();
-        boolean isNear = sequence <= state.instances.executed() + 2L * state.settings.window();
+        boolean isNear = state.instances.isNear(sequence);
         boolean isFirst =
                 state.instances.at(sequence).proposal(vote.slot().regency()).isEmpty();
         if (state.require(isNear || !isFirst, Refusal.OVER_LIMIT) && keep(vote) && isFirst) {
+            state.instances.at(sequence).awaitEnvelopes(envelopes, state.nowMicros);
             state.send(vote.replica(), new Message.FetchBatch(sequence, vote.digest()));
+        }
+    }
+
+    /** On an empty inbox, if the clients' copies have completed a proposal by digests: keep its batch. */
+    void matchEnvelopes() {
+        boolean hasMatched = false;
+        for (Instance instance : state.instances.after(state.instances.delivered())) {
+            if (!instance.awaitedEnvelopes().isEmpty()) {
+                Optional<Batch> batch = admitting.find(instance.awaitedEnvelopes()).filter(state::fits);
+                batch.ifPresent(instance::hold);
+                hasMatched |= batch.isPresent();
+            }
+        }
+        if (hasMatched) {
+            voting.advanceAll();
         }
     }
 

@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
+import java.util.TreeSet;
+import org.kingcobra.bft.internal.message.Body;
+
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -19,22 +22,20 @@ import org.kingcobra.bft.model.Digest;
  */
 final class Retransmission {
 
-    /** The most decisions in one answer. A peer catches up only if the group decides fewer in a status period. */
-    private static final int DECISIONS_PER_ANSWER = 512;
-
-    /** Status periods until a peer without progress gets the same decisions again. */
-    private static final int PERIODS_TO_REPEAT = 2;
-    /** Full batches that one peer gets in half a status period. */
-    private static final long BATCHES_PER_PERIOD = 2;
+    /** A peer's STATUS shows a batch as executed within this many round trips of a vote for it. */
+    private static final int ROUND_TRIPS_TO_EXECUTE = 3;
 
     private final OrderState state;
     private final LeaderChange leaderChange;
     private final Checkpoints checkpoints;
     private final PeerRateLimit answers;
     private final PeerRateLimit continuations;
-    private final PeerRateLimit repeatedBytes;
+    private final Offering offering;
     private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
-    private final TreeMap<Integer, Pushed> pushed = new TreeMap<>();
+    
+    /** The peers that lack more decisions than they were last offered. They get the next ones even if they make progress. */
+    private final TreeSet<Integer> laggards = new TreeSet<>();
+
     private long statusTimerMicros;
     private long executedAtLastStatus;
     /** The executed sequence in the last STATUS that was sent, for whichever reason. */
@@ -42,22 +43,14 @@ final class Retransmission {
     /** The highest sequence of a DECIDED that was taken. */
     private long fetched;
 
-    /**
-     * The decisions that a peer was sent, and since when.
-     *
-     * @param isPart whether more remain; the next answer then continues even if the peer makes progress
-     * @param share the fraction of a full answer that the last one took, by its decisions or its bytes, in 512ths
-     */
-    private record Pushed(long upTo, long sinceMicros, boolean isPart, long share) {}
-
-    Retransmission(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints) {
+    Retransmission(OrderState state, LeaderChange leaderChange, Checkpoints checkpoints, Offering offering) {
         this.state = state;
         this.leaderChange = leaderChange;
         this.checkpoints = checkpoints;
         long periodMicros = state.settings.statusMicros() / 2;
         this.answers = new PeerRateLimit(1, periodMicros);
-        this.continuations = new PeerRateLimit(DECISIONS_PER_ANSWER, periodMicros);
-        this.repeatedBytes = new PeerRateLimit(BATCHES_PER_PERIOD * state.settings.batchBytesMax(), periodMicros);
+        this.continuations = new PeerRateLimit(Offering.DECISIONS_MAX, periodMicros);
+        this.offering = offering;
     }
 
     /**
@@ -108,8 +101,9 @@ final class Retransmission {
 
     private void fetchMissing(boolean isStalled) {
         for (Instance instance : state.instances.after(state.instances.executed())) {
-            missing(instance)
-                    .filter(certificate -> isStalled || instance.chosen().isPresent())
+            instance.missing(state.quorum())
+.filter(certificate -> state.instances.isNear(instance.sequence))
+.filter(certificate -> isStalled || instance.chosen().isPresent())
                     .ifPresent(this::fetchFromSigners);
         }
     }
@@ -134,21 +128,12 @@ final class Retransmission {
         }
     }
 
-    /** A certificate whose batch this replica needs and lacks. */
-    private Optional<Certificate> missing(Instance instance) {
-        return Stream.of(instance.decision(), instance.writes.anyCertificate(state.quorum()), instance.chosen())
-                .flatMap(Optional::stream)
-                .filter(certificate -> instance.batch(certificate.digest()).isEmpty())
-                .findFirst();
-    }
-
-    /** On FETCH, if the batch is here and the peer is within its rate limit: send the batch (rule 9). */
+    /** On FETCH, if the batch is here: offer it. */
     void onFetchBatch(int from, Message.FetchBatch message) {
-        Optional<Batch> batch =
-                state.instances.find(message.sequence()).flatMap(instance -> instance.batch(message.digest()));
-        if (state.require(batch.isPresent(), Refusal.BATCH_UNKNOWN)
-                && state.require(maySend(from, batch.orElseThrow()), Refusal.OVER_LIMIT)) {
-            state.send(from, new Message.FoundBatch(message.sequence(), batch.orElseThrow()));
+        Body body = new Body(Body.Kind.FOUND_BATCH, message.sequence(), message.digest());
+        Optional<Batch> batch = offering.batch(body);
+        if (state.require(batch.isPresent(), Refusal.BATCH_UNKNOWN)) {
+            offering.offer(from, body, batch.orElseThrow().bytes());
         }
     }
 
@@ -157,8 +142,7 @@ final class Retransmission {
         Digest digest = message.batch().digest();
         Optional<Instance> needing = state.instances
                 .find(message.sequence())
-                .filter(instance -> instance.needs(digest)
-                        || missing(instance).map(Certificate::digest).equals(Optional.of(digest)));
+                .filter(instance -> instance.hasUseFor(digest, state.quorum()));
         if (state.require(state.fits(message.batch()), Refusal.MALFORMED)
                 && state.require(needing.isPresent(), Refusal.NOT_NEEDED)) {
             needing.orElseThrow().hold(message.batch());
@@ -185,7 +169,6 @@ final class Retransmission {
     /** On a new link to a peer: send it STATUS, and answer its next STATUS in full. The old link may have lost messages. */
     void onLinked(int peer) {
         latest.remove(peer);
-        pushed.remove(peer);
         answers.forget(peer);
         state.send(peer, status());
     }
@@ -201,17 +184,13 @@ final class Retransmission {
         }
         Message.Status before = latest.put(from, status);
         boolean isStalled = before == null || status.executed() <= before.executed();
-        if (!isStalled) { // The decisions are arriving, so they are not sent again.
-            pushed.computeIfPresent(
-                    from, (peer, last) -> new Pushed(last.upTo(), state.nowMicros, last.isPart(), last.share()));
-        }
         if (status.membership() == state.membership.id()) {
             repeatLeaderChange(from, status);
             if (isStalled) {
-                repeatVotes(from, status.executed(), this::isLate);
+                repeatVotes(from, status.executed(), instance -> isLate(instance, from, state.settings.statusMicros() / 2));
             }
         }
-        boolean isCatchingUp = isStalled || pushedTo(from).isPart() || status.membership() < state.membership.id();
+        boolean isCatchingUp = isStalled || laggards.contains(from) || status.membership() < state.membership.id();
         if (isCatchingUp && status.executed() < state.instances.stableSequence()) {
             serveLaggard(from, status);
             return;
@@ -224,13 +203,11 @@ final class Retransmission {
         }
     }
 
-    /** A peer that has executed a partial answer gets the next part at once, until the parts add up to a full answer. */
+    /** A laggard that has reached the end of its log is answered at once, for a limited number of decisions in a period. */
     private boolean mayContinue(int from, Message.Status status) {
-        Pushed last = pushedTo(from);
-        return last.isPart()
-                && last.share() > 0
-                && status.executed() >= last.upTo()
-                && continuations.take(from, last.share(), state.nowMicros);
+        return laggards.contains(from)
+                && status.executed() > latest.getOrDefault(from, status).executed()
+                && continuations.take(from, state.settings.logLength(), state.nowMicros);
     }
 
     /**
@@ -241,7 +218,7 @@ final class Retransmission {
         state.retained.want(state.nowMicros);
         if (state.retained.decision(status.executed() + 1).isEmpty()) {
             repeatCheckpoints(from, status);
-            pushed.put(from, new Pushed(0, state.nowMicros, true, 0));
+            laggards.add(from);
             return;
         }
         Optional<Certificate> reached =
@@ -293,19 +270,19 @@ final class Retransmission {
         }
     }
 
-    /** Whether this replica voted so long ago that its votes should have arrived. */
-    private boolean isLate(Instance instance) {
-        return state.nowMicros - instance.votedMicros() >= state.settings.statusMicros() / 2;
+    /** Whether this replica voted so long ago that the peer should have reported the batch as executed. */
+    private boolean isLate(Instance instance, int peer, long marginMicros) {
+        long roundTripMicros = Math.max(state.roundTrips.toPeerMicros(peer), state.roundTrips.toQuorumMicros());
+        return state.nowMicros - instance.votedMicros() >= Math.max(marginMicros, ROUND_TRIPS_TO_EXECUTE * roundTripMicros);
     }
 
-    /** The leader repeats its batch. The others relay its vote alone, which exposes an equivocating leader. */
+    /** The leader offers its proposal again. The others relay its vote alone, which exposes an equivocating leader. */
     private void repeatProposal(int to, Instance instance, Vote proposed) {
         if (!state.leads()) {
             state.send(to, new Message.VoteMessage(proposed));
         } else {
-            instance.batch(proposed.digest())
-                    .filter(batch -> maySend(to, batch))
-                    .ifPresent(batch -> state.send(to, new Message.Propose(proposed, batch)));
+            Body body = new Body(Body.Kind.PROPOSE, instance.sequence, proposed.digest());
+            offering.batch(body).ifPresent(batch -> offering.offer(to, body, batch.bytes()));
         }
     }
 
@@ -319,56 +296,26 @@ final class Retransmission {
     }
 
     /**
-     * Sends decisions up to the end of the peer's log. After the last of several parts it also repeats its open votes. The peer
+     * Offers decisions up to the end of the peer's log. After the last of several parts it also repeats its open votes. The peer
      * has dropped them as beyond its log, and would fall behind again without them.
      */
     private void repeatDecisions(int from, Message.Status status, long logEnd) {
-        Pushed before = pushedTo(from);
-        long upTo = Math.max(status.executed(), before.upTo());
-        int count = 0;
-        long bytes = 0;
-        Optional<Message.Decided> next = decisionAfter(upTo);
-        while (next.isPresent()
-                && count < DECISIONS_PER_ANSWER
-                && bytes < state.settings.batchBytesMax()
-                && next.get().certificate().sequence() <= logEnd) {
-            count++;
-            bytes += weight(next.get().batch());
-            upTo = next.get().certificate().sequence();
-            state.send(from, next.get());
-            next = decisionAfter(upTo);
+        long next = status.executed() + 1;
+        boolean wasLaggard = laggards.remove(from);
+        if (!wasLaggard && state.instances.find(next).filter(first -> first.isVotedOn() && !isLate(first, from, 0)).isPresent()) {
+            return;
         }
-        long share = Math.max(count, bytes * DECISIONS_PER_ANSWER / state.settings.batchBytesMax());
-        pushed.put(from, new Pushed(upTo, before.sinceMicros(), next.isPresent(), share));
-        if (before.isPart() && count > 0 && next.isEmpty() && status.membership() == state.membership.id()) {
+        long upTo = offering.offerDecisions(from, next, logEnd);
+        if (state.decision(upTo + 1).isPresent()) {
+            laggards.add(from);
+        } else if (wasLaggard && upTo >= next && status.membership() == state.membership.id()) {
             repeatVotes(from, upTo, instance -> true);
         }
-    }
-
-    private Optional<Message.Decided> decisionAfter(long sequence) {
-        return state.retained
-                .decision(sequence + 1)
-                .or(() -> state.instances.after(sequence).stream().findFirst().flatMap(Instance::asDecided));
-    }
-
-    private Pushed pushedTo(int peer) {
-        Pushed last = pushed.getOrDefault(peer, new Pushed(0, state.nowMicros, false, 0));
-        boolean isLong = state.nowMicros - last.sinceMicros() >= PERIODS_TO_REPEAT * state.settings.statusMicros();
-        return isLong ? new Pushed(0, state.nowMicros, last.isPart(), 0) : last;
-    }
-
-    private boolean maySend(int peer, Batch batch) {
-        return repeatedBytes.take(peer, weight(batch), state.nowMicros);
     }
 
     private boolean maySend(int peer, Message.Sync sync) {
         long bytes =
                 sync.proofs().stream().mapToLong(proof -> proof.body().size()).sum();
-        return repeatedBytes.take(peer, bytes, state.nowMicros);
-    }
-
-    /** An empty batch also counts against the limit. */
-    private static long weight(Batch batch) {
-        return batch.bytes() + 1;
+        return offering.maySend(peer, bytes);
     }
 }

@@ -145,7 +145,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         this.wrapper = wrapper;
         Transport.Settings settings = new Transport.Settings(
                 "replica " + member.replicaId(),
-                List.of(Lane.ORDER_LANE, Lane.STATE_LANE),
+                List.of(Lane.ORDER_LANE, Lane.BULK_LANE),
                 limits,
                 Math.max(config.rules().envelopeBytesMax(), 2 * Limits.UNORDERED_QUERY_BYTES_MAX));
         this.boots = boots;

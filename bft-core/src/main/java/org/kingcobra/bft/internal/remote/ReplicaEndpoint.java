@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
+import org.kingcobra.bft.internal.message.MessageCodec;
+
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -167,8 +169,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     void send(int replicaId, FrameKind kind, ByteString payload) {
+        boolean isBulk = kind == FrameKind.TRANSFER || (kind == FrameKind.ORDERING && MessageCodec.isBulk(payload));
         transport
-                .connection(replicaId, kind == FrameKind.TRANSFER ? Lane.STATE_LANE : Lane.ORDER_LANE)
+                .connection(replicaId, isBulk ? Lane.BULK_LANE : Lane.ORDER_LANE)
                 .or(() -> transport.connection(replicaId, Lane.ORDER_LANE))
                 .ifPresent(link -> link.send(kind, payload));
     }

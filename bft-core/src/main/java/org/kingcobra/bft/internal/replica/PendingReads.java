@@ -65,11 +65,27 @@ public final class PendingReads {
         this.holdMicros = holdMicros;
     }
 
-    /** Answers at once if it can. A client with too many pending reads loses its oldest. */
+    /**
+     * Answers at once if it can. If this replica has accepted more than it has executed, the client may need that later
+     * state. So a first request is answered again from it. A client with too many pending reads loses its oldest.
+     */
     void add(ReadRequest request, long nowMicros) {
-        if (request.query().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX || tryAnswer(request)) {
-            return;
+        if (request.query().payload().size() <= Limits.UNORDERED_QUERY_BYTES_MAX) {
+            serve(request).ifPresent(rest -> hold(rest, nowMicros));
         }
+    }
+
+    /** Returns what remains to be answered. */
+    private Optional<ReadRequest> serve(ReadRequest request) {
+        if (!tryAnswer(request)) {
+            return Optional.of(request);
+        }
+        return mark.get()
+                .filter(at -> request.minimum() == 0 && at.accepted() > at.executed())
+                .map(at -> new ReadRequest(request.client(), at.accepted(), request.query(), request.reply()));
+    }
+
+    private void hold(ReadRequest request, long nowMicros) {
         if (byClient.size() < CLIENTS_MAX || byClient.containsKey(request.client())) {
             ArrayDeque<Held> held = byClient.computeIfAbsent(request.client(), unused -> new ArrayDeque<>());
             held.add(new Held(request, nowMicros + holdMicros));
@@ -85,7 +101,11 @@ public final class PendingReads {
         for (int turns = byClient.size(); turns > 0 && stepsLeft > 0; turns--) {
             ClientId client = byClient.keySet().iterator().next();
             ArrayDeque<Held> held = requireNonNull(byClient.remove(client));
-            held.removeIf(read -> nowMicros > read.untilMicros() || tryAnswer(read.request()));
+            held.removeIf(read -> nowMicros > read.untilMicros());
+            for (int left = held.size(); left > 0; left--) {
+                Held read = held.remove();
+                serve(read.request()).ifPresent(rest -> held.add(new Held(rest, read.untilMicros())));
+            }
             if (!held.isEmpty()) {
                 byClient.put(client, held);
             }

@@ -164,6 +164,8 @@ public final class ReplicaNode {
         }
         if (message instanceof Message.Status status) {
             reconfiguring.heardOf(from, status.membership(), nowMicros);
+        } else if (message instanceof Message.Probe probe) {
+            perform(new Effect.Send(from, new Message.Echo(probe.sentMicros())));
         }
         handle(new Event.Received(from, message));
         return order.refusal();
@@ -201,6 +203,7 @@ public final class ReplicaNode {
     public void linked(int peer, long atMicros) {
         nowMicros = clock.at(atMicros);
         linkChanged(peer, new Event.Linked(peer));
+        perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
     }
 
     /** The link to a peer has closed. If the peer leads, this replica suspects it at once. */
@@ -487,6 +490,7 @@ public final class ReplicaNode {
             performAll(barrier.offer(order.step(next, nowMicros)));
         }
         reconfiguring.follow();
+        order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
         reconfiguring.endorse(executor, nowMicros);
         if (!isReplaying()) {
             announcing.announce(executor, nowMicros);

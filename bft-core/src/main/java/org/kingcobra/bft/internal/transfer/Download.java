@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.transfer;
 
+import org.kingcobra.bft.internal.message.Body;
+
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.collect.ImmutableSet;
@@ -100,7 +102,8 @@ final class Download {
         // The faulty donors of a large group must not be able to hold all requests.
         this.inFlightMax = Math.max(settings.chunksInFlight(), 2 * (oneCorrect - 1));
         this.usualMicros = settings.answerMicros();
-        this.timeoutMicros = settings.answerMicros() << peers.doublings();
+        long transitMicros = Body.transitMicros(2L * inFlightMax * settings.chunkBytes()); // The chunks share one link.
+        this.timeoutMicros = Math.max(usualMicros, transitMicros) << peers.doublings();
         this.verified = verified.byDigest();
         this.store = verified.store();
         this.effects = effects;

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import org.kingcobra.bft.internal.message.MessageCodec;
+
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -147,6 +149,12 @@ final class Fingerprint {
             mix(50).mix(ping.executed());
         } else if (message instanceof Message.Pong) {
             mix(51);
+        } else if (message instanceof Message.Probe probe) {
+            mix(60).mix(probe.sentMicros());
+        } else if (message instanceof Message.Echo echo) {
+            mix(61).mix(echo.sentMicros());
+        } else if (message instanceof Message.Have || message instanceof Message.Want) {
+            mix(62).mix(MessageCodec.encode(message));
         } else if (message instanceof Message.Suspect suspect) {
             mix(52).mix(suspect.membership()).mix(suspect.regency());
         } else if (message instanceof Message.Status status) {

@@ -1,0 +1,43 @@
+package org.kingcobra.bft.internal.message;
+
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * Names a message that holds envelopes, in a HAVE or a WANT (rule 8).
+ *
+ * @param first its first sequence; for an envelope, the next sequence that its holder will execute
+ * @param last its last sequence
+ * @param digest of the envelope or the batch; zero for decisions
+ */
+public record Body(Kind kind, long first, long last, Digest digest) {
+    /** Timers allow for links that carry this little: 8 Mbit/s. */
+    private static final long SLOWEST_BYTES_PER_MICRO = 1;
+
+    /** The message that answers a WANT. The order is that of the wire. */
+    public enum Kind {
+        FORWARD,
+        PROPOSE,
+        FOUND_BATCH,
+        DECIDED
+    }
+
+    public Body(Kind kind, long sequence, Digest digest) {
+        this(kind, sequence, sequence, digest);
+    }
+
+    public static Body decisions(long first, long last) {
+        return new Body(Kind.DECIDED, first, last, Digest.ZERO);
+    }
+
+    /** The time in which the slowest link that timers allow for carries these bytes. */
+    public static long transitMicros(long bytes) {
+        return bytes / SLOWEST_BYTES_PER_MICRO;
+    }
+
+    /** Whether both name the same envelope, or share a sequence. */
+    public boolean overlaps(Body other) {
+        return kind == Kind.FORWARD || other.kind == Kind.FORWARD
+                ? kind == other.kind && digest.equals(other.digest)
+                : first <= other.last && other.first <= last;
+    }
+}

@@ -1,0 +1,135 @@
+package org.kingcobra.bft.internal.order;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Body;
+import org.kingcobra.bft.internal.message.Refusal;
+import org.kingcobra.bft.internal.message.Batch;
+
+import java.util.Optional;
+
+/**
+ * HAVE and WANT at the holder of a body (rule 8). A peer gets a few small bodies again without a WANT, which saves it a round
+ * trip. Of all others it gets the name, and may {@link Pulling pull} them. So repeats cannot fill a link, however slow it is.
+ * Source: the lazy push of Leitao, Pereira and Rodrigues, SRDS 2007.
+ */
+final class Offering {
+    /** The most decisions in one body. */
+    static final int DECISIONS_MAX = 512;
+
+    /** Full batches that one peer gets in half a status period. */
+    private static final long BATCHES_PER_PERIOD = 2;
+
+    /** A signature with its headers. */
+    private static final int SIGNATURE_BYTES = 80;
+
+    private final OrderState state;
+    private final PeerRateLimit unwantedBytes;
+    private final PeerRateLimit allBytes;
+
+    Offering(OrderState state) {
+        this.state = state;
+        this.unwantedBytes = new PeerRateLimit(state.settings.shortcuts().inlineBytesMax(), state.settings.statusMicros());
+        this.allBytes = new PeerRateLimit(BATCHES_PER_PERIOD * state.settings.batchBytesMax(), state.settings.statusMicros() / 2);
+    }
+
+    /** On a peer that seems to lack a body: send the body if it is small, and HAVE otherwise. */
+    void offer(int to, Body body, long bytes) {
+        if (bytes <= state.settings.shortcuts().inlineBytesMax() && unwantedBytes.take(to, bytes, state.nowMicros)) {
+            send(to, body);
+        } else if (hasCredit(to, body)) {
+            state.send(to, new Message.Have(body, Math.toIntExact(bytes)));
+        }
+    }
+
+    /** Offers as many of these decisions as fit into one body. Returns the last sequence that it covers. */
+    long offerDecisions(int to, long first, long last) {
+        List<Message.Decided> part = decisions(first, last);
+        if (!part.isEmpty()) {
+            offer(to, Body.decisions(first, first + part.size() - 1), bytes(part));
+        }
+        return first + part.size() - 1;
+    }
+
+    /** On WANT, if the body is here and the peer is within its rate limit: send it (rule 9). */
+    void onWant(int from, Body body) {
+        if (state.require(allBytes.take(from, 0, state.nowMicros), Refusal.OVER_LIMIT)) {
+            send(from, body);
+        }
+    }
+
+    /** This replica's own timer paces a FORWARD. The peer causes all other bodies. */
+    private boolean hasCredit(int peer, Body body) {
+        return body.kind() == Body.Kind.FORWARD || state.require(allBytes.take(peer, 0, state.nowMicros), Refusal.OVER_LIMIT);
+    }
+
+    private void send(int to, Body body) {
+        if (!hasCredit(to, body)) {
+            return;
+        }
+        switch (body.kind()) {
+            case FORWARD -> state.pool.find(body.digest())
+                    .ifPresent(pending -> send(to, new Message.Forward(pending.envelope()), pending.envelope().size()));
+            case PROPOSE -> proposal(body).ifPresent(propose -> send(to, propose, propose.batch().bytes()));
+            case FOUND_BATCH -> batch(body).ifPresent(batch -> send(to, new Message.FoundBatch(body.first(), batch), batch.bytes()));
+            case DECIDED -> sendDecisions(to, body);
+        }
+    }
+
+    /** An empty batch also counts against the limit. */
+    private void send(int to, Message message, long bytes) {
+        var unused = maySend(to, bytes + 1);
+        state.send(to, message);
+    }
+
+    /** Charges the bytes of a repeat to the peer, unless it has reached its limit. */
+    boolean maySend(int peer, long bytes) {
+        return allBytes.take(peer, bytes, state.nowMicros);
+    }
+
+    /** A HAVE for the next decisions goes along, so that the peer need not wait for its status timer. */
+    private void sendDecisions(int to, Body body) {
+        List<Message.Decided> part = decisions(body.first(), body.last());
+        long leastBytes = state.settings.batchBytesMax() / DECISIONS_MAX;
+        part.forEach(decided -> send(to, decided, Math.max(leastBytes, decided.batch().bytes())));
+        long next = body.first() + part.size();
+        List<Message.Decided> rest = !part.isEmpty() && maySend(to, 0) ? decisions(next, Long.MAX_VALUE) : List.of();
+        if (!rest.isEmpty()) {
+            state.send(to, new Message.Have(Body.decisions(next, next + rest.size() - 1), Math.toIntExact(bytes(rest))));
+        }
+    }
+
+    private List<Message.Decided> decisions(long first, long last) {
+        List<Message.Decided> part = new ArrayList<>();
+        long bytes = 0;
+        while (first + part.size() <= last && part.size() < DECISIONS_MAX && bytes < state.settings.batchBytesMax()) {
+            Optional<Message.Decided> next = state.decision(first + part.size());
+            if (next.isEmpty()) {
+                break;
+            }
+            part.add(next.get());
+            bytes += next.get().batch().bytes();
+        }
+        return part;
+    }
+
+    private static long bytes(List<Message.Decided> part) {
+        return part.stream()
+                .mapToLong(decided -> decided.batch().bytes() + (long) SIGNATURE_BYTES * decided.certificate().signatures().size())
+                .sum();
+    }
+
+    Optional<Batch> batch(Body body) {
+        return state.instances.find(body.first()).flatMap(instance -> instance.batch(body.digest()));
+    }
+
+    private Optional<Message.Propose> proposal(Body body) {
+        return state.instances
+                .find(body.first())
+                .flatMap(instance -> instance.proposal(state.regencies.installed()))
+                .flatMap(Instance.Proposal::signed)
+                .filter(vote -> state.leads() && vote.digest().equals(body.digest()))
+                .flatMap(vote -> batch(body).map(batch -> new Message.Propose(vote, batch)));
+    }
+}

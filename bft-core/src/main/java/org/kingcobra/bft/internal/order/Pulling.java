@@ -1,0 +1,242 @@
+package org.kingcobra.bft.internal.order;
+
+import java.util.ArrayList;
+import org.kingcobra.bft.internal.message.Body;
+import java.util.TreeMap;
+import java.util.Iterator;
+import java.util.stream.LongStream;
+import org.kingcobra.bft.internal.pool.RequestPool;
+import java.util.List;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
+import com.google.common.primitives.Longs;
+import java.util.function.Predicate;
+import java.util.Comparator;
+
+import java.util.Optional;
+
+/**
+ * HAVE and WANT at a replica that lacks a body (rule 8). It asks one holder at a time, and the next only when the body is
+ * overdue. A holder that was slow then comes last for eight times as long. So a faulty one wastes a small share of the time.
+ */
+final class Pulling {
+    /** The round trips that a body may take beside its bytes, because TCP starts slowly. */
+    private static final int ROUND_TRIPS_PER_BODY = 8;
+
+    private static final int REST_FACTOR = 8;
+    private static final int DOUBLINGS_MAX = 4;
+
+    /** A client's copy is awaited for this fraction of the leader timeout at most. So is each forwarded one. */
+    private static final int WAITS_PER_TIMEOUT = 3;
+
+    private record Offer(int holder, Body body, long bytes, long sinceMicros) {}
+
+    /** @param doublings how many earlier pulls of the body were overdue */
+    private record Pull(Offer offer, long dueMicros, int doublings) {}
+
+    private final OrderState state;
+    private final LeaderTimeout timeout;
+
+    /** Of each holder: one envelope, one run of decisions, and the proposals and batches of two windows. */
+    private final List<Offer> offers = new ArrayList<>();
+
+    private final List<Pull> open = new ArrayList<>();
+    private final List<Pull> overdue = new ArrayList<>();
+    private final TreeMap<Integer, Long> restsUntilMicros = new TreeMap<>();
+    private long nextWakeMicros = Long.MAX_VALUE;
+
+    Pulling(OrderState state, LeaderTimeout timeout) {
+        this.state = state;
+        this.timeout = timeout;
+    }
+
+    /** On HAVE, if this replica lacks the body: remember its holder. A repeat keeps the time of the first. */
+    void onHave(int from, Message.Have have) {
+        Body body = have.body();
+        boolean isIntact = have.bytes() >= 0 && (body.first() == body.last() || body.kind() == Body.Kind.DECIDED);
+        long sinceMicros = offers.stream()
+                .filter(known -> known.holder() == from && known.body().kind() == body.kind() && known.body().overlaps(body))
+                .mapToLong(Offer::sinceMicros)
+                .min()
+                .orElse(state.nowMicros);
+        Offer offer = new Offer(from, body, have.bytes(), sinceMicros);
+        if (state.require(isIntact, Refusal.MALFORMED) && state.require(!isSettled(offer), Refusal.NOT_NEEDED)) {
+            offers.removeIf(known -> replaces(offer, known));
+            offers.add(offer);
+        }
+    }
+
+    private static boolean replaces(Offer offer, Offer known) {
+        Body.Kind kind = offer.body().kind();
+        return known.holder() == offer.holder()
+                && known.body().kind() == kind
+                && (kind == Body.Kind.FORWARD || kind == Body.Kind.DECIDED || known.body().overlaps(offer.body()));
+    }
+
+    /** On a link that has closed or is new: expect nothing of what the peer has offered or was asked for. */
+    void forget(int holder) {
+        offers.removeIf(offer -> offer.holder() == holder);
+        open.removeIf(pull -> pull.offer().holder() == holder);
+    }
+
+    /** On the start of a regency: its chosen batches must not wait for a holder that may be the failed leader. */
+    void onRegencyStarted() {
+        Predicate<Offer> isChosen = offer -> state.instances.find(offer.body().first()).flatMap(Instance::chosen).isPresent();
+        offers.removeIf(isChosen);
+        open.removeIf(pull -> isChosen.test(pull.offer()));
+    }
+
+    /** On an empty inbox or a tick: end the pulls that have arrived or are overdue, and send WANT for the offers that are due. */
+    void advance() {
+        nextWakeMicros = Long.MAX_VALUE;
+        open.removeIf(this::hasEnded);
+        overdue.removeIf(pull -> isSettled(pull.offer()));
+        offers.removeIf(this::isSettled);
+        offers.sort(Comparator.comparingLong(this::restUntilMicros).thenComparingLong(offer -> offer.body().first()));
+        for (Iterator<Offer> each = offers.iterator(); each.hasNext(); ) {
+            if (tryPull(each.next())) {
+                each.remove();
+            }
+        }
+        open.forEach(pull -> nextWakeMicros = Math.min(nextWakeMicros, pull.dueMicros()));
+    }
+
+    long nextWakeMicros() {
+        return nextWakeMicros;
+    }
+
+    private boolean hasEnded(Pull pull) {
+        Offer offer = pull.offer();
+        if (!isSettled(offer)) {
+            if (state.nowMicros < pull.dueMicros()) {
+                return false;
+            }
+            overdue.removeIf(earlier -> replaces(offer, earlier.offer()));
+            overdue.add(pull);
+        }
+        long tookMicros = state.nowMicros - offer.sinceMicros();
+        restsUntilMicros.merge(offer.holder(), state.nowMicros + REST_FACTOR * tookMicros, Math::max);
+        return true;
+    }
+
+    private long restUntilMicros(Offer offer) {
+        return restsUntilMicros.getOrDefault(offer.holder(), Long.MIN_VALUE);
+    }
+
+    private boolean tryPull(Offer offer) {
+        Body body = offer.body().kind() == Body.Kind.DECIDED ? nextDecisions(offer.body()) : offer.body();
+        if (body.last() < body.first() || isPulled(body) || isBusy(offer)) {
+            return false;
+        }
+        long dueMicros = Math.max(firstCopyByMicros(offer, body), othersOfferByMicros(offer));
+        if (state.nowMicros < dueMicros) {
+            nextWakeMicros = Math.min(nextWakeMicros, dueMicros);
+            return false;
+        }
+        int doublings = overdue.stream()
+                .filter(earlier -> earlier.offer().body().overlaps(body))
+                .mapToInt(earlier -> Math.min(DOUBLINGS_MAX, earlier.doublings() + 1))
+                .max()
+                .orElse(0);
+        Offer taken = new Offer(offer.holder(), body, offer.bytes(), state.nowMicros);
+        open.add(new Pull(taken, state.nowMicros + allowanceMicros(offer, doublings), doublings));
+        state.send(offer.holder(), new Message.Want(body));
+        return true;
+    }
+
+    /** The decisions that execution waits for, as far as they are offered and nobody else is asked for them. */
+    private Body nextDecisions(Body offered) {
+        long first = state.instances.delivered() + 1;
+        long end = first;
+        while (offered.first() <= end && end <= offered.last() && lacksDecision(end) && !isPulled(Body.decisions(end, end))) {
+            end++;
+        }
+        return Body.decisions(first, end - 1);
+    }
+
+    private boolean isPulled(Body body) {
+        return open.stream().anyMatch(pull -> pull.offer().body().overlaps(body));
+    }
+
+    /** A holder is asked for one envelope at a time, and for no more once it owes a full batch. */
+    private boolean isBusy(Offer offer) {
+        return owedBytes(offer.holder()) >= state.settings.batchBytesMax()
+                || open.stream().anyMatch(pull -> replaces(offer, pull.offer()));
+    }
+
+    private long owedBytes(int holder) {
+        return open.stream().map(Pull::offer).filter(offer -> offer.holder() == holder).mapToLong(Offer::bytes).sum();
+    }
+
+    /** The first copy may still be on its way, from a client or a leader that sends one to each replica. */
+    private long firstCopyByMicros(Offer offer, Body body) {
+        long waitMicros = Longs.min(
+                Body.transitMicros(state.membership.size().n() * offer.bytes()),
+                ROUND_TRIPS_PER_BODY * state.roundTrips.toQuorumMicros(),
+                timeout.undoubledMicros() / WAITS_PER_TIMEOUT);
+        if (body.kind() == Body.Kind.FORWARD) {
+            return offer.sinceMicros() + waitMicros;
+        }
+        return state.instances
+                .find(body.first())
+                .filter(instance -> !instance.awaitedEnvelopes().isEmpty())
+                .map(instance -> instance.awaitedSinceMicros() + waitMicros)
+                .orElse(offer.sinceMicros() + (body.kind() == Body.Kind.PROPOSE ? waitMicros : 0));
+    }
+
+    /** A holder that was much slower than a status period gains nothing by being the first to offer. */
+    private long othersOfferByMicros(Offer offer) {
+        long periodMicros = state.settings.statusMicros() + state.roundTrips.toQuorumMicros();
+        return offer.sinceMicros() + (restUntilMicros(offer) > offer.sinceMicros() + REST_FACTOR * periodMicros ? periodMicros : 0);
+    }
+
+    /** The holder may serve all its peers at once. It states the size itself, so the leader timeout limits what that buys. */
+    private long allowanceMicros(Offer offer, int doublings) {
+        long bytes = (owedBytes(offer.holder()) + offer.bytes()) * (state.membership.size().n() - 1);
+        long micros = state.settings.statusMicros() / 2
+                + ROUND_TRIPS_PER_BODY * state.roundTrips.toQuorumMicros()
+                + (Body.transitMicros(bytes) << doublings);
+        return Math.min(micros, offer.body().kind() == Body.Kind.FORWARD
+                ? timeout.timeoutMicros() / WAITS_PER_TIMEOUT
+                : timeout.undoubledMicros() << doublings);
+    }
+
+    /** Whether the body has arrived, or is of no use. */
+    private boolean isSettled(Offer offer) {
+        Body body = offer.body();
+        Optional<Instance> instance = state.instances.find(body.first());
+        boolean isNeeded = state.instances.isNear(body.first()) && lacksDecision(body.first());
+        return switch (body.kind()) {
+            case FORWARD -> !state.leads() || takesFromPool(offer) || wasExecuted(body);
+            case PROPOSE -> !isNeeded
+                    || offer.holder() != state.regencies.leader()
+                    || !state.isToBeProposed(body.first())
+                    || instance.flatMap(known -> known.proposal(state.regencies.installed()).flatMap(made -> known.batch(made.digest()))).isPresent();
+            case FOUND_BATCH -> !isNeeded
+                    || instance.filter(known -> known.batch(body.digest()).isEmpty() && known.hasUseFor(body.digest(), state.quorum())).isEmpty();
+            case DECIDED -> body.last() <= state.instances.delivered();
+        };
+    }
+
+    private boolean lacksDecision(long sequence) {
+        return sequence > state.instances.delivered()
+                && state.instances.isOpen(sequence)
+                && state.instances.find(sequence).flatMap(Instance::decidedBatch).isEmpty();
+    }
+
+    /** For an envelope that is here, a HAVE does what a FORWARD does. */
+    private boolean takesFromPool(Offer offer) {
+        Optional<RequestPool.Request> known = state.pool.findAnywhere(offer.body().digest());
+        known.ifPresent(request -> state.pool.forward(offer.holder(), request));
+        return known.isPresent();
+    }
+
+    /** Whether a recent batch holds the envelope, which its holder had not executed yet. */
+    private boolean wasExecuted(Body envelope) {
+        long executed = state.instances.executed();
+        return LongStream.rangeClosed(Math.max(envelope.first(), executed - state.settings.window()), executed)
+                .mapToObj(state::decision)
+                .flatMap(Optional::stream)
+                .anyMatch(decided -> decided.batch().digests().contains(envelope.digest()));
+    }
+}

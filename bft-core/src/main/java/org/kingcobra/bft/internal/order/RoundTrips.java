@@ -1,0 +1,113 @@
+package org.kingcobra.bft.internal.order;
+
+import org.kingcobra.bft.internal.message.Membership;
+import java.util.Optional;
+import org.kingcobra.bft.internal.message.Message;
+import java.util.function.Supplier;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+import com.google.common.collect.EvictingQueue;
+import java.util.Collections;
+
+/**
+ * PROBE and ECHO: the round trips from one replica to its peers, from which its timers follow (docs/explanation/distance.md).
+ * A round trip is the least of the latest samples, so queues do not count (Cardwell et al., BBR, ACM Queue 2016).
+ * A faulty peer chooses only its own value. This class is not thread-safe.
+ */
+public final class RoundTrips {
+    private static final int SAMPLES = 8;
+
+    /** A peer is silent once this many PROBEs in a row have no ECHO. */
+    private static final int UNANSWERED_MAX = 3;
+
+    /** A peer is far beyond this multiple of the quorum's round trip, plus a margin for noise. */
+    private static final int FAR_FACTOR = 3;
+
+    private static final int FAR_MARGINS_PER_TIMEOUT = 32;
+
+    private static final class Peer {
+        final EvictingQueue<Long> samples = EvictingQueue.create(SAMPLES);
+        long leastMicros;
+        int unanswered;
+    }
+
+    private final OrderSettings settings;
+    private final Supplier<Membership> membership;
+    private final TreeMap<Integer, Peer> peers = new TreeMap<>();
+    private long quorumMicros;
+    private long nextProbeMicros = Long.MIN_VALUE;
+
+    RoundTrips(OrderSettings settings, Supplier<Membership> membership) {
+        this.settings = settings;
+        this.membership = membership;
+    }
+
+    /** The PROBE for all peers, once an idle status period. It needs no timer, because STATUS wakes the replica that often. */
+    public Optional<Message> takeProbe(long nowMicros) {
+        if (nowMicros < nextProbeMicros) {
+            return Optional.empty();
+        }
+        nextProbeMicros = nowMicros + settings.idleStatusMicros();
+        peers.values().forEach(peer -> peer.unanswered++);
+        peers.values().removeIf(peer -> peer.unanswered > UNANSWERED_MAX);
+        rank();
+        return Optional.of(new Message.Probe(nowMicros));
+    }
+
+    /** On ECHO: take a sample. One of more than the configured leader timeout shows a pause, and no distance. */
+    void onEcho(int from, Message.Echo echo, long nowMicros) {
+        if (echo.sentMicros() <= nowMicros && echo.sentMicros() >= nowMicros - settings.leaderTimeoutMicros()) {
+            Peer peer = peers.computeIfAbsent(from, unused -> new Peer());
+            peer.samples.add(nowMicros - echo.sentMicros());
+            peer.leastMicros = Collections.min(peer.samples);
+            peer.unanswered = 0;
+            rank();
+        }
+    }
+
+    /** On a closed link: no quorum has that peer. */
+    void onUnlinked(int peer) {
+        peers.remove(peer);
+        rank();
+    }
+
+    private void rank() {
+        Membership current = membership.get();
+        quorumMicros = current.voters().stream()
+                .filter(peers::containsKey)
+                .mapToLong(this::toPeerMicros)
+                .sorted()
+                .limit(current.size().quorum() - 1L)
+                .max()
+                .orElse(0);
+    }
+
+    /** The round trip to the nearest quorum. While the correct voters answer, it is at most that to one of them. */
+    long toQuorumMicros() {
+        return quorumMicros;
+    }
+
+    /** The round trip to a peer, or to the quorum if that peer is silent. */
+    long toPeerMicros(int replicaId) {
+        Peer peer = peers.get(replicaId);
+        return peer == null ? quorumMicros : peer.leastMicros;
+    }
+
+    /** Whether PROBEs have left and no peer has answered, so that a peer's silence says nothing about that peer. */
+    boolean areUnknown() {
+        return peers.isEmpty() && nextProbeMicros != Long.MIN_VALUE;
+    }
+
+    /** Whether the peer is much farther away than a quorum. That holds for n-Q voters at most. */
+    public boolean isFar(int replicaId) {
+        return toPeerMicros(replicaId) > FAR_FACTOR * quorumMicros + settings.leaderTimeoutMicros() / FAR_MARGINS_PER_TIMEOUT;
+    }
+
+    /** The round trip to each peer that answers, in microseconds. */
+    public SortedMap<Integer, Long> byPeerMicros() {
+        SortedMap<Integer, Long> micros = new TreeMap<>();
+        peers.forEach((replicaId, peer) -> micros.put(replicaId, peer.leastMicros));
+        return micros;
+    }
+}
