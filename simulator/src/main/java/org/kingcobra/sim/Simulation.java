@@ -1,5 +1,7 @@
 package org.kingcobra.sim;
 
+import org.kingcobra.sim.scenario.Geography;
+
 import java.util.List;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.check.Observer;
@@ -29,6 +31,7 @@ public final class Simulation {
     /** The number of clock readings during the phase of faults. */
     private static final int READINGS_WHERE_TIME_IS_NEEDED = 10;
 
+    private static final int ROUND_TRIPS_PER_TIMEOUT = 3;
     private static final int ONE_IN_SIGNS_FOR_REAL = 100;
     private static final int ONE_IN_HAS_EMPTY_FOLDERS = 4;
 
@@ -59,8 +62,16 @@ public final class Simulation {
 
     /** As {@link #generate(long, int)}, for a workload of the caller's own. */
     public static Scenario generate(long seed, int replicas, Workload workload) {
+        return generate(seed, replicas, workload, Geography.NONE);
+    }
+
+    /**
+     * As {@link #generate(long, int, Workload)}, in a geography. The leader timeout is at least three round trips, and
+     * the phase of faults grows with it.
+     */
+    public static Scenario generate(long seed, int replicas, Workload workload, Geography geography) {
         RandomStream random = RandomStream.named(seed, "scenario");
-        Swarm swarm = Swarm.draw(random, replicas);
+        Swarm swarm = Swarm.draw(random, replicas, ROUND_TRIPS_PER_TIMEOUT * geography.roundTripMicrosMax());
 
         FaultPlan plan = PlanGenerator.generate(random, swarm);
         if (workload instanceof MapWorkload) {
@@ -79,7 +90,7 @@ public final class Simulation {
                         .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)))
                 .healAtMicros(swarm.healAtMicros())
                 .plan(plan)
-                .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload))
+                .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload).in(geography))
                 .build();
         if (drawn.deployment().hasEmptyFolders()) {
             drawn = drawn.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));
@@ -110,7 +121,8 @@ public final class Simulation {
                         Scenario.Formats.UPGRADE)),
                 0,
                 0,
-                random.below(ONE_IN_HAS_EMPTY_FOLDERS) == 0 && !workload.isUpgraded());
+                random.below(ONE_IN_HAS_EMPTY_FOLDERS) == 0 && !workload.isUpgraded(),
+                Geography.NONE);
     }
 
     private static ClientLoad load(RandomStream random, Swarm swarm) {

@@ -48,7 +48,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
 
     private Schedules drawn(PlantedBug bug, Optional<String> onlyWorkload) {
         int spareReplicas = bug.needsReconfiguration() ? ScheduleOptions.SPARE_REPLICAS : 0;
-        return new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), onlyWorkload, spareReplicas, 0);
+        return new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), onlyWorkload, spareReplicas, 0, "");
     }
 
     private Outcome search(PlantedBug bug, LongFunction<Scenario> candidates) throws UsageException {

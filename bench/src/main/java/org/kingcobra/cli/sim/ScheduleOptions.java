@@ -1,5 +1,8 @@
 package org.kingcobra.cli.sim;
 
+import org.kingcobra.sim.scenario.Geography;
+import org.kingcobra.sim.internal.core.CoreRun;
+
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +62,13 @@ final class ScheduleOptions {
     private int standbys;
 
     @Option(
+            names = "--geography",
+            paramLabel = "TEXT",
+            description = "the hosts' distances and rates: continent, world, thin, far-replica, rules such as"
+                    + " rtt=80,mbit=20, or drawn for each schedule (default: none)")
+    private String geography = "";
+
+    @Option(
             names = "--threads",
             paramLabel = "T",
             description = "the number of parallel runs (default: one for each processor)")
@@ -76,7 +86,18 @@ final class ScheduleOptions {
                     "invalid --replicas: expected " + REPLICAS_MIN + " to " + most + ", got " + replicas);
         }
         Set<FaultKind> kinds = faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults);
-        return new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys);
+        return new Schedules(seed, replicas, kinds, workload(workload), spareReplicas, standbys, geography());
+    }
+
+    private String geography() throws UsageException {
+        try {
+            if (!Geography.of(geography, seed, replicas).isNone() && CoreRun.WORKLOAD.equals(workload)) {
+                throw new UsageException("invalid --geography: the workload core has no network, so choose another");
+            }
+            return geography;
+        } catch (IllegalArgumentException e) {
+            throw new UsageException("invalid --geography: " + e.getMessage());
+        }
     }
 
     static Optional<String> workload(@Nullable String name) throws UsageException {

@@ -1,5 +1,7 @@
 package org.kingcobra.cli.sim;
 
+import org.kingcobra.sim.scenario.Geography;
+
 import com.google.common.collect.ImmutableSortedSet;
 import java.util.EnumSet;
 import java.util.List;
@@ -25,9 +27,10 @@ import org.kingcobra.sim.workload.Workloads;
  *     draws its kind too
  * @param spareReplicas by how many replicas the group grows and shrinks again
  * @param standbys how many standbys the group has beside its replicas
+ * @param geography a text for {@link Geography#of}. With one, the workload of the core is not drawn, as it has no network
  */
 record Schedules(
-        long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareReplicas, int standbys) {
+        long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareReplicas, int standbys, String geography) {
     /** One in this many schedules runs twice, and must produce the same trace (I14). */
     private static final int TWICE_EVERY = 256;
 
@@ -41,7 +44,7 @@ record Schedules(
     private static final int KINDS = 20;
 
     static Schedules of(long seed, int replicas) {
-        return new Schedules(seed, replicas, EnumSet.allOf(FaultKind.class), Optional.empty(), 0, 0);
+        return new Schedules(seed, replicas, EnumSet.allOf(FaultKind.class), Optional.empty(), 0, 0, "");
     }
 
     static long seed(long seed, long number) {
@@ -57,17 +60,20 @@ record Schedules(
     private Schedules ofDrawnKind(RandomStream random) {
         int further = Math.min(1 + random.below(2), GroupSize.MAX_REPLICAS - replicas);
         return switch (random.below(KINDS)) {
-            case 0 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0);
-            case 1 -> new Schedules(seed, replicas, kinds, workload, 0, further);
-            case 2 -> new Schedules(seed, replicas, kinds, workload, further, 0);
-            case 3, 4, 5, 6, 7, 8 -> new Schedules(seed, replicas, kinds, Optional.of(CoreRun.WORKLOAD), 0, 0);
+            case 0 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0, geography);
+            case 1 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
+            case 2 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);
+            case 3, 4, 5, 6, 7, 8 -> geography.isEmpty() ? new Schedules(seed, replicas, kinds, Optional.of(CoreRun.WORKLOAD), 0, 0, "") : this;
             default -> this;
         };
     }
 
     private Scenario scenarioOf(long own) {
-        Scenario drawn = workload.map(name -> Simulation.generate(own, replicas + spareReplicas + standbys, name))
-                .orElseGet(() -> Simulation.generate(own, replicas + spareReplicas + standbys));
+        int all = replicas + spareReplicas + standbys;
+        String name = workload.orElseGet(() -> Workloads.draw(RandomStream.named(own, "workload")));
+        Scenario drawn = geography.isEmpty()
+                ? Simulation.generate(own, all, name)
+                : Simulation.generate(own, all, Workloads.named(name), Geography.of(geography, own, all));
         List<Fault> wanted = drawn.plan().faults().stream()
                 .filter(fault -> kinds.contains(fault.kind()))
                 .toList();

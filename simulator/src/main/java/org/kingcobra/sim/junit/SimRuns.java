@@ -1,5 +1,7 @@
 package org.kingcobra.sim.junit;
 
+import org.kingcobra.sim.scenario.Geography;
+
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
@@ -88,7 +90,8 @@ final class SimRuns {
         CommandTally tally = new CommandTally(sim.workload().commands());
         for (int number = 0; number < test.schedules(); number++) {
             long seed = RandomStream.named(test.seed(), "schedule " + number).nextLong();
-            SimReport report = run(sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload())), tally);
+            Geography geography = Geography.of(test.geography(), seed, test.replicas());
+            SimReport report = run(sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload(), geography)), tally);
             if (!report.isClean()) {
                 throw failure(smallest(report), "schedule " + (number + 1) + " of " + test.schedules());
             }

@@ -33,6 +33,12 @@ public @interface SimTest {
     /** Replicas in the group, 4 or more. */
     int replicas() default 4;
 
+    /**
+     * The distances between the hosts and the rates of their links, such as {@code "thin"} or {@code "rtt=80,mbit=20"}.
+     * With {@code "drawn"}, each schedule has its own. See {@link org.kingcobra.sim.scenario.Geography}.
+     */
+    String geography() default "";
+
     /** A replay string from a failure. If it is set, only that schedule runs. */
     String replay() default "";
 }

@@ -34,6 +34,7 @@ public final class Scenario {
     private static final String EMPTY = "EMPTY";
     private static final String SPARE = "spare";
     private static final String STANDBYS = "standbys";
+    private static final String GEOGRAPHY = "@";
     private static final int PART_COUNT = 9;
     private static final int SETTING_COUNT = 8;
     private static final int LOAD_COUNT = 4;
@@ -161,6 +162,11 @@ public final class Scenario {
         return toBuilder().load(other).build();
     }
 
+    /** The same scenario with its hosts in this geography. */
+    public Scenario in(Geography other) {
+        return with(deployment.in(other));
+    }
+
     /** The same scenario with the workload of this name. */
     public Scenario withWorkload(String other) {
         return toBuilder().workload(other).build();
@@ -228,6 +234,9 @@ public final class Scenario {
         }
         if (deployment.formats() != Deployment.PLAIN.formats()) {
             words.add(deployment.formats().name());
+        }
+        if (!deployment.geography().isNone()) {
+            words.add(GEOGRAPHY + deployment.geography());
         }
         return Joiner.on('.').join(words);
     }
@@ -320,6 +329,8 @@ public final class Scenario {
                 deployment = deployment.withSpareReplicas(number(word.substring(SPARE.length()), "spare replicas"));
             } else if (word.startsWith(STANDBYS)) {
                 deployment = deployment.withStandbys(number(word.substring(STANDBYS.length()), "standbys"));
+            } else if (word.startsWith(GEOGRAPHY)) {
+                deployment = deployment.in(Geography.parse(word.substring(GEOGRAPHY.length())));
             } else if (word.equals(EMPTY)) {
                 deployment = deployment.withEmptyFolders();
             } else if (word.startsWith(CLOCK)) {
@@ -500,6 +511,7 @@ public final class Scenario {
      * @param standbys how many of the last replicas are standbys of the genesis
      * @param hasEmptyFolders whether the replicas begin as on the network, and ask each other whether a boot is the
      *     first. It has no effect in a group with spare replicas or standbys
+     * @param geography the distances between the hosts, and the rates of their links
      */
     public record Deployment(
             Durability durability,
@@ -508,10 +520,11 @@ public final class Scenario {
             Formats formats,
             int spareReplicas,
             int standbys,
-            boolean hasEmptyFolders) {
+            boolean hasEmptyFolders,
+            Geography geography) {
         /** The simplest deployment: durable votes, simulated signatures and no clock readings. */
         public static final Deployment PLAIN =
-                new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT2, 0, 0, false);
+                new Deployment(Durability.DURABLE, 0, false, Formats.FORMAT2, 0, 0, false, Geography.NONE);
 
         private static final long CLOCK_LEAST_MICROS = 1_000;
 
@@ -529,30 +542,36 @@ public final class Scenario {
         }
 
         public Deployment with(Durability other) {
-            return new Deployment(other, clockMicros, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders);
+            return new Deployment(other, clockMicros, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders, geography);
         }
 
         /** The same deployment with this period of clock readings: 0 for none, or at least 1,000 microseconds. */
         public Deployment withClockMicros(long other) {
-            return new Deployment(durability, other, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders);
+            return new Deployment(durability, other, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders, geography);
         }
 
         public Deployment with(Formats other) {
             return new Deployment(
-                    durability, clockMicros, signsForReal, other, spareReplicas, standbys, hasEmptyFolders);
+                    durability, clockMicros, signsForReal, other, spareReplicas, standbys, hasEmptyFolders, geography);
         }
 
         public Deployment withSpareReplicas(int other) {
-            return new Deployment(durability, clockMicros, signsForReal, formats, other, standbys, hasEmptyFolders);
+            return new Deployment(durability, clockMicros, signsForReal, formats, other, standbys, hasEmptyFolders, geography);
         }
 
         public Deployment withStandbys(int other) {
             return new Deployment(
-                    durability, clockMicros, signsForReal, formats, spareReplicas, other, hasEmptyFolders);
+                    durability, clockMicros, signsForReal, formats, spareReplicas, other, hasEmptyFolders, geography);
+        }
+
+        /** The same deployment with its hosts in this geography. */
+        public Deployment in(Geography other) {
+            return new Deployment(
+                    durability, clockMicros, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders, other);
         }
 
         public Deployment withEmptyFolders() {
-            return new Deployment(durability, clockMicros, signsForReal, formats, spareReplicas, standbys, true);
+            return new Deployment(durability, clockMicros, signsForReal, formats, spareReplicas, standbys, true, geography);
         }
 
         /** Whether the replicas ask each other if a boot is the first: see {@link #hasEmptyFolders}. */
@@ -567,7 +586,7 @@ public final class Scenario {
 
         /** The same deployment with Ed25519 instead of simulated signatures. */
         public Deployment signingForReal() {
-            return new Deployment(durability, clockMicros, true, formats, spareReplicas, standbys, hasEmptyFolders);
+            return new Deployment(durability, clockMicros, true, formats, spareReplicas, standbys, hasEmptyFolders, geography);
         }
 
         /** Whether a crash costs a replica its votes. */

@@ -15,7 +15,7 @@ import org.kingcobra.sim.random.RandomStream;
 class FaultPlanProperties {
     private static FaultPlan plan(long seed, int replicas) {
         RandomStream random = RandomStream.named(seed, "plan");
-        return PlanGenerator.generate(random, Swarm.draw(random, replicas));
+        return PlanGenerator.generate(random, Swarm.draw(random, replicas, 0));
     }
 
     @Property

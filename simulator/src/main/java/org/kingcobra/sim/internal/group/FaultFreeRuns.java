@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import java.util.function.LongSupplier;
+
 import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -26,7 +28,7 @@ public final class FaultFreeRuns {
     private FaultFreeRuns() {}
 
     /** The time until the first fault. An operator restarts replicas, and empty folders start at different times, so those runs have none. */
-    static FaultFreePeriod period(Scenario scenario, Workload workload) {
+    static FaultFreePeriod period(Scenario scenario, Workload workload, LongSupplier transitMicros) {
         if (scenario.deployment().reconfigures() || scenario.deployment().hasEmptyFolders() || workload.isUpgraded()) {
             return FaultFreePeriod.NONE;
         }
@@ -42,7 +44,7 @@ public final class FaultFreeRuns {
             }
         }
         return new FaultFreePeriod(
-                untilMicros, worst.delayLeastMicros() + MEANS * worst.delayMeanMicros(), CostModel.STEP_NANOS);
+                untilMicros, worst.delayLeastMicros() + MEANS * worst.delayMeanMicros(), CostModel.STEP_NANOS, transitMicros);
     }
 
     /** A burst of delays is a fault, and the usual delays of a run are none. */
@@ -76,7 +78,7 @@ public final class FaultFreeRuns {
                         load.instances()))
                 .healAtMicros(drawn.healAtMicros())
                 .plan(new FaultPlan(faults))
-                .deployment(Deployment.PLAIN.with(deployment.durability()).withClockMicros(deployment.clockMicros()))
+                .deployment(Deployment.PLAIN.with(deployment.durability()).withClockMicros(deployment.clockMicros()).in(deployment.geography()))
                 .build();
     }
 }

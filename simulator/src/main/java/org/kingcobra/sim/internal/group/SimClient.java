@@ -69,7 +69,7 @@ final class SimClient {
     private static final int ONE_IN_RESTARTS = 3;
 
     private static final int ENVELOPE_OPERATIONS_MAX = 1_024;
-    private static final int ENVELOPE_BYTES_MAX = 256 << 10;
+    static final int ENVELOPE_BYTES_MAX = 256 << 10;
 
     /** A deadline beyond the end of any run. An operation that is unanswered at the end is a violation. */
     private static final long NEVER_MICROS = Long.MAX_VALUE / 4;

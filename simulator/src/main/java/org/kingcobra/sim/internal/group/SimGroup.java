@@ -50,6 +50,7 @@ final class SimGroup {
 
     private final EventQueue queue = new EventQueue();
     private final SimNetwork<SimMessage> network;
+    private final SimConnections connections;
     private final long seed;
     private final Shape shape;
     private final Session session;
@@ -77,6 +78,10 @@ final class SimGroup {
         rogueCommands = new RogueCommands(this);
         log.observe(rogueCommands);
         network = new SimNetwork<>(queue, RandomStream.named(seed, "network"), SimMessage.corruption(shape.settings()));
+        connections = new SimConnections(queue, shape.deployment().geography(), shape.replicas());
+        if (!shape.deployment().geography().isNone()) {
+            network.setCarrier(connections);
+        }
         network.watch(log::passed);
         network.setDepartures(from -> isReplica(from) ? replicas.get(from).spentMicros() : 0);
         boots = shape.deployment().pollsBoots() ? Optional.of(new GroupBoots(this)) : Optional.empty();
@@ -239,6 +244,10 @@ final class SimGroup {
         return network;
     }
 
+    SimConnections connections() {
+        return connections;
+    }
+
     SimReplica replica(int replicaId) {
         return replicas.get(replicaId);
     }
@@ -297,6 +306,7 @@ final class SimGroup {
     void crash(int replicaId) {
         if (!replicas.get(replicaId).isCrashed()) {
             boots.ifPresent(polled -> polled.crashed(replicaId));
+            connections.close(replicaId);
         }
         endReplica(replicaId, shape.deployment().forgets());
     }

@@ -62,6 +62,10 @@ final class SimReplica {
     /** Small, so that every state has several chunks. */
     private static final TransferSettings TRANSFER = new TransferSettings(256, 100_000, 4);
 
+    /** The same chunks, with the timeout and the window of production. */
+    private static final TransferSettings DISTANT_TRANSFER = new TransferSettings(
+            TRANSFER.chunkBytes(), TransferSettings.DEFAULT.answerMicros(), TransferSettings.DEFAULT.chunksInFlight());
+
     /** The destination of its messages to replicas: the network, or the router of a twin. */
     @FunctionalInterface
     interface Outbox {
@@ -120,7 +124,7 @@ final class SimReplica {
         return new ReplicaConfig(
                 replica,
                 group.settings(),
-                TRANSFER,
+                group.deployment().geography().isNone() ? TRANSFER : DISTANT_TRANSFER,
                 () -> group.newHost(mounts),
                 host -> new ObservedValidation(
                         new BatchValidation(group.identities().envelopes(), host)));

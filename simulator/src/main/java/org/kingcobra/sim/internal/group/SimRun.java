@@ -1,5 +1,8 @@
 package org.kingcobra.sim.internal.group;
 
+import org.kingcobra.sim.scenario.Geography;
+import org.kingcobra.sim.internal.check.FaultFreePeriod;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +27,9 @@ public final class SimRun {
 
     private static final long CONVERGED_EVERY_MICROS = 20_000;
 
+    /** Five one-way delays for a write, one to forward it, and two to fetch its batch. */
+    private static final int ROUND_TRIPS_PER_OPERATION = 4;
+
     private static final int GROUPS_WITH_ACCIDENTS = 2;
 
     private final Scenario scenario;
@@ -40,7 +46,12 @@ public final class SimRun {
                 scenario.seed(),
                 new SimGroup.Shape(
                         scenario.replicas(), workload.sized(size), pace, scenario.settings(), scenario.deployment()));
-        this.checks = new RunChecks(group, FaultFreeRuns.period(scenario, workload));
+        FaultFreePeriod calm = FaultFreeRuns.period(scenario, workload, group.connections()::transitMicrosMax);
+        this.checks = new RunChecks(group, calm);
+        if (!scenario.deployment().geography().isNone()) {
+            group.observe(new TrafficBound(
+                    scenario.replicas(), scenario.settings().window(), calm.untilMicros(), group::violate));
+        }
         this.injector = new FaultInjector(group, scenario.beyondBudget());
     }
 
@@ -105,7 +116,19 @@ public final class SimRun {
     private long deadlineMicros() {
         long timeouts = scenario.firstSize().f() + 3L;
         return scenario.healAtMicros()
-                + timeouts * TIMEOUT_FACTOR_MAX * scenario.settings().leaderTimeoutMicros();
+                + timeouts * TIMEOUT_FACTOR_MAX * scenario.settings().leaderTimeoutMicros()
+                + travelMicros();
+    }
+
+    /**
+     * The time that a geography adds. All operations may be left, and may be ordered one by one in full envelopes. Each
+     * envelope may cross the slowest link once for each replica on its way from the client, and as often from the leader.
+     */
+    private long travelMicros() {
+        Geography geography = scenario.deployment().geography();
+        long operations = 1 + (long) scenario.load().clients() * scenario.load().operationsPerClient();
+        return operations * (ROUND_TRIPS_PER_OPERATION * geography.roundTripMicrosMax()
+                + geography.transferMicrosMax(2L * scenario.replicas() * SimClient.ENVELOPE_BYTES_MAX));
     }
 
     /** I9 for the authority: each step has as long as a client's operation. Returns the deadline after the last. */

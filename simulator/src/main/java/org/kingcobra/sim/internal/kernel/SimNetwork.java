@@ -48,6 +48,20 @@ public final class SimNetwork<M> {
         void passes(int from, int to, M message);
     }
 
+    /**
+     * The way of one message.
+     *
+     * @param departureMicros the time until it leaves its sender
+     * @param delayMicros the delay that the link policy has drawn for it
+     */
+    public record Trip(int from, int to, long departureMicros, long delayMicros) {}
+
+    /** Decides when a message arrives. */
+    @FunctionalInterface
+    public interface Carrier<M> {
+        void carry(Trip trip, M message, Runnable arrival);
+    }
+
     /** The tap that passes everything on. */
     private final class Untapped implements Tap<M> {
         private final int node;
@@ -75,7 +89,6 @@ public final class SimNetwork<M> {
         }
     }
 
-    private final EventQueue queue;
     private final RandomStream random;
     private final List<Receiver<M>> receivers = new ArrayList<>();
     private final List<Tap<M>> taps = new ArrayList<>();
@@ -86,12 +99,13 @@ public final class SimNetwork<M> {
     private IntToLongFunction departureMicros = from -> 0;
     private LinkPolicy policy = LinkPolicy.RELIABLE;
     private Reachability reachability = (from, to) -> true;
+    private Carrier<M> carrier;
     private long lost;
     private long duplicated;
     private long corrupted;
 
     public SimNetwork(EventQueue queue, RandomStream random, Corruption<M> corruption) {
-        this.queue = queue;
+        this.carrier = (trip, message, arrival) -> queue.after(trip.departureMicros() + trip.delayMicros(), arrival);
         this.random = random;
         this.corruption = corruption;
     }
@@ -124,6 +138,10 @@ public final class SimNetwork<M> {
     /** Whether no partition lies between two nodes, in this direction. */
     public boolean reaches(int from, int to) {
         return reachability.reaches(from, to);
+    }
+
+    public void setCarrier(Carrier<M> newCarrier) {
+        carrier = newCarrier;
     }
 
     public void setPolicy(LinkPolicy newPolicy) {
@@ -190,23 +208,22 @@ public final class SimNetwork<M> {
     }
 
     private void deliver(int from, int to, M message) {
-        long delayMicros = departureMicros.applyAsLong(from)
-                + policy.delayLeastMicros()
-                + random.exponential(policy.delayMeanMicros());
+        long delayMicros = policy.delayLeastMicros() + random.exponential(policy.delayMeanMicros());
+        Trip trip = new Trip(from, to, departureMicros.applyAsLong(from), delayMicros);
         if (drawsChance(policy.corruptionPpm())) {
             corrupted++;
             damaged.add(new Link(from, to));
             corruption.corrupt(message, random).ifPresent(changed -> {
                 wire.passes(from, to, changed);
-                arrive(from, to, changed, delayMicros);
+                arrive(trip, changed);
             });
         } else {
-            arrive(from, to, message, delayMicros);
+            arrive(trip, message);
         }
     }
 
-    private void arrive(int from, int to, M message, long delayMicros) {
-        queue.after(delayMicros, () -> taps.get(to).receive(from, message));
+    private void arrive(Trip trip, M message) {
+        carrier.carry(trip, message, () -> taps.get(trip.to()).receive(trip.from(), message));
     }
 
     /** Brings a message to a node, past links and its tap. */

@@ -49,9 +49,10 @@ public record Swarm(
         enabled = ImmutableSortedSet.copyOf(enabled);
     }
 
-    public static Swarm draw(RandomStream random, int replicas) {
+    /** Draws the parameters, with a leader timeout of at least this time. */
+    public static Swarm draw(RandomStream random, int replicas, long timeoutMicrosMin) {
         int clients = random.pick(List.of(1, 2, 4, 4, 5));
-        OrderSettings settings = settings(random);
+        OrderSettings settings = settings(random, timeoutMicrosMin);
         long healAtMicros = (4 + random.below(16)) * settings.leaderTimeoutMicros();
         return new Swarm(
                 replicas,
@@ -82,10 +83,10 @@ public record Swarm(
         return enabled;
     }
 
-    private static OrderSettings settings(RandomStream random) {
+    private static OrderSettings settings(RandomStream random, long timeoutMicrosMin) {
         int window = random.pick(List.of(1, 2, 4, 8));
         int interval = window * random.pick(List.of(1, 2)) + random.below(3);
-        long leaderTimeoutMicros = random.pick(List.of(250_000L, 500_000L, 1_000_000L, 2_000_000L));
+        long leaderTimeoutMicros = Math.max(timeoutMicrosMin, random.pick(List.of(250_000L, 500_000L, 1_000_000L, 2_000_000L)));
         return OrderSettings.DEFAULT
                 .withWindow(window, interval)
                 .withBatchesUpTo(random.pick(List.of(1, 2, 8, 64)), random.pick(BATCH_BYTES_MAX))

@@ -1,0 +1,51 @@
+package org.kingcobra.sim.internal.group;
+
+import com.google.common.math.LongMath;
+import com.google.protobuf.ByteString;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
+
+import org.kingcobra.bft.internal.wire.Lane;
+
+/** How the real transport would send a message: on which connection, and in how many bytes. */
+final class SimFrames {
+    /** The header of a frame, and the header and tag of its TLS record. */
+    private static final int FRAME_OVERHEAD_BYTES = 5 + 22;
+
+    private static final int SEGMENT_BYTES = 1_448;
+    private static final int SEGMENT_OVERHEAD_BYTES = 52;
+
+    /** The numbers in a read or in its answer, which {@link SimMessage#bytes} leaves out. */
+    private static final int READ_FIELDS_BYTES = 16;
+
+    /** A broadcast is encoded once. */
+    private @Nullable SimMessage latest;
+
+    private int latestBytes;
+
+    /** The connection between two replicas that carries a message. A client has only one to each replica. */
+    Lane lane(SimMessage message) {
+        return message instanceof SimMessage.Transfer ? Lane.STATE_LANE : Lane.ORDER_LANE;
+    }
+
+    /** The size of the frame's payload. */
+    int encodedBytes(SimMessage message) {
+        if (message != latest) {
+            latest = message;
+            latestBytes = message.bytes().size();
+            if (message instanceof SimMessage.ReadAnswer read) {
+                latestBytes += READ_FIELDS_BYTES + read.answer().result().map(ByteString::size).orElse(0);
+            } else if (message instanceof SimMessage.Read) {
+                latestBytes += READ_FIELDS_BYTES;
+            }
+        }
+        return latestBytes;
+    }
+
+    /** The size with the headers of TLS, TCP and IP. */
+    long wireBytes(SimMessage message) {
+        long bytes = (long) FRAME_OVERHEAD_BYTES + encodedBytes(message);
+        return bytes + SEGMENT_OVERHEAD_BYTES * LongMath.divide(bytes, SEGMENT_BYTES, RoundingMode.UP);
+    }
+}

@@ -1,0 +1,57 @@
+package org.kingcobra.sim.internal.workload;
+
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Workload;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.sim.random.RandomStream;
+import java.util.Optional;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Reply;
+
+/** A few commands of 256 KiB from each client, which fill a thin link. Each is answered with its size. It is never drawn. */
+public final class BulkWorkload extends SingleServiceWorkload {
+    private static final int COMMAND_BYTES = 256 << 10;
+    private static final int OPERATIONS_MAX = 4;
+
+    public BulkWorkload() {
+        this(Size.USUAL);
+    }
+
+    private BulkWorkload(Size size) {
+        super("bulk", 0, size);
+    }
+
+    @Override
+    public boolean isHeavy() {
+        return true;
+    }
+
+    @Override
+    public Workload sized(Size other) {
+        return new BulkWorkload(other);
+    }
+
+    @Override
+    Mount mount() {
+        return new Mount(TextOperations.TAG, "bulk", state -> (command, context) -> reply(command));
+    }
+
+    @Override
+    Actor actor(int client, RandomStream random) {
+        RequestedOperation operation = TextOperations.operation("x".repeat(COMMAND_BYTES));
+        Size few = new Size(size().clients(), Math.min(size().operations(), OPERATIONS_MAX), 1);
+        return new Actor.Script(few, random, number -> operation);
+    }
+
+    @Override
+    Model model() {
+        return (service, command) -> Optional.of(reply(command));
+    }
+
+    private static Reply reply(Ordered command) {
+        return Reply.done(Integer.toString(command.payload().size()));
+    }
+}
