@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
+import java.util.function.LongSupplier;
+
 import com.google.common.primitives.Longs;
 import java.util.OptionalLong;
 
@@ -20,7 +22,7 @@ final class LeaderTimeout {
     private static final int STRETCH_MAX = 4;
 
     private final OrderSettings settings;
-    private final RoundTrips roundTrips;
+    private final LongSupplier roundTripMicros;
     private int doublings;
     /** The time when the regency began, or the timeout was last halved. */
     private long sinceMicros;
@@ -28,8 +30,9 @@ final class LeaderTimeout {
     /** The time when the timeout was last doubled or halved. */
     private long changedMicros;
 
-    LeaderTimeout(OrderSettings settings, RoundTrips roundTrips) {
-        this.roundTrips = roundTrips;
+    /** @param roundTripMicros supplies the round trip to a quorum */
+    LeaderTimeout(OrderSettings settings, LongSupplier roundTripMicros) {
+        this.roundTripMicros = roundTripMicros;
         this.settings = settings;
     }
 
@@ -72,7 +75,7 @@ final class LeaderTimeout {
     /** The configured timeout, or more if the quorum is far away. */
     long undoubledMicros() {
         long leastMicros = settings.leaderTimeoutMicros();
-        return Longs.constrainToRange(ROUND_TRIPS * roundTrips.toQuorumMicros(), leastMicros, STRETCH_MAX * leastMicros);
+        return Longs.constrainToRange(ROUND_TRIPS * roundTripMicros.getAsLong(), leastMicros, STRETCH_MAX * leastMicros);
     }
 
     /** The time at which the leader is suspected, given the start of the oldest wait. */

@@ -58,7 +58,7 @@ public final class OrderingReplica {
     /** Starts from the checkpoint and the log records of an incarnation. */
     public OrderingReplica(Replica replica, OrderSettings settings, Validation validation, Incarnation incarnation) {
         state = new OrderState(replica, settings, validation, incarnation);
-        timeout = new LeaderTimeout(settings, state.roundTrips);
+        timeout = new LeaderTimeout(settings, state.roundTrips::toQuorumMicros);
         offering = new Offering(state);
         pulling = new Pulling(state, timeout);
         freshness = new TimeFreshness(timeout::timeoutMicros);

@@ -203,7 +203,9 @@ public final class ReplicaNode {
     public void linked(int peer, long atMicros) {
         nowMicros = clock.at(atMicros);
         linkChanged(peer, new Event.Linked(peer));
-        perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
+        if (!barrier.isStuck()) {
+perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
+}
     }
 
     /** The link to a peer has closed. If the peer leads, this replica suspects it at once. */
@@ -490,7 +492,9 @@ public final class ReplicaNode {
             performAll(barrier.offer(order.step(next, nowMicros)));
         }
         reconfiguring.follow();
-        order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
+        if (!barrier.isStuck()) {
+order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
+}
         reconfiguring.endorse(executor, nowMicros);
         if (!isReplaying()) {
             announcing.announce(executor, nowMicros);

@@ -61,28 +61,27 @@ class CatchingUpTest {
         for (long sequence = 6; sequence <= 10; sequence++) {
             node.decides(sequence, TestReplica.batch("of " + sequence));
         }
-        List<String> two = List.of("Decided >3", "Decided >3");
+        List<String> two = List.of("Decided >3", "Decided >3", "Have >3");
         assertEquals(two, sent(node.receive(3, status(0, true, 0, 0, 0))));
         assertEquals(5, sent(node.receive(2, status(0, true, 0, 5, 0))).size());
         assertEquals(List.of("Decided >0"), sent(node.receive(0, status(0, true, 0, 9, 0))));
     }
 
     @Test
-    void aStalledPeerGetsNewDecisionsBeforeRepeatedOnes() {
+    void eachPartOfTheDecisionsNamesTheNextOne() {
         TestReplica node = TestReplica.of(1);
         for (long sequence = 1; sequence <= 5; sequence++) {
             node.decides(sequence, TestReplica.batch("of " + sequence + " which is long: " + "x".repeat(30)));
         }
-        assertEquals(List.of(1L, 2L), givenAt(node, 0));
-        assertEquals(List.of(3L, 4L), givenAt(node, 60));
-        assertEquals(List.of(5L), givenAt(node, 120));
-        assertEquals(List.of(), givenAt(node, 180));
-        assertEquals(List.of(1L, 2L), givenAt(node, 240));
-    }
-
-    private static List<Long> givenAt(TestReplica node, long now) {
-        node.now = now;
-        return given(node.receive(3, status(0, true, 0, 0, 0)));
+        List<Effect> answer = node.receive(3, status(0, true, 0, 0, 0));
+        assertEquals(List.of(1L, 2L), given(answer));
+        for (List<Long> part : List.of(List.of(3L, 4L), List.of(5L))) {
+            Message.Have next = (Message.Have) ((Effect.Send) answer.get(answer.size() - 1)).message();
+            node.now += 60;
+            answer = node.receive(3, new Message.Want(next.body()));
+            assertEquals(part, given(answer));
+        }
+        assertEquals(List.of("Decided >3"), sent(answer));
     }
 
     private static List<Long> given(List<Effect> effects) {

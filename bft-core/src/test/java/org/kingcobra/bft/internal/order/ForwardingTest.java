@@ -65,6 +65,8 @@ class ForwardingTest {
                     && send.message() instanceof Message.Forward forward
                     && forward.envelope().byteAt(0) == '1') {
                 forwardsMillis.add(follower.now / 1_000);
+            } else if (effect instanceof Effect.Send send && send.message() instanceof Message.Have have) {
+                watch(follower.receive(send.to(), new Message.Want(have.body())));
             } else if (effect instanceof Effect.Broadcast all && all.message() instanceof Message.Suspect) {
                 suspicionsMillis.add(follower.now / 1_000);
             }

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
+import org.kingcobra.bft.internal.message.Body;
+
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -56,6 +58,7 @@ class MessageCodecTest {
                 new Message.Status(1, 2, true, 3, 4, 5, 6),
                 new Message.Ping(7),
                 new Message.Pong(),
+ new Message.Probe(-7), new Message.Echo(7), new Message.Have(Body.decisions(2, 3), 100), new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, TestReplica.ONE.digest())),
                 new Message.Suspect(1, 2),
                 new Message.Forward(ByteString.copyFromUtf8("envelope")),
                 new Message.FetchBatch(7, ONE.digest()),

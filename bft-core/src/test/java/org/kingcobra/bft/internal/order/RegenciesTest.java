@@ -122,7 +122,7 @@ class RegenciesTest {
 
     @Test
     void timeoutDoublesUpToALimit() {
-        LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
+        LeaderTimeout timeout = new LeaderTimeout(SETTINGS, () -> 0);
         timeout.reset(50);
         assertEquals(1_050, timeout.startByMicros());
         assertEquals(1_070, timeout.suspectAtMicros(70));
@@ -147,7 +147,7 @@ class RegenciesTest {
 
     @Test
     void timeoutHalvesIfHalfSufficesAndNoOldRequestIsPending() {
-        LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
+        LeaderTimeout timeout = new LeaderTimeout(SETTINGS, () -> 0);
         timeout.reset(50);
         timeout.backOff(0);
         timeout.backOff(0);
@@ -169,7 +169,7 @@ class RegenciesTest {
      */
     @Test
     void aNeededTimeoutIsStillHalvedNowAndThen() {
-        LeaderTimeout timeout = new LeaderTimeout(SETTINGS);
+        LeaderTimeout timeout = new LeaderTimeout(SETTINGS, () -> 0);
         timeout.reset(50);
         timeout.backOff(50);
         timeout.recover(OptionalLong.of(14_000), 50 + 15_999);

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import org.kingcobra.bft.internal.message.MessageCodec;
+
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import org.kingcobra.sim.internal.kernel.SimMessage;
@@ -26,7 +28,9 @@ final class SimFrames {
 
     /** The connection between two replicas that carries a message. A client has only one to each replica. */
     Lane lane(SimMessage message) {
-        return message instanceof SimMessage.Transfer ? Lane.STATE_LANE : Lane.ORDER_LANE;
+        boolean isBulk = message instanceof SimMessage.Transfer
+                || (message instanceof SimMessage.Ordering && MessageCodec.isBulk(message.bytes()));
+        return isBulk ? Lane.BULK_LANE : Lane.ORDER_LANE;
     }
 
     /** The size of the frame's payload. */
