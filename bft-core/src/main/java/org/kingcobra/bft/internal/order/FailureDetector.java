@@ -183,7 +183,9 @@ final class FailureDetector {
         boolean isAbsent = state.regencies.installed() > 0
                 && !state.regencies.isSynced()
                 && (peer(state.regencies.leader()).isUnlinked || isIncomingLeaderFar());
-        if (!isAbsent && !state.regencies.isPassingOver()) {
+        // A far leader cannot tell why its turn is passed over. Its followers count a replacement.
+        boolean isOwnUnusedTurn = state.leads() && state.regencies.installed() > 0 && state.instances.executed() <= state.regencies.lastChosen();
+        if (!isAbsent && !isOwnUnusedTurn && !state.regencies.isPassingOver()) {
             term.blame();
         }
     }

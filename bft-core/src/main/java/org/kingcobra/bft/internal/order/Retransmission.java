@@ -37,6 +37,7 @@ final class Retransmission {
     private final TreeSet<Integer> laggards = new TreeSet<>();
 
     private long statusTimerMicros;
+    private long startedMicros;
     private long executedAtLastStatus;
     /** The executed sequence in the last STATUS that was sent, for whichever reason. */
     private long announced;
@@ -76,6 +77,7 @@ final class Retransmission {
 
     /** On the start of a regency: fetch every certified batch that is missing. The old leader may have sent it to some only. */
     void onRegencyStarted() {
+        startedMicros = state.nowMicros;
         fetchMissing(true);
     }
 
@@ -250,7 +252,7 @@ final class Retransmission {
         }
         boolean lacksSync = status.regency() < regencies.installed()
                 || (status.regency() == regencies.installed() && !status.synced());
-        if (lacksSync) {
+        if (lacksSync && state.nowMicros - startedMicros >= travelMicros(from)) {
             regencies.sync().filter(sync -> maySend(from, sync)).ifPresent(sync -> state.send(from, sync));
         }
         if (!regencies.isSynced() && from == regencies.leader()) {
@@ -272,8 +274,12 @@ final class Retransmission {
 
     /** Whether this replica voted so long ago that the peer should have reported the batch as executed. */
     private boolean isLate(Instance instance, int peer, long marginMicros) {
-        long roundTripMicros = Math.max(state.roundTrips.toPeerMicros(peer), state.roundTrips.toQuorumMicros());
-        return state.nowMicros - instance.votedMicros() >= Math.max(marginMicros, ROUND_TRIPS_TO_EXECUTE * roundTripMicros);
+        return state.nowMicros - instance.votedMicros() >= Math.max(marginMicros, travelMicros(peer));
+    }
+
+    /** The time until a peer's STATUS shows the effect of a message. A peer that stretches it only delays its own repeats. */
+    private long travelMicros(int peer) {
+        return ROUND_TRIPS_TO_EXECUTE * Math.max(state.roundTrips.toPeerMicros(peer), state.roundTrips.toQuorumMicros());
     }
 
     /** The leader offers its proposal again. The others relay its vote alone, which exposes an equivocating leader. */
