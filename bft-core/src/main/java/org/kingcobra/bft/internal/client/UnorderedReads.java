@@ -112,7 +112,10 @@ final class UnorderedReads<C> {
         if (next == FastRead.Next.DONE || next == FastRead.Next.FALL_BACK) {
             finish(read);
         } else if (next == FastRead.Next.ASK_AGAIN && read.answers.minimum() != read.sentMinimum) {
- send(read, read.answers::willAnswerAgain);
+ // A replica with too many pending reads drops its second answer. So an extra try follows after a round trip.
+            read.triesLeft += read.sentMinimum == 0 ? 1 : 0;
+            read.wakeMicros = Math.min(read.wakeMicros, nowMicros + Math.max(nowMicros - read.askedMicros, tryMicros / GRACE_DIVISOR));
+            send(read, read.answers::willAnswerAgain);
         } else if (next == FastRead.Next.WAIT
                 && size.n() - read.answers.behind().size() >= size.quorum()) {
             read.triesLeft = 0;
@@ -137,6 +140,7 @@ final class UnorderedReads<C> {
 
     private void tryAgain(Open read, long nowMicros) {
         if (read.triesLeft == 0) {
+ tryMicros = read.answers.hasQuorum() ? tryMicros : Math.min(2 * tryMicros, STRETCH_MAX * leastTryMicros);
             finish(read);
         } else {
             read.triesLeft--;

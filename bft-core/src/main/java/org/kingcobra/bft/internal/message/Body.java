@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.message;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Names a message that holds envelopes, in a HAVE or a WANT (rule 8).
+ * Names a message that holds envelopes, in a HAVE or a WANT (rule 24).
  *
  * @param first its first sequence; for an envelope, the next sequence that its holder will execute
  * @param last its last sequence

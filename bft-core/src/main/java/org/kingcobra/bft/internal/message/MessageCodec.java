@@ -105,8 +105,11 @@ public final class MessageCodec {
 
     /** Whether an encoded message takes the second connection to its peer, so that votes overtake it. Decisions come in bursts. */
     public static boolean isBulk(ByteString message) {
-        return message.size() > URGENT_BYTES_MAX
-                || (!message.isEmpty() && WireFormat.getTagFieldNumber(message.byteAt(0)) == OrderMessage.DECIDED_FIELD_NUMBER);
+        return switch (message.isEmpty() ? 0 : WireFormat.getTagFieldNumber(message.byteAt(0))) {
+            case OrderMessage.DECIDED_FIELD_NUMBER -> true;
+            case OrderMessage.PROPOSE_FIELD_NUMBER, OrderMessage.FOUND_BATCH_FIELD_NUMBER, OrderMessage.FORWARD_FIELD_NUMBER -> message.size() > URGENT_BYTES_MAX;
+            default -> false;
+        };
     }
 
     private static BodyProto.Builder bodyProto(Body body) {

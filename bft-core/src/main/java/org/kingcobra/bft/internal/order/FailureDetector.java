@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
+import org.kingcobra.bft.internal.message.Slot;
+import java.util.ArrayList;
+
 import com.google.common.math.LongMath;
 import java.util.Arrays;
 import java.util.List;
@@ -64,6 +67,9 @@ final class FailureDetector {
     private long repeatMicros = Long.MIN_VALUE;
     private boolean wasLeaderLate;
 
+    /** Those of the last n regencies that were installed here and have not started. */
+    private final List<Slot> unstarted = new ArrayList<>();
+
     /** Whether a client has retried at this replica since {@link #quietSinceMicros}. */
     private boolean isPrompted;
 
@@ -78,6 +84,13 @@ final class FailureDetector {
     void onRegency() {
         if (wasLeaderLate && !state.regencies.isSynced()) {
             timeout.backOff(state.nowMicros);
+        }
+        Slot current = state.slot(0);
+        unstarted.removeIf(earlier -> earlier.equals(current)
+                || earlier.membership() != current.membership()
+                || earlier.regency() <= current.regency() - state.membership.size().n());
+        if (!state.regencies.isSynced()) {
+            unstarted.add(current);
         }
         wasLeaderLate = false;
         repeatMicros = Long.MIN_VALUE;
@@ -339,9 +352,9 @@ final class FailureDetector {
                 : NEVER;
     }
 
-    /** A far leader would slow the near replicas, which are a quorum without it. A term that has begun is served. */
+    /** A far leader would slow the near replicas, which are a quorum without it. At most f of n turns are passed over. */
     private boolean isIncomingLeaderFar() {
-        return !state.regencies.isSynced() && state.roundTrips.isFar(state.regencies.leader());
+        return !state.regencies.isSynced() && unstarted.size() <= state.membership.size().f() && state.roundTrips.isFar(state.regencies.leader());
     }
 
     /** A faulty leader gains nothing by stretching this, because it could also answer each PING. */

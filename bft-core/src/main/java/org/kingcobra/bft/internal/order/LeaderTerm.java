@@ -64,7 +64,7 @@ final class LeaderTerm {
     private void begin() {
         if (endMicros == NEVER && state.membership.size().f() > 0) {
             endMicros = state.nowMicros + Math.max(state.settings.termMicros(), timeout.timeoutMicros());
-            graceMicros = timeout.timeoutMicros() / 2;
+            graceMicros = timeout.changeMicros() / 2;
         }
     }
 

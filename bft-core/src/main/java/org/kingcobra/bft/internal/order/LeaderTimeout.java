@@ -18,6 +18,8 @@ final class LeaderTimeout {
     /** A large envelope may be awaited, forwarded and fetched before its round, on connections that start slowly. */
     private static final int ROUND_TRIPS = 24;
 
+    private static final int ROUND_TRIPS_PER_CHANGE = 5;
+
     /** Distance stretches the configured timeout by this factor at most. */
     private static final int STRETCH_MAX = 4;
 
@@ -69,13 +71,26 @@ final class LeaderTimeout {
     }
 
     long timeoutMicros() {
-        return Math.min(undoubledMicros() << doublings, settings.leaderTimeoutMicros() << DOUBLINGS_MAX);
+        return doubled(undoubledMicros());
+    }
+
+    /** The time for a leader change, which moves no bodies. A faulty leader can use it up, so it grows less with distance. */
+    long changeMicros() {
+        return doubled(stretched(ROUND_TRIPS_PER_CHANGE));
     }
 
     /** The configured timeout, or more if the quorum is far away. */
     long undoubledMicros() {
+        return stretched(ROUND_TRIPS);
+    }
+
+    private long stretched(int roundTrips) {
         long leastMicros = settings.leaderTimeoutMicros();
-        return Longs.constrainToRange(ROUND_TRIPS * roundTripMicros.getAsLong(), leastMicros, STRETCH_MAX * leastMicros);
+        return Longs.constrainToRange(roundTrips * roundTripMicros.getAsLong(), leastMicros, STRETCH_MAX * leastMicros);
+    }
+
+    private long doubled(long micros) {
+        return Math.min(micros << doublings, settings.leaderTimeoutMicros() << DOUBLINGS_MAX);
     }
 
     /** The time at which the leader is suspected, given the start of the oldest wait. */
@@ -85,6 +100,6 @@ final class LeaderTimeout {
 
     /** The time by which the regency must have started. */
     long startByMicros() {
-        return sinceMicros + timeoutMicros();
+        return sinceMicros + changeMicros();
     }
 }

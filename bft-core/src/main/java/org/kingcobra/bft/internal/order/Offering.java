@@ -10,13 +10,16 @@ import org.kingcobra.bft.internal.message.Batch;
 import java.util.Optional;
 
 /**
- * HAVE and WANT at the holder of a body (rule 8). A peer gets a few small bodies again without a WANT, which saves it a round
+ * HAVE and WANT at the holder of a body (rule 24). A peer gets a few small bodies again without a WANT, which saves it a round
  * trip. Of all others it gets the name, and may {@link Pulling pull} them. So repeats cannot fill a link, however slow it is.
  * Source: the lazy push of Leitao, Pereira and Rodrigues, SRDS 2007.
  */
 final class Offering {
     /** The most decisions in one body. */
     static final int DECISIONS_MAX = 512;
+
+    /** A run of decisions ends here, so that it crosses a slow link within a leader timeout. */
+    private static final int DECISION_BYTES_MAX = 1 << 20;
 
     /** Full batches that one peer gets in half a status period. */
     private static final long BATCHES_PER_PERIOD = 2;
@@ -103,7 +106,7 @@ final class Offering {
     private List<Message.Decided> decisions(long first, long last) {
         List<Message.Decided> part = new ArrayList<>();
         long bytes = 0;
-        while (first + part.size() <= last && part.size() < DECISIONS_MAX && bytes < state.settings.batchBytesMax()) {
+        while (first + part.size() <= last && part.size() < DECISIONS_MAX && bytes < Math.min(DECISION_BYTES_MAX, state.settings.batchBytesMax())) {
             Optional<Message.Decided> next = state.decision(first + part.size());
             if (next.isEmpty()) {
                 break;

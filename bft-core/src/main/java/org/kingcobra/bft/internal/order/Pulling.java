@@ -16,18 +16,19 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * HAVE and WANT at a replica that lacks a body (rule 8). It asks one holder at a time, and the next only when the body is
- * overdue. A holder that was slow then comes last for eight times as long. So a faulty one wastes a small share of the time.
+ * HAVE and WANT at a replica that lacks a body (rule 24). It asks one holder at a time, and the next only when the body is
+ * overdue. Each holder then comes last for a multiple of the time that it took. So a faulty one wastes only a share of the time.
  */
 final class Pulling {
     /** The round trips that a body may take beside its bytes, because TCP starts slowly. */
     private static final int ROUND_TRIPS_PER_BODY = 8;
 
-    private static final int REST_FACTOR = 8;
+    private static final int REST_FACTOR = 2;
+    private static final int FAILED_REST_FACTOR = 8;
     private static final int DOUBLINGS_MAX = 4;
 
     /** A client's copy is awaited for this fraction of the leader timeout at most. So is each forwarded one. */
-    private static final int WAITS_PER_TIMEOUT = 3;
+    private static final int WAITS_PER_TIMEOUT = 4;
 
     private record Offer(int holder, Body body, long bytes, long sinceMicros) {}
 
@@ -76,7 +77,7 @@ final class Pulling {
     /** On a link that has closed or is new: expect nothing of what the peer has offered or was asked for. */
     void forget(int holder) {
         offers.removeIf(offer -> offer.holder() == holder);
-        open.removeIf(pull -> pull.offer().holder() == holder);
+        open.replaceAll(pull -> pull.offer().holder() == holder ? new Pull(pull.offer(), state.nowMicros, pull.doublings()) : pull);
     }
 
     /** On the start of a regency: its chosen batches must not wait for a holder that may be the failed leader. */
@@ -107,7 +108,8 @@ final class Pulling {
 
     private boolean hasEnded(Pull pull) {
         Offer offer = pull.offer();
-        if (!isSettled(offer)) {
+        boolean hasArrived = isSettled(offer);
+        if (!hasArrived) {
             if (state.nowMicros < pull.dueMicros()) {
                 return false;
             }
@@ -115,7 +117,7 @@ final class Pulling {
             overdue.add(pull);
         }
         long tookMicros = state.nowMicros - offer.sinceMicros();
-        restsUntilMicros.merge(offer.holder(), state.nowMicros + REST_FACTOR * tookMicros, Math::max);
+        restsUntilMicros.merge(offer.holder(), state.nowMicros + (hasArrived ? REST_FACTOR : FAILED_REST_FACTOR) * tookMicros, Math::max);
         return true;
     }
 
@@ -125,7 +127,14 @@ final class Pulling {
 
     private boolean tryPull(Offer offer) {
         Body body = offer.body().kind() == Body.Kind.DECIDED ? nextDecisions(offer.body()) : offer.body();
-        if (body.last() < body.first() || isPulled(body) || isBusy(offer)) {
+        int doublings = overdue.stream()
+                .filter(earlier -> earlier.offer().body().overlaps(body))
+                .mapToInt(earlier -> Math.min(DOUBLINGS_MAX, earlier.doublings() + 1))
+                .max()
+                .orElse(0);
+        // A leader has no time to try f faulty followers one after the other.
+        boolean asksAll = body.kind() == Body.Kind.FORWARD && doublings > 0;
+        if (body.last() < body.first() || (isPulled(body) && !asksAll) || isBusy(offer)) {
             return false;
         }
         long dueMicros = Math.max(firstCopyByMicros(offer, body), othersOfferByMicros(offer));
@@ -133,11 +142,6 @@ final class Pulling {
             nextWakeMicros = Math.min(nextWakeMicros, dueMicros);
             return false;
         }
-        int doublings = overdue.stream()
-                .filter(earlier -> earlier.offer().body().overlaps(body))
-                .mapToInt(earlier -> Math.min(DOUBLINGS_MAX, earlier.doublings() + 1))
-                .max()
-                .orElse(0);
         Offer taken = new Offer(offer.holder(), body, offer.bytes(), state.nowMicros);
         open.add(new Pull(taken, state.nowMicros + allowanceMicros(offer, doublings), doublings));
         state.send(offer.holder(), new Message.Want(body));
@@ -184,7 +188,7 @@ final class Pulling {
                 .orElse(offer.sinceMicros() + (body.kind() == Body.Kind.PROPOSE ? waitMicros : 0));
     }
 
-    /** A holder that was much slower than a status period gains nothing by being the first to offer. */
+    /** A holder that was slower than a status period gains nothing by being the first to offer. */
     private long othersOfferByMicros(Offer offer) {
         long periodMicros = state.settings.statusMicros() + state.roundTrips.toQuorumMicros();
         return offer.sinceMicros() + (restUntilMicros(offer) > offer.sinceMicros() + REST_FACTOR * periodMicros ? periodMicros : 0);

@@ -36,6 +36,7 @@ final class Retransmission {
     /** The peers that lack more decisions than they were last offered. They get the next ones even if they make progress. */
     private final TreeSet<Integer> laggards = new TreeSet<>();
 
+    private final TreeMap<Integer, Long> syncSentMicros = new TreeMap<>();
     private long statusTimerMicros;
     private long startedMicros;
     private long executedAtLastStatus;
@@ -78,6 +79,7 @@ final class Retransmission {
     /** On the start of a regency: fetch every certified batch that is missing. The old leader may have sent it to some only. */
     void onRegencyStarted() {
         startedMicros = state.nowMicros;
+ syncSentMicros.clear();
         fetchMissing(true);
     }
 
@@ -252,7 +254,8 @@ final class Retransmission {
         }
         boolean lacksSync = status.regency() < regencies.installed()
                 || (status.regency() == regencies.installed() && !status.synced());
-        if (lacksSync && state.nowMicros - startedMicros >= travelMicros(from)) {
+        if (lacksSync && state.nowMicros - syncSentMicros.getOrDefault(from, startedMicros) >= travelMicros(from)) {
+            syncSentMicros.put(from, state.nowMicros);
             regencies.sync().filter(sync -> maySend(from, sync)).ifPresent(sync -> state.send(from, sync));
         }
         if (!regencies.isSynced() && from == regencies.leader()) {

@@ -11,7 +11,7 @@ import com.google.common.collect.EvictingQueue;
 import java.util.Collections;
 
 /**
- * PROBE and ECHO: the round trips from one replica to its peers, from which its timers follow (docs/explanation/distance.md).
+ * PROBE and ECHO: the round trips from one replica to its peers, from which its timers follow (rule 25).
  * A round trip is the least of the latest samples, so queues do not count (Cardwell et al., BBR, ACM Queue 2016).
  * A faulty peer chooses only its own value. This class is not thread-safe.
  */

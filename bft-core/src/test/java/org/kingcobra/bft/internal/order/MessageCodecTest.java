@@ -182,12 +182,12 @@ class MessageCodecTest {
     }
 
     @Test
-    void onlyStatusAndFetchAreOpenToAnAmnesiacReplica() {
+    void onlyRequestsAndProbesAreOpenToAnAmnesiacReplica() {
         List<String> questions = messages()
                 .filter(Message::isFetch)
                 .map(message -> message.getClass().getSimpleName())
                 .toList();
-        assertEquals(List.of("Status", "FetchBatch"), questions);
+        assertEquals(List.of("Status", "Probe", "Echo", "Want", "FetchBatch"), questions);
     }
 
     @Test

@@ -98,10 +98,11 @@ class PullingTest {
     }
 
     @Test
-    void aLeaderPullsAnEnvelopeFromOneFollowerAndFromTheNextInTime() {
+    void aLeaderPullsAnEnvelopeFromOneFollowerAndThenFromAll() {
         assertEquals(List.of("Want >1"), wants(leader.receive(1, haveEnvelope())));
         assertEquals(List.of(), wants(leader.receive(2, haveEnvelope())));
-        assertEquals(List.of("Want >2"), wants(leader.waitUntil(400_000)));
+        leader.receive(3, haveEnvelope());
+ assertEquals(List.of("Want >2", "Want >3"), wants(leader.waitUntil(150_000)));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
+import java.util.List;
+
 import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.message.Message;
 
@@ -61,5 +63,15 @@ class RoundTripsTest {
             assertEquals(0, node.replica.replacedLeaders());
         }
         assertEquals((83 + 900) * 1.25, (double) millis, 5);
+    }
+
+    @Test
+    void noTurnIsPassedOverOnceAnotherOfTheRoundWasLost() {
+        measure(node, 10, 10, 200);
+        for (int regency = 1; regency <= 2; regency++) {
+            node.receive(0, TestReplica.stop(0, regency));
+            node.receive(1, TestReplica.stop(1, regency));
+        }
+        assertEquals(List.of(), sent(node.tickAt(2)));
     }
 }
