@@ -67,8 +67,7 @@ public final class BenchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             description = "measure only these rows or parts: summary, peers, sizes, embedded, slow-leader, terms, "
-                    + "transfers, durable, batch1000, batch100, pipelined, closed, idle, circulation, fuse, "
-                    + "large-state, tls, async, join, inventory, backup, strangers")
+                    + "transfers, durable, fuse, tls, async, join (default: summary)")
     private List<String> only = List.of();
 
     @Option(
@@ -132,7 +131,7 @@ public final class BenchCommand implements Callable<Integer> {
 
     /** The JVM of each build loads the user's classes again. */
     private List<String> serviceOptions() {
-        return Stream.of("--service", "--class-path", "--operation")
+        return Stream.of("--service", "--class-path", "--operation", "--payload")
                 .flatMap(name ->
                         spec.findOption(name).originalStringValues().stream().map(value -> name + "=" + value))
                 .toList();
@@ -146,14 +145,12 @@ public final class BenchCommand implements Callable<Integer> {
         Stream<Section> parts;
         if (html != null) {
             parts = Stream.of(Section.SUMMARY, Section.SIZES);
-        } else if (!service.isEmpty()) {
+        } else if (!service.isEmpty() || service.payloadBytes().isPresent()) {
             parts = Stream.of(Section.SUMMARY);
         } else if (against != null) {
             parts = Stream.of(Section.SUMMARY, Section.EMBEDDED);
         } else {
-            parts = Stream.of(Section.values())
-                    .filter(part -> part.compareTo(Section.PEERS) < 0)
-                    .filter(part -> engine.equals("smart") || !part.isComparison());
+            parts = Stream.of(engine.equals("smart") ? Section.SUMMARY : Section.TRANSFERS);
         }
         return parts.map(Section::toString).toList();
     }
@@ -176,13 +173,16 @@ public final class BenchCommand implements Callable<Integer> {
 
     private void checkCombination() {
         expect(
-                !jmh || (only.isEmpty() && against == null && html == null && service.isEmpty()),
-                "--jmh without --only, --against, --html and --service");
+                !jmh || (only.isEmpty() && against == null && html == null && serviceOptions().isEmpty()),
+                "--jmh without --only, --against, --html, --payload and --service");
         List<Section> parts =
                 selection().stream().flatMap(name -> Section.of(name).stream()).toList();
         expect(
                 service.isEmpty() || parts.stream().allMatch(Section::acceptsService),
                 "--service with the parts summary, sizes, slow-leader and terms only");
+        expect(
+                service.payloadBytes().isEmpty() || parts.stream().allMatch(Section::acceptsPayload),
+                "--payload with the parts summary, sizes, slow-leader, terms, tls and async only");
         expect(
                 against == null || parts.stream().anyMatch(part -> part.isComparison() && part != Section.TERMS),
                 "--against with one of the parts summary, peers, embedded, slow-leader and sizes");
@@ -198,7 +198,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private Report measure(Comparison.Settings settings) {
-        Scale usual = (quick ? Scale.QUICK : Scale.FULL).with(windowMillis, coins);
+        Scale usual = (quick ? Scale.QUICK : Scale.FULL).with(windowMillis, coins).withPayloadBytes(service.payloadBytes().orElse(0));
         Scale scale = windows == null ? usual : usual.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();
@@ -212,21 +212,16 @@ public final class BenchCommand implements Callable<Integer> {
                     summary);
         }
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
-        try (BenchRun benchRun = new BenchRun(scale, engine, selection(), progress::at, sentences -> {
+        BenchRun benchRun = new BenchRun(scale, engine, selection(), progress::at, sentences -> {
             summary.addAll(sentences);
             if (!json && !sentences.isEmpty()) {
                 print(String.join("\n", sentences) + "\n\n");
             }
-        })) {
-            List<BenchRow> rows = benchRun.run(settings);
-            if (selection().stream()
-                    .flatMap(name -> Section.of(name).stream())
-                    .anyMatch(part -> !part.isComparison())) {
-                rows.replaceAll(BrokerBaseline::compared);
-                rows.add(BrokerBaseline.row());
-            }
-            return new Report(machine, engine, scale.pace(), rows, benchRun.figures(), summary);
-        }
+        });
+        List<BenchRow> rows = benchRun.run(settings);
+        rows.replaceAll(BrokerBaseline::compared);
+        rows.add(BrokerBaseline.row());
+        return new Report(machine, engine, scale.pace(), rows, benchRun.figures(), summary);
     }
 
     private void print(String text) {

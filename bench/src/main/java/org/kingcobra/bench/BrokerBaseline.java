@@ -25,9 +25,9 @@ final class BrokerBaseline {
                 NAME, "the design notes' sample on a broker, not replicated", "messages", List.of(window), List.of());
     }
 
-    /** Adds the ratio to the baseline to KingCobra's rows of ordered work. Other rows stay unchanged. */
+    /** Adds the ratio to the baseline to KingCobra's rows of peak rates. Other rows stay unchanged. */
     static BenchRow compared(BenchRow row) {
-        return row.name().startsWith("ours-")
+        return row.name().matches("ours-.*|kingcobra-tls-64")
                 ? row.against(NAME, row().perSecond().median())
                 : row;
     }

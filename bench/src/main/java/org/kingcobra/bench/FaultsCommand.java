@@ -97,7 +97,7 @@ final class FaultsCommand implements Callable<Integer> {
             var unused = group.startAll();
             NumberedLoad numbers = new NumberedLoad(
                     Stream.generate(() -> group.client(Identities.generate(), ProcessSection.UNDER_FAULTS))
-                            .limit(EchoLoad.CLIENTS)
+                            .limit(BenchRun.CLIENTS)
                             .toList());
             print(TextTable.of(figures(run(group, numbers))));
             NumberedLoad.Total executed = numbers.executed();
@@ -119,7 +119,7 @@ final class FaultsCommand implements Callable<Integer> {
     }
 
     private List<Cost> run(ProcessGroup group, NumberedLoad numbers) {
-        Pipeline.Shape shape = EchoLoad.PIPELINED.ours();
+        Pipeline.Shape shape = BenchRun.PIPELINED;
         Duration warmup = Duration.ofSeconds(warmupSeconds);
         double peak = ProcessSection.peak(new Pipeline(shape, numbers), warmup);
         print(String.format(

@@ -1,7 +1,7 @@
 package org.kingcobra.bench;
 
+import org.kingcobra.bench.compare.EchoService;
 import com.google.common.util.concurrent.Uninterruptibles;
-import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.kingcobra.bench.EchoSection.EchoService;
 import org.kingcobra.bench.kill.NumberedLoad;
 import org.kingcobra.bench.kill.ProcessGroup;
 import org.kingcobra.bench.ledger.CoinHolders;
@@ -37,7 +36,7 @@ import org.kingcobra.bft.model.Identity;
 public final class ProcessSection implements Supplier<List<Mount>> {
     /** The default retries, with enough time for all replicas to restart. */
     static final ClientOptions UNDER_FAULTS =
-            EchoLoad.PIPELINED.clientOptions().withTimeouts(ClientOptions.DEFAULT.retryMillis(), 180_000);
+            BenchRun.CLIENT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 180_000);
 
     /**
      * The warm-up for all rows together. Each process compiles its own code, so they need longer than an embedded
@@ -60,7 +59,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
 
     /** Loopback TLS beside an embedded group. Without fsync, only the latency is measured. */
     static List<BenchRow> tls(BenchRun benchRun, Durability durability) {
-        ClientOptions options = EchoLoad.PIPELINED.clientOptions();
+        ClientOptions options = BenchRun.CLIENT;
         try (TemporaryFolder folder = TemporaryFolder.create();
                 ReplicaGroup embedded = Replicas.embedded(
                         BenchRun.REPLICAS,
@@ -71,8 +70,9 @@ public final class ProcessSection implements Supplier<List<Mount>> {
             benchRun.report("starting four processes");
             var unused = processes.startAll();
             List<BenchRow> rows = new ArrayList<>();
-            List<Entrant> near = entrants("embedded-", durability, embedded::client);
-            List<Entrant> far = entrants("tls-", durability, identity -> processes.client(identity, options));
+            int payloadBytes = benchRun.scale().payloadBytes();
+            List<Entrant> near = entrants("embedded-", durability, payloadBytes, embedded::client);
+            List<Entrant> far = entrants("tls-", durability, payloadBytes, identity -> processes.client(identity, options));
             for (int i = 0; i < near.size(); i++) {
                 benchRun.report("warming up the four processes");
                 var unusedWindow = far.get(i)
@@ -88,31 +88,28 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     private static List<Entrant> entrants(
-            String deployment, Durability durability, Function<Identity, Client> connect) {
+            String deployment, Durability durability, int payloadBytes, Function<Identity, Client> connect) {
         String prefix = durability == Durability.ASYNC ? deployment + "async-" : deployment;
         List<Client> clients = Stream.generate(Identities::generate)
-                .limit(EchoLoad.CLIENTS)
+                .limit(BenchRun.CLIENTS)
                 .map(connect)
                 .toList();
+        Runnable call = EchoService.calling(clients.get(0), payloadBytes);
         Entrant latency = new Entrant(
-                prefix + "closed-1-0",
-                "closed loop, 1 client, " + durability,
+                prefix + "closed",
+                "closed loop, 1 client, " + payloadBytes + " B, " + durability,
                 "operations",
-                withoutCpu(new ClosedLoop(
-                        1,
-                        client -> clients.get(client)
-                                .execute(EchoService.TAG, ByteString.EMPTY)
-                                .orThrow())));
+                withoutCpu(new ClosedLoop(1, client -> call.run())));
         if (durability == Durability.ASYNC) {
             return List.of(latency);
         }
         Pipeline.Shape coalesced = TransferSection.COALESCED;
         return List.of(
                 new Entrant(
-                        prefix + "1-0",
-                        "pipelined, 1 operation a request, DURABLE",
+                        prefix + "pipelined",
+                        "pipelined, 1 operation a request, " + payloadBytes + " B, DURABLE",
                         "operations",
-                        withoutCpu(new Pipeline(EchoLoad.PIPELINED.ours(), EchoSection.sending(clients, 0)))),
+                        withoutCpu(new Pipeline(BenchRun.PIPELINED, EchoService.sending(clients, payloadBytes)))),
                 latency,
                 new Entrant(
                         prefix + "transfers-4000",
@@ -124,7 +121,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     /** The CPU time of this process would leave out the replicas. */
-    static Load withoutCpu(Load load) {
+    private static Load withoutCpu(Load load) {
         return new Load() {
             @Override
             public Window run(long nanos) {
@@ -139,7 +136,7 @@ public final class ProcessSection implements Supplier<List<Mount>> {
     }
 
     private static void noteTargets(BenchRun benchRun, BenchRow row) {
-        if (row.name().matches("tls-.*closed-1-0")) {
+        if (row.name().matches("tls-.*closed")) {
             benchRun.note(Figure.of(
                             row.name() + ", median latency",
                             1e3 * row.latencyMillis(50).orElseThrow(),

@@ -7,7 +7,6 @@ import org.kingcobra.bench.ledger.CoinHolders;
 import org.kingcobra.bench.ledger.Wallets;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.InterleavedRuns.Entrant;
-import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.peer.TemporaryFolder;
 import org.kingcobra.bft.Durability;
@@ -15,33 +14,22 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 
-/**
- * Measures coin transfers: thousands in one signed envelope, or each signed alone. The artifact orders requests of the
- * same size without reading them.
- */
+/** Measures coin transfers: thousands in one signed envelope, or each signed alone. */
 final class TransferSection {
     static final String UNIT = "transfers";
-    static final Pipeline.Shape COALESCED = new Pipeline.Shape(EchoLoad.CLIENTS, 2, 4_000);
+    static final Pipeline.Shape COALESCED = new Pipeline.Shape(BenchRun.CLIENTS, 2, 4_000);
 
-    private static final List<Pipeline.Shape> SHAPES = List.of(COALESCED, new Pipeline.Shape(EchoLoad.CLIENTS, 64, 1));
+    private static final List<Pipeline.Shape> SHAPES = List.of(COALESCED, BenchRun.PIPELINED);
     static final int COINS = 1_000_000;
 
     private TransferSection() {}
 
     static List<BenchRow> inMemory(BenchRun benchRun) {
         List<BenchRow> rows = new ArrayList<>();
-        try (ReplicaGroup group = benchRun.group(EchoLoad.PIPELINED.clientOptions(), CoinHolders.ledger())) {
+        try (ReplicaGroup group = benchRun.group(BenchRun.CLIENT, CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
-                String name = "transfers-" + shape.operations();
-                byte[] body = new byte[wallets.bytesOf(shape.operations())];
-                Load injected =
-                        Load.lazy(() -> new Pipeline(shape, benchRun.injector().sending(body, EchoLoad.CLIENTS)));
-                rows.addAll(benchRun.contest(
-                        new Entrant("injected-" + name, title(shape), UNIT, injected),
-                        new Entrant(
-                                "ours-" + name,
-                                title(shape),
+                rows.addAll(benchRun.contest(new Entrant("ours-transfers-" + shape.operations(), title(shape),
                                 UNIT,
                                 new Pipeline(shape, wallets.moving(shape.operations())))));
             }
@@ -51,7 +39,7 @@ final class TransferSection {
 
     /** No rows on the artifact's engine, which writes no files. */
     static List<BenchRow> durable(BenchRun benchRun) {
-        GroupOptions options = benchRun.options(EchoLoad.PIPELINED.clientOptions());
+        GroupOptions options = benchRun.options(BenchRun.CLIENT);
         List<BenchRow> rows = new ArrayList<>();
         if (options.engine().equals(Optional.of("bftsmart"))) {
             return rows;

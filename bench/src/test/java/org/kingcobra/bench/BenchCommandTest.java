@@ -83,6 +83,9 @@ class BenchCommandTest {
                 "--only peers --engine bftsmart",
                 "--only fuse --html .",
                 "--coins 5",
+                "--payload -1",
+                "--payload 1024 --only peers",
+                "--payload 0 --service org.kingcobra.shop.Inventory",
                 "--jmh --only fuse"
             })
     void wrongUsageIsExplainedAndPrintsNothingElse(String options) {

@@ -20,21 +20,12 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.launcher.Launcher;
 
-/** Runs the whole table with the shortest windows. Every peer runs, nothing else is printed, and no thread is left. */
+/** Runs the parts in the command's own JVM with the shortest windows. Nothing else is printed, and no thread is left. */
 class BenchTableIT {
     private static final List<String> ROWS = List.of(
-            "bundled-closed-1-0",
-            "ours-closed-8-1024",
-            "injected-1-0",
-            "bundled-1-1024",
-            "ours-1-1024",
-            "injected-transfers-4000",
             "ours-transfers-4000",
             "ours-transfers-1",
-            "ours-circulation-columns",
-            "ours-circulation-calls",
             "ours-durable-4000",
-            "ours-idle,",
             "floor");
 
     @ParameterizedTest
@@ -48,8 +39,8 @@ class BenchTableIT {
     }
 
     @Test
-    @Tag("nightly") // It measures the whole table, which takes 40 s.
-    void everyPeerHasItsLineAndNothingIsLeftBehind() {
+    @Tag("nightly") // It mints a million coins twice.
+    void everyRowHasItsLineAndNothingIsLeftBehind() {
         Set<String> before = threads();
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
@@ -63,8 +54,7 @@ class BenchTableIT {
                     "bench",
                     "--quick",
                     "--window-millis=20",
-                    "--coins=1024000",
-                    "--only=closed,pipelined,transfers,circulation,ours-durable-4000,idle");
+                    "--only=transfers,ours-durable-4000");
             assertEquals(ExitCode.OK, status, err::toString);
         } finally {
             System.setOut(systemOut);

@@ -38,11 +38,10 @@ class CapacityIT {
     private static void measure(String expectedFigure, Function<BenchRun, List<BenchRow>> section) {
         Scale scale = (COINS < Scale.FULL.coins() ? Scale.QUICK : Scale.FULL).with(null, COINS);
         Machine machine = Machine.here();
-        try (BenchRun run = new BenchRun(scale, "smart", List.of(), progress -> {}, summary -> {})) {
+        BenchRun run = new BenchRun(scale, "smart", List.of(), progress -> {}, summary -> {});
             List<BenchRow> rows = section.apply(run);
             String table = TextTable.of(new Report(machine, "smart", scale.pace(), rows, run.figures(), List.of()));
             System.out.print(table);
             assertTrue(table.contains(expectedFigure), table);
-        }
     }
 }

@@ -48,7 +48,7 @@ final class CapacitySection {
 
     List<BenchRow> run() {
         long heapBefore = liveHeapBytes();
-        try (ReplicaGroup group = benchRun.group(EchoLoad.PIPELINED.clientOptions(), CoinHolders.ledger())) {
+        try (ReplicaGroup group = benchRun.group(BenchRun.CLIENT, CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, scale.coins());
             List<Window> windows = transfer(wallets);
             noteHeap((liveHeapBytes() - heapBefore - wallets.heapBytes()) / BenchRun.REPLICAS);
@@ -61,7 +61,7 @@ final class CapacitySection {
 
     /** Only the delay by checkpoints, in memory and in a folder. */
     List<BenchRow> checkpoints() {
-        GroupOptions options = benchRun.options(EchoLoad.PIPELINED.clientOptions());
+        GroupOptions options = benchRun.options(BenchRun.CLIENT);
         checkpoints(options, "MEMORY: ");
         try (TemporaryFolder folder = TemporaryFolder.create()) {
             checkpoints(options.withFolder(folder.path(), Durability.DURABLE), "DURABLE: ");
@@ -73,7 +73,7 @@ final class CapacitySection {
         try (ReplicaGroup group = Replicas.embedded(BenchRun.REPLICAS, options, CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, scale.coins());
             benchRun.report("warming up");
-            probe(wallets).run(scale.circulationPace().warmupNanos());
+            probe(wallets).run(2 * scale.pace().warmupNanos());
             noteDelay(wallets, mode);
         }
     }

@@ -54,6 +54,7 @@ class ComparisonIT {
         List<String> lines = out.toString().lines().toList();
         assertTrue(lines.get(0).startsWith("One client waits "), out::toString);
         assertTrue(lines.get(1).startsWith("A crashed leader costs a pause of "), out::toString);
+        expectOutput("  floor ");
         assertTrue(Files.readString(page).contains("Throughput against latency"));
     }
 
@@ -95,6 +96,7 @@ class ComparisonIT {
         expectOutput(
                 "ms late leaves ",
                 "against other-tls-64 ",
+                " floor [",
                 "against other-single ",
                 "against other-transfers ",
                 "against kingcobra-permanent ",

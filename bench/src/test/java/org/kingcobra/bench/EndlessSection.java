@@ -68,7 +68,7 @@ final class EndlessSection {
     List<BenchRow> run() {
         try (TemporaryFolder folder = TemporaryFolder.create()) {
             GroupOptions options =
-                    benchRun.options(EchoLoad.PIPELINED.clientOptions()).withFolder(folder.path(), Durability.DURABLE);
+                    benchRun.options(BenchRun.CLIENT).withFolder(folder.path(), Durability.DURABLE);
             transfer(options);
             benchRun.note(Figure.of(
                     "archive files, for each hop",
@@ -102,7 +102,7 @@ final class EndlessSection {
             long empty = CapacitySection.liveHeapBytes();
             Wallets wallets = new Wallets(group::client, scale.coins());
             int each = Math.min(COMMAND_TRANSFERS_MAX, scale.coins() / COINS_A_TRANSFER);
-            Load load = new Pipeline(new Pipeline.Shape(EchoLoad.CLIENTS, 2, each), wallets.moving(each));
+            Load load = new Pipeline(new Pipeline.Shape(BenchRun.CLIENTS, 2, each), wallets.moving(each));
             long[] atRest = new long[SAMPLES];
             long firstTransfers = 0;
             for (int sample = 0; sample < SAMPLES; sample++) {

@@ -1,5 +1,7 @@
 package org.kingcobra.bench.compare;
 
+import java.util.Optional;
+
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import java.lang.reflect.Constructor;
@@ -29,7 +31,9 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
     private static final String OPERATION =
             "a public class that implements Consumer<Client> and makes one call to the service";
 
-    /** The options that name a user's service and its operation. */
+    private static final int PAYLOAD_BYTES_MAX = 16_384;
+
+    /** The options that name a user's service and its operation, or the echo service. */
     public static final class Options {
         @Mixin
         private ServiceOptions services = new ServiceOptions();
@@ -37,15 +41,27 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
         @Option(names = "--operation", paramLabel = "CLASS", description = "with --service: " + OPERATION)
         private @Nullable String operation;
 
-        /** Whether the user has named neither. */
+        @Option(
+                names = "--payload",
+                paramLabel = "BYTES",
+                description = "measure an echo service whose requests and replies have this size, such as 0 or 1024")
+        private @Nullable Integer payloadBytes;
+
+        public Optional<Integer> payloadBytes() {
+            return Optional.ofNullable(payloadBytes);
+        }
+
+        /** Whether the user has named neither a service nor an operation. */
         public boolean isEmpty() {
             return services.isEmpty() && operation == null;
         }
 
-        /** The user's service, or the table that all compared systems run. */
+        /** The user's service, the echo service, or the table that all compared systems run. */
         public MeasuredService load() throws UsageException {
             if (isEmpty()) {
-                return table();
+                return payloadBytes == null ? table() : echo(payloadBytes);
+            } else if (payloadBytes != null) {
+                throw new UsageException("--payload measures the echo service: leave out --service and --operation");
             } else if (services.isEmpty()) {
                 throw new UsageException("--operation needs a service: add --service CLASS");
             } else if (operation == null) {
@@ -92,6 +108,13 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
             throw new LoadFailedException(
                     "cannot create " + constructor.getName() + ": " + Throwables.getRootCause(e), e);
         }
+    }
+
+    private static MeasuredService echo(int payloadBytes) throws UsageException {
+        if (payloadBytes < 0 || payloadBytes > PAYLOAD_BYTES_MAX) {
+            throw new UsageException("invalid --payload: expected 0 to " + PAYLOAD_BYTES_MAX + " bytes, got " + payloadBytes);
+        }
+        return new MeasuredService(List.of(EchoService.mount()), client -> EchoService.calling(client, payloadBytes));
     }
 
     private static MeasuredService table() {

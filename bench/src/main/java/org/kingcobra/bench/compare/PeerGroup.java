@@ -10,7 +10,6 @@ import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.peer.BareGroup;
-import org.kingcobra.bench.peer.BundledClients;
 
 /** A group of another library, which replicates a {@link ValueTable}. */
 final class PeerGroup implements MeasuredGroup {
@@ -25,7 +24,7 @@ final class PeerGroup implements MeasuredGroup {
 
     static PeerGroup bftsmart() {
         BareGroup group = BareGroup.start(ValueTable::new);
-        return new PeerGroup(() -> new BundledClients(group, 1).client(0), group);
+        return new PeerGroup(group::connect, group);
     }
 
     /** Starts a class of {@code bench/peers}. The two modules share only types of the JDK; its package-info has the contract. */

@@ -1,16 +1,10 @@
 package org.kingcobra.bench.ledger;
 
-import java.util.Arrays;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.mac.Ledger;
 
 /**
  * A few people that hand each other coins. A coin is drawn at random from its holder's wallet and goes to a random
@@ -31,17 +25,6 @@ public final class Wallets {
 
     public long heapBytes() {
         return source.heapBytes();
-    }
-
-    /** The size of a signed envelope with this number of transfers. */
-    public synchronized int bytesOf(int count) {
-        long[] transfers = new long[count];
-        Arrays.setAll(
-                transfers,
-                i -> RandomTransfers.transfer(random.nextInt(1, holders.firstCoin(PEOPLE)), 1, random.nextInt(PEOPLE)));
-        return new EnvelopeSigner(holders.groupId(), Identities.generate())
-                .sign(1, 1, List.of(new RequestedOperation(Ledger.TAG, holders.command(transfers))))
-                .size();
     }
 
     public Pipeline.Target moving(int count) {

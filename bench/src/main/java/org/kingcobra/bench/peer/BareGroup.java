@@ -1,11 +1,10 @@
 package org.kingcobra.bench.peer;
 
+import bftsmart.tom.AsynchServiceProxy;
 import bftsmart.reconfiguration.util.HostsConfig;
 import bftsmart.reconfiguration.views.MemoryBasedViewStorage;
-import bftsmart.tom.MessageContext;
 import bftsmart.tom.ServiceReplica;
 import bftsmart.tom.core.TOMLayer;
-import bftsmart.tom.core.messages.TOMMessage;
 import bftsmart.tom.server.defaultservices.DefaultReplier;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,9 +25,10 @@ import org.kingcobra.bft.internal.bftsmart.QuietOutput;
 public final class BareGroup implements AutoCloseable {
     static final int REPLICAS = 4;
 
-    /** The first id of the artifact's own clients. Injected clients have smaller ids. */
-    static final int FIRST_BUNDLED_CLIENT = 100_000;
+    /** The first id of the artifact's own clients. */
+    private static final int FIRST_BUNDLED_CLIENT = 100_000;
 
+    private static final int INVOKE_SECONDS_MAX = 30;
     private static final int START_ATTEMPTS = 3;
     private static final long POLL_MILLIS = 10;
     private static final int POLLS_MAX = 3_000;
@@ -40,7 +40,6 @@ public final class BareGroup implements AutoCloseable {
     private final HostsConfig hosts;
     private final PeerSettings settings;
     private final AtomicReferenceArray<TOMLayer> layers = new AtomicReferenceArray<>(REPLICAS);
-    private final List<TappedReplier> repliers = new ArrayList<>();
     private final List<Runnable> closing = new ArrayList<>();
     private int bundledClients;
 
@@ -79,11 +78,9 @@ public final class BareGroup implements AutoCloseable {
         List<FutureTask<ServiceReplica>> starting = new ArrayList<>();
         for (int replica = 0; replica < REPLICAS; replica++) {
             int id = replica;
-            TappedReplier replier = new TappedReplier();
-            repliers.add(replier);
             starting.add(threads.start("replica-" + id, () -> {
                 BareReplica bare = new BareReplica(services.get(), layer -> layers.set(id, layer));
-                return new ServiceReplica(settings.of(id), new MemoryBasedViewStorage(), bare, bare, null, replier);
+                return new ServiceReplica(settings.of(id), new MemoryBasedViewStorage(), bare, bare, null, new DefaultReplier());
             }));
             awaitListener(hosts.getPort(id));
         }
@@ -116,28 +113,14 @@ public final class BareGroup implements AutoCloseable {
         }
     }
 
-    int nextClientId() {
-        return FIRST_BUNDLED_CLIENT + bundledClients++;
-    }
-
-    PeerThreads threads() {
-        return threads;
-    }
-
-    PeerSettings settings() {
-        return settings;
-    }
-
-    void hearReplies(TappedReplier.Listener listener) {
-        repliers.forEach(replier -> replier.setListener(listener));
-    }
-
-    void hand(int replica, TOMMessage request) {
-        layers.get(replica).requestReceived(request);
-    }
-
-    void closeAtEnd(Runnable close) {
-        closing.add(close);
+    /** Connects one of the artifact's own clients. It waits for each answer, which is null after a timeout. */
+    public UnaryOperator<byte[]> connect() {
+        int id = FIRST_BUNDLED_CLIENT + bundledClients++;
+        AsynchServiceProxy proxy = threads.call(
+                "connect a client", () -> new AsynchServiceProxy(settings.of(id), new MemoryBasedViewStorage()));
+        proxy.setInvokeTimeout(INVOKE_SECONDS_MAX);
+        closing.add(proxy::close);
+        return proxy::invokeOrdered;
     }
 
     /** Replicas before clients: the artifact ends the event loops of those clients that are still connected. */
@@ -167,30 +150,6 @@ public final class BareGroup implements AutoCloseable {
             socket.getOutputStream().write(STRANGER); // wakes its listener, which then notices the shutdown
         } catch (IOException e) {
             return; // it had ended before
-        }
-    }
-
-    /** Hands replies to injected requests to the injector, and sends all others as the artifact would. */
-    static final class TappedReplier extends DefaultReplier {
-        /** Receives each request that one replica has executed, with its reply. */
-        @FunctionalInterface
-        interface Listener {
-            void replied(TOMMessage request);
-        }
-
-        private volatile Listener listener = request -> {};
-
-        void setListener(Listener whom) {
-            listener = whom;
-        }
-
-        @Override
-        public void manageReply(TOMMessage request, MessageContext context) {
-            if (request.getSender() < BareGroup.FIRST_BUNDLED_CLIENT) {
-                listener.replied(request);
-            } else {
-                super.manageReply(request, context);
-            }
         }
     }
 }

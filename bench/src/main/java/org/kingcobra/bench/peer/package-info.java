@@ -1,6 +1,6 @@
 /**
  * The published BFT-SMaRt artifact unchanged, under our load generators: four replicas with a given service, called
- * through its bundled clients or by handing requests to each replica's ordering layer. Beside the engine adapter the
+ * through its bundled clients. Beside the engine adapter the
  * only package that may import {@code bftsmart..} (docs/decisions/0008); may use threads, clocks and sockets. Open
  * {@link org.kingcobra.bench.peer.BareGroup} first.
  */
