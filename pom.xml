@@ -62,6 +62,7 @@
         <fabric8.version>7.9.0</fabric8.version>
         <jackson.version>2.22.4</jackson.version>
         <slf4j.version>2.0.20</slf4j.version>
+        <logback.version>1.6.10</logback.version>
         <picocli.version>4.7.7</picocli.version>
         <jspecify.version>1.0.1</jspecify.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -356,6 +357,11 @@
                 <groupId>org.slf4j</groupId>
                 <artifactId>slf4j-nop</artifactId>
                 <version>${slf4j.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>ch.qos.logback</groupId>
+                <artifactId>logback-classic</artifactId>
+                <version>${logback.version}</version>
             </dependency>
             <dependency>
                 <groupId>info.picocli</groupId>

@@ -14,6 +14,8 @@
 
     <properties>
         <module.name>org.kingcobra.bench</module.name>
+        <!-- The command line brings Logback, and SLF4J warns about a second provider. -->
+        <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
         <!-- this module is not published -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.source.skip>true</maven.source.skip>
@@ -78,11 +80,6 @@
         <dependency>
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-bftsmart</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-nop</artifactId>
-            <scope>runtime</scope>
         </dependency>
     </dependencies>
 

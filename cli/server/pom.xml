@@ -15,6 +15,8 @@
 
     <properties>
         <module.name>org.kingcobra.cli</module.name>
+        <!-- The command line brings Logback, and SLF4J warns about a second provider. -->
+        <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
         <!-- The build runs no other module in parallel with this one. -->
         <forkCount>2</forkCount>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
@@ -102,9 +104,8 @@
             <scope>runtime</scope>
         </dependency>
         <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-nop</artifactId>
-            <scope>runtime</scope>
+            <groupId>ch.qos.logback</groupId>
+            <artifactId>logback-classic</artifactId>
         </dependency>
         <dependency>
             <groupId>org.awaitility</groupId>

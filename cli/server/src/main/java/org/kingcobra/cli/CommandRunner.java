@@ -1,5 +1,7 @@
 package org.kingcobra.cli;
 
+import com.google.common.base.Strings;
+
 import static java.util.Objects.requireNonNull;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
@@ -62,13 +64,31 @@ public final class CommandRunner {
         }
         PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-        int status = run(out, err, arguments);
+        int status = startLog(err, arguments) ? run(out, err, arguments) : ExitCode.USAGE;
         if (out.checkError()) {
             err.println("kingcobra: standard output could not be written");
             status = Math.max(status, ExitCode.GROUP_FAILED);
         }
         err.flush();
         System.exit(status);
+    }
+
+    /** Must run before the first logger is made. Returns false after it has reported an invalid setting. */
+    private static boolean startLog(PrintWriter err, String... arguments) {
+        System.getProperties().putIfAbsent("slf4j.internal.verbosity", "WARN");
+        String setting = System.getProperty("logback.configurationFile", Strings.nullToEmpty(System.getenv(LogSetup.VARIABLE)));
+        if (setting.isEmpty() && !keepsRunning(List.of(arguments))) {
+            // So a short command loads no class of Logback.
+            System.getProperties().putIfAbsent("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+            return true;
+        }
+        try {
+            LogSetup.start(setting.isEmpty() ? "info" : setting);
+            return true;
+        } catch (UsageException e) {
+            err.println("kingcobra: " + e.getMessage());
+            return false;
+        }
     }
 
     /** These commands work in the background, so only the log can report their failures. */
@@ -80,7 +100,6 @@ public final class CommandRunner {
 
     /** By default Java remembers a host's address for 30 s and its absence for 10 s. A replica may move sooner. */
     private static void prepareServer() {
-        ServerLog.install();
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }

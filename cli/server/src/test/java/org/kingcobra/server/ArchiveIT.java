@@ -37,6 +37,9 @@ class ArchiveIT {
 
     private static final int MQTT_JARS_MAX = 6;
     private static final long MQTT_BYTES_MAX = 4_200_000;
+    /** Logback adds to {@link #BYTES_MAX}. Short commands do not load it. */
+    private static final long LOGBACK_BYTES_MAX = 1_000_000;
+
     private static final Pattern FOREIGN =
             Pattern.compile("(org/kingcobra/(bench|sim|planted|workload|demo|picture|mac/economy)"
                     + "|bftsmart|org/(jgrapht|ojalgo|openjdk|apache/parquet))/.*|.*\\.java");
@@ -85,7 +88,7 @@ class ArchiveIT {
         }
         Predicate<Path> isForMqtt = jar -> MQTT.matcher(jar.toFile().getName()).matches();
         assertWithin(
-                JARS_MAX, BYTES_MAX, jars.stream().filter(isForMqtt.negate()).toList());
+                JARS_MAX, BYTES_MAX + LOGBACK_BYTES_MAX, jars.stream().filter(isForMqtt.negate()).toList());
         assertWithin(
                 MQTT_JARS_MAX, MQTT_BYTES_MAX, jars.stream().filter(isForMqtt).toList());
     }
@@ -111,7 +114,9 @@ class ArchiveIT {
     void aReplicaOfTheArchiveServesClientsMetricsAndTheConsole() throws IOException, InterruptedException {
         List<String> hosts = Splitter.on(',').splitToList(FreeHosts.of(2));
         output(kingcobra("init --dir . --replicas 1 --hosts " + hosts.get(0)));
-        Process replica = kingcobra("replica --config group.yaml --id 0 --monitor " + hosts.get(1))
+        ProcessBuilder debugged = kingcobra("replica --config group.yaml --id 0 --monitor " + hosts.get(1));
+        debugged.environment().put("KINGCOBRA_LOG", "debug");
+        Process replica = debugged
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("replica.log").toFile())
                 .start();
@@ -122,6 +127,8 @@ class ArchiveIT {
             String scraped = get("http://" + hosts.get(1) + "/metrics");
             assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
             checkConsole();
+            String log = Files.readString(folder.resolve("replica.log"));
+            assertTrue(log.contains("Z DEBUG replica 0 follows leader 0 in regency "), log);
         } finally {
             replica.destroy();
             replica.waitFor();

@@ -451,6 +451,7 @@ public final class RunningReplica implements ReplicaHandle {
         private final ReplicaConfig config;
         private final MessageLimits messageLimits;
         private final FreeProposals freeProposals = new FreeProposals();
+        private final ProtocolLog protocolLog = new ProtocolLog(replicaId);
 
         /** The checks of replicas' signatures so far. A frame pays for those that it causes. */
         private final AtomicLong verified = new AtomicLong();
@@ -707,6 +708,7 @@ public final class RunningReplica implements ReplicaHandle {
                     node.settle(nowMicros());
                     logFailures(node.host().takeFailures());
                     monitor.turned(node, nowMicros());
+                    protocolLog.turned(node);
                     sampleStorage();
                     replies.router.follow(node.leaderHint());
                 }
@@ -747,8 +749,10 @@ public final class RunningReplica implements ReplicaHandle {
                 replies.offered(offered.relay(), offered.offer(), node.host());
             } else if (input instanceof Input.Link link) {
                 node.linked(link.from(), nowMicros());
+                protocolLog.linked(link.from());
             } else if (input instanceof Input.Unlink link) {
                 node.unlinked(link.from(), nowMicros());
+                protocolLog.unlinked(link.from());
             } else if (input instanceof Input.Task task) {
                 task.action().run();
             }
@@ -927,6 +931,16 @@ public final class RunningReplica implements ReplicaHandle {
                                 service.name(),
                                 service.sinceSequence()));
             }
+        }
+
+        @Override
+        public void reached(long sequence, Digest state) {
+            protocolLog.reached(sequence, state);
+        }
+
+        @Override
+        public void stable(long sequence) {
+            protocolLog.stable(sequence);
         }
 
         @Override

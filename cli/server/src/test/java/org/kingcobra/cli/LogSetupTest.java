@@ -1,0 +1,68 @@
+package org.kingcobra.cli;
+
+import org.junit.jupiter.params.provider.CsvSource;
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
+
+class LogSetupTest {
+    private final LoggerContext loggers = new LoggerContext();
+
+    @Test
+    void debugAppliesOnlyToOurOwnLoggers() throws UsageException {
+        LogSetup.apply(loggers, "debug");
+        assertTrue(loggers.getLogger(LogSetup.class).isDebugEnabled());
+        assertFalse(loggers.getLogger("io.netty").isDebugEnabled());
+        assertTrue(loggers.getLogger("io.netty").isInfoEnabled());
+    }
+
+    @Test
+    void aStrangerCannotForgeALineInAnOperatorsPattern(@TempDir Path folder) throws IOException, UsageException {
+        Path log = folder.resolve("replica.log");
+        Path file = Files.writeString(folder.resolve("log.xml"), """
+                <configuration>
+                  <appender name="file" class="ch.qos.logback.core.FileAppender">
+                    <file>FILE</file>
+                    <encoder><pattern>%level: %msg%n</pattern></encoder>
+                  </appender>
+                  <root><appender-ref ref="file"/></root>
+                </configuration>""".replace("FILE", log.toString()));
+        loggers.setMDCAdapter(new LogbackMDCAdapter());
+        LogSetup.apply(loggers, file.toString());
+        loggers.getLogger("any").info("got {}", "a\nERROR: b");
+        loggers.stop();
+        assertEquals(List.of("INFO: got a\\u{a}ERROR: b"), Files.readAllLines(log));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            <root>                                                                   | SAXParseException
+            <root><appender-ref ref="a"/></root>                                     | appender
+            <appender name="a" class="Missing"/><root><appender-ref ref="a"/></root> | Missing
+            """)
+    void aFileThatWouldLogNothingIsRefused(String body, String reason, @TempDir Path folder) throws IOException {
+        Path file = Files.writeString(folder.resolve("log.xml"), "<configuration>" + body + "</configuration>");
+        assertRefused(file.toString(), reason);
+    }
+
+    @Test
+    void anUnknownLevelIsRefused() {
+        assertRefused("verbose", "expected off, error, warn, info, debug or");
+    }
+
+    private void assertRefused(String setting, String reason) {
+        String refusal = assertThrows(UsageException.class, () -> LogSetup.apply(loggers, setting)).toString();
+        assertTrue(refusal.contains(reason), refusal);
+    }
+}
