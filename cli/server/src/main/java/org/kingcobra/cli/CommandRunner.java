@@ -44,6 +44,10 @@ import picocli.CommandLine.TypeConversionException;
             "4:an approval was recorded, and other key holders must approve the proposal"
         })
 public final class CommandRunner {
+    /** The commands that the server's archive lacks. */
+    private static final List<String> CHECKOUT_COMMANDS = List.of(
+            "demo", "history", "fuse", "flow", "export", "merit", "equilibrium", "eventnet", "import-queue", "import-ledger", "sim", "bench");
+
     private final List<CommandGroup> groups;
 
     /** @param groups in the order of the help */
@@ -165,6 +169,12 @@ public final class CommandRunner {
 
     private static int explainUsage(ParameterException wrong, String[] arguments) {
         CommandLine line = wrong.getCommandLine();
+        String name = Stream.of(arguments).dropWhile("help"::equals).findFirst().orElse("");
+        if (CHECKOUT_COMMANDS.contains(name) && !line.getCommandSpec().root().subcommands().containsKey(name)) {
+            line.getErr().println("kingcobra: the server's archive has no command '" + name + "': run './kingcobra "
+                    + name + "' in a checkout of KingCobra's sources");
+            return ExitCode.USAGE;
+        }
         line.getErr().println("kingcobra: " + wrong.getMessage());
         line.getErr().println("try: " + helpFor(line));
         return ExitCode.USAGE;
