@@ -113,6 +113,9 @@ class TamperedReplicaIT {
         assertTrue(
                 faults.out().contains("\"replica\":3,") && faults.out().contains("\"replacedBy\":4,"),
                 faults::toString);
+        String json = run("status", "--json", "--as", "authority", "--timeout-ms", "60000").out();
+        assertTrue(json.startsWith("{\"schema\":\"kingcobra.status\",\"version\":1,"), json);
+        assertTrue(json.matches(".*\"id\":4,[^{]*\"role\":\"voter\",[^{]*\"convicted\":false.*\n"), json);
         CommandRun status = run("status", "--as", "authority", "--timeout-ms", "60000");
         assertTrue(status.out().contains("replaced by standby 4"), status::toString);
         assertTrue(run("reconfigure", "lift", "0", "no reason").err().contains("not convicted"));

@@ -1,15 +1,14 @@
 package org.kingcobra.bench.report;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.io.StringWriter;
+import com.google.common.collect.Lists;
+import org.kingcobra.cli.JsonOutput;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bench.measure.WindowPlan;
+
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import org.kingcobra.bench.measure.BenchRow;
-import org.kingcobra.bench.measure.BenchRow.PeerRatio;
 import org.kingcobra.bench.measure.Spread;
 import org.kingcobra.bench.measure.Window;
 
@@ -18,126 +17,36 @@ public final class JsonReport {
     public static final String SCHEMA = "kingcobra.bench";
     public static final int VERSION = 1;
 
-    private static final JsonFactory JSON = new JsonFactory();
+    private record Json(String schema, int version, List<String> summary, Machine machine, String engine, WindowPlan pace, List<RowJson> rows, List<FigureJson> figures) {}
+
+    private record RowJson(String name, String title, String unit, @Nullable Map<String, Integer> parameters, Spread perSecond, List<Double> windowsPerSecond,
+        @Nullable Double cpuMicros, @Nullable Double cpuMicrosWithoutCompiler, @Nullable Double p50Millis, @Nullable Double p99Millis, @Nullable Double bytesPerOperation, List<RatioJson> ratios) {}
+
+    private record RatioJson(String peer, Spread times, @Nullable Spread p50Times, @Nullable Spread p99Times) {}
+
+    private record FigureJson(String name, double value, String unit, @Nullable Double atMost, @Nullable Double atLeast, @Nullable Boolean met) {}
 
     private JsonReport() {}
 
     public static String of(Report report) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            json.writeStringField("schema", SCHEMA);
-            json.writeNumberField("version", VERSION);
-            json.writeArrayFieldStart("summary");
-            for (String sentence : report.summary()) {
-                json.writeString(sentence);
-            }
-            json.writeEndArray();
-            machine(json, report.machine());
-            json.writeStringField("engine", report.engine());
-            json.writeObjectFieldStart("pace");
-            json.writeNumberField("windows", report.pace().windows());
-            json.writeNumberField("windowMillis", report.pace().windowMillis());
-            json.writeNumberField("warmupMillis", report.pace().warmupMillis());
-            json.writeEndObject();
-            json.writeArrayFieldStart("rows");
-            for (BenchRow row : report.rows()) {
-                row(json, report, row);
-            }
-            json.writeEndArray();
-            json.writeArrayFieldStart("figures");
-            for (Figure figure : report.figures()) {
-                figure(json, figure);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new AssertionError("a StringWriter cannot fail", e);
-        }
-        return text.toString();
+        return JsonOutput.of(new Json(SCHEMA, VERSION, report.summary(), report.machine(), report.engine(), report.pace(),
+            Lists.transform(report.rows(), row -> row(report, row)), Lists.transform(report.figures(), JsonReport::figure)));
     }
 
-    private static void figure(JsonGenerator json, Figure figure) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("name", figure.name());
-        json.writeNumberField("value", figure.value());
-        json.writeStringField("unit", figure.unit());
-        if (figure.target().isPresent()) {
-            optional(json, figure.isUpperBound() ? "atMost" : "atLeast", figure.target());
-            json.writeBooleanField("met", figure.isMet());
-        }
-        json.writeEndObject();
+    private static FigureJson figure(Figure figure) {
+        Double target = orNull(figure.target());
+        return new FigureJson(figure.name(), figure.value(), figure.unit(), figure.isUpperBound() ? target : null, figure.isUpperBound() ? null : target, target == null ? null : figure.isMet());
     }
 
-    private static void machine(JsonGenerator json, Machine machine) throws IOException {
-        json.writeObjectFieldStart("machine");
-        json.writeStringField("processor", machine.processor());
-        json.writeNumberField("cores", machine.cores());
-        json.writeNumberField("memoryMebibytes", machine.memoryMebibytes());
-        json.writeNumberField("heapMebibytes", machine.heapMebibytes());
-        json.writeStringField("system", machine.system());
-        json.writeStringField("java", machine.java());
-        json.writeStringField("signatures", machine.signatures());
-        json.writeNumberField("load", machine.load());
-        json.writeEndObject();
+    private static RowJson row(Report report, BenchRow row) {
+        return new RowJson(row.name(), row.title(), row.unit(), row.parameters().isEmpty() ? null : row.parameters(), row.perSecond(),
+            Lists.transform(row.windows(), Window::perSecond), orNull(row.cpuMicros()), orNull(row.cpuMicrosWithoutCompiler()),
+            orNull(row.latencyMillis(50)), orNull(row.latencyMillis(99)), row.isAllocationMeasured() ? row.bytesPerOperation() : null,
+            Lists.transform(row.ratios(), ratio -> new RatioJson(ratio.peer(), ratio.times(),
+                report.latencyRatio(row, ratio.peer(), 50).orElse(null), report.latencyRatio(row, ratio.peer(), 99).orElse(null))));
     }
 
-    private static void row(JsonGenerator json, Report report, BenchRow row) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("name", row.name());
-        json.writeStringField("title", row.title());
-        json.writeStringField("unit", row.unit());
-        if (!row.parameters().isEmpty()) {
-            json.writeObjectFieldStart("parameters");
-            for (Map.Entry<String, Integer> parameter : row.parameters().entrySet()) {
-                json.writeNumberField(parameter.getKey(), parameter.getValue());
-            }
-            json.writeEndObject();
-        }
-        json.writeFieldName("perSecond");
-        spread(json, row.perSecond());
-        json.writeArrayFieldStart("windowsPerSecond");
-        for (Window window : row.windows()) {
-            json.writeNumber(window.perSecond());
-        }
-        json.writeEndArray();
-        optional(json, "cpuMicros", row.cpuMicros());
-        optional(json, "cpuMicrosWithoutCompiler", row.cpuMicrosWithoutCompiler());
-        optional(json, "p50Millis", row.latencyMillis(50));
-        optional(json, "p99Millis", row.latencyMillis(99));
-        if (row.isAllocationMeasured()) {
-            json.writeNumberField("bytesPerOperation", row.bytesPerOperation());
-        }
-        json.writeArrayFieldStart("ratios");
-        for (PeerRatio ratio : row.ratios()) {
-            json.writeStartObject();
-            json.writeStringField("peer", ratio.peer());
-            json.writeFieldName("times");
-            spread(json, ratio.times());
-            for (int percentile : List.of(50, 99)) {
-                Optional<Spread> times = report.latencyRatio(row, ratio.peer(), percentile);
-                if (times.isPresent()) {
-                    json.writeFieldName("p" + percentile + "Times");
-                    spread(json, times.get());
-                }
-            }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
-    }
-
-    private static void optional(JsonGenerator json, String field, OptionalDouble value) throws IOException {
-        if (value.isPresent()) {
-            json.writeNumberField(field, value.getAsDouble());
-        }
-    }
-
-    private static void spread(JsonGenerator json, Spread spread) throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("median", spread.median());
-        json.writeNumberField("min", spread.min());
-        json.writeNumberField("max", spread.max());
-        json.writeEndObject();
+    private static @Nullable Double orNull(OptionalDouble value) {
+        return value.isPresent() ? value.getAsDouble() : null;
     }
 }

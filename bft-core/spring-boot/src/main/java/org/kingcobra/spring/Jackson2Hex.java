@@ -1,12 +1,15 @@
 package org.kingcobra.spring;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
+import com.fasterxml.jackson.databind.util.StdConverter;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 
@@ -18,18 +21,15 @@ final class Jackson2Hex extends SimpleModule {
     }
 
     private <T> void add(HexForm<T> form) {
-        addSerializer(form.type(), new JsonSerializer<T>() {
+        StdConverter<Object, String> hex = new StdConverter<>() {
             @Override
-            public void serialize(T value, JsonGenerator json, SerializerProvider context) throws IOException {
-                json.writeString(form.print(value));
+            public String convert(Object value) {
+                return form.print(form.type().cast(value));
             }
-        });
-        addKeySerializer(form.type(), new JsonSerializer<T>() {
-            @Override
-            public void serialize(T value, JsonGenerator json, SerializerProvider context) throws IOException {
-                json.writeFieldName(form.print(value));
-            }
-        });
+        };
+        JavaType text = TypeFactory.defaultInstance().constructType(String.class);
+        addSerializer(form.type(), new StdDelegatingSerializer(hex, text, ToStringSerializer.instance));
+        addKeySerializer(form.type(), new StdDelegatingSerializer(hex, text, new StdKeySerializers.StringKeySerializer()));
         addDeserializer(form.type(), new JsonDeserializer<T>() {
             @Override
             public T deserialize(JsonParser json, DeserializationContext context) throws IOException {

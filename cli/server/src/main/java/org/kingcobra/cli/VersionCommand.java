@@ -1,10 +1,8 @@
 package org.kingcobra.cli;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import java.util.List;
+
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Replicas;
 import picocli.CommandLine.Command;
@@ -35,24 +33,9 @@ public final class VersionCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    private record Json(String schema, int version, String kingcobra, String java, String signatures, List<String> engines) {}
+
     private static String json() {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.writeStartObject();
-            json.writeStringField("schema", SCHEMA);
-            json.writeNumberField("version", SCHEMA_VERSION);
-            json.writeStringField("kingcobra", Version.number());
-            json.writeStringField("java", Version.java());
-            json.writeStringField("signatures", Version.signatures());
-            json.writeArrayFieldStart("engines");
-            for (String engine : Replicas.engines()) {
-                json.writeString(engine);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new AssertionError("a StringWriter cannot fail", e);
-        }
-        return text.toString();
+        return JsonOutput.of(new Json(SCHEMA, SCHEMA_VERSION, Version.number(), Version.java(), Version.signatures(), Replicas.engines()));
     }
 }

@@ -1,12 +1,11 @@
 package org.kingcobra.cli.client;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import org.kingcobra.cli.JsonOutput;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.model.ClientId;
+
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.court.Matter;
@@ -29,33 +28,14 @@ record ProgramJudge(ExternalProgram program) implements Judge {
                         + program.command().get(0) + ", got " + SafeText.of(answer)));
     }
 
+    private record Json(String offence, ClientId claimant, ClientId accused, String subject, @Nullable Integer type, @Nullable String request, ByteString requestBase64, @Nullable String reply, @Nullable ByteString replyBase64) {}
+
     private static String json(Matter matter) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.setHighestNonEscapedChar('~');
-            json.writeStartObject();
-            json.writeStringField("offence", matter.offence());
-            json.writeStringField("claimant", AddressBook.hex(matter.claimant()));
-            json.writeStringField("accused", AddressBook.hex(matter.accused()));
-            json.writeStringField("subject", matter.subject());
-            if (matter.type().isPresent()) {
-                json.writeNumberField("type", matter.type().get().number());
-            }
-            write(json, "request", matter.request());
-            if (matter.reply().isPresent()) {
-                write(json, "reply", matter.reply().get());
-            }
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
+        return JsonOutput.of(new Json(matter.offence(), matter.claimant(), matter.accused(), matter.subject(), matter.type().map(type -> type.number()).orElse(null),
+            text(matter.request()), matter.request(), matter.reply().map(ProgramJudge::text).orElse(null), matter.reply().orElse(null)));
     }
 
-    private static void write(JsonGenerator json, String name, ByteString bytes) throws IOException {
-        if (bytes.isValidUtf8()) {
-            json.writeStringField(name, bytes.toStringUtf8());
-        }
-        json.writeBinaryField(name + "Base64", bytes.toByteArray());
+    private static @Nullable String text(ByteString bytes) {
+        return bytes.isValidUtf8() ? bytes.toStringUtf8() : null;
     }
 }

@@ -1,17 +1,16 @@
 package org.kingcobra.cli.client;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.google.common.collect.Lists;
+import org.kingcobra.cli.JsonOutput;
+import org.jspecify.annotations.Nullable;
+
+import java.util.function.Supplier;
+import org.kingcobra.cli.JsonOutput.Raw;
 import com.google.common.base.Ascii;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
@@ -23,14 +22,9 @@ import org.kingcobra.bft.verify.Proven;
 
 /** Explains in plain words, or as JSON, the claims that a verified file proves, and their limits. */
 final class ProofReport {
-    private static final JsonFactory JSON =
-            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final String SCHEMA = "kingcobra.verify";
     private static final String TOO_FEW_VOTERS = "too few of its signers still vote";
     private static final int VALUE_CHARACTERS_MAX = 2_000;
-
-    private interface Fields {
-        void write(JsonGenerator json) throws IOException;
-    }
 
     private final Digest group;
     private final List<Mount> mounts;
@@ -39,7 +33,7 @@ final class ProofReport {
     private final boolean isProven;
     private final List<String> proves = new ArrayList<>();
     private final List<String> limits = new ArrayList<>();
-    private final Fields details;
+    private final Supplier<Record> json;
 
     ProofReport(Proven proven, Digest group, List<Mount> mounts, AddressBook names) {
         this.mounts = mounts;
@@ -51,12 +45,12 @@ final class ProofReport {
             CallText text = new CallText(mounts, names, call);
             kind = "receipt";
             call.faultRecord().ifPresentOrElse(record -> explain(call, record), () -> explain(call, text));
-            details = json -> write(call, text, json);
+            json = () -> receiptJson(call, text);
         } else {
             List<Proven.Culprit> culprits = ((Proven.Faults) proven).culprits();
             kind = "proof";
             explain(culprits);
-            details = json -> write(culprits, json);
+            json = () -> proofJson(culprits);
         }
     }
 
@@ -217,101 +211,39 @@ final class ProofReport {
     }
 
     String json() {
-        return object(isProven, json -> {
-            if (!isProven) {
-                json.writeStringField("reason", TOO_FEW_VOTERS);
-            }
-            json.writeStringField("kind", kind);
-            json.writeStringField("group", group.toString());
-            details.write(json);
-            write(isProven ? "proves" : "claims", proves, json);
-            write("limits", limits, json);
-        });
+        return JsonOutput.of(json.get()) + "\n";
     }
+
+    private record RefusalJson(String schema, int version, boolean valid, String reason) {}
 
     static String refusalJson(String reason) {
-        return object(/* isValid= */ false, json -> json.writeStringField("reason", reason));
+        return JsonOutput.of(new RefusalJson(SCHEMA, 1, false, reason)) + "\n";
     }
 
-    private static String object(boolean isValid, Fields fields) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            json.writeStringField("schema", "kingcobra.verify");
-            json.writeNumberField("version", 1);
-            json.writeBooleanField("valid", isValid);
-            fields.write(json);
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text + "\n";
+    private record ReceiptJson(String schema, int version, boolean valid, @Nullable String reason, String kind, Digest group, Digest history, long sequence, Instant agreedTime,
+        @Nullable IdJson requestId, ClientId client, boolean isQuery, @Nullable String name, @Nullable Integer service, @Nullable String typeMismatch, @Nullable Boolean typesUnchecked,
+        Raw request, @Nullable Raw signedRequest, String status, boolean effective, Raw answer, SignersJson signers, @Nullable List<String> proves, @Nullable List<String> claims, List<String> limits) {}
+
+    private record IdJson(String id, long firstSequence, boolean isFinal, String sendersNote) {}
+
+    private record SignersJson(long configuration, List<ClientId> keys, List<ClientId> retired) {}
+
+    private ReceiptJson receiptJson(Proven.Answered call, CallText text) {
+        Proven.Signers signers = call.signers();
+        return new ReceiptJson(SCHEMA, 1, isProven, isProven ? null : TOO_FEW_VOTERS, kind, group, call.history(), call.sequence(), agreedTime(call),
+            call.underId().map(id -> new IdJson(id.id(), id.firstSequence(), id.isFinal(), id.note())).orElse(null),
+            call.operation().client(), call.isQuery(), text.name().orElse(null), text.name().isPresent() ? null : call.request().service(),
+            text.typeMismatch().orElse(null), text.hasUncheckedTypes() ? true : null, new Raw(text.requestJson()), text.untidyRecord().map(Raw::new).orElse(null),
+            call.reply().statusName(), call.reply().effective(), new Raw(text.answerJson()),
+            new SignersJson(signers.configuration().number(), signers.keys(), signers.retired()), isProven ? proves : null, isProven ? null : proves, limits);
     }
 
-    private static void write(Proven.Answered call, CallText text, JsonGenerator json) throws IOException {
-        json.writeStringField("history", call.history().toString());
-        json.writeNumberField("sequence", call.sequence());
-        json.writeStringField("agreedTime", agreedTime(call).toString());
-        if (call.underId().isPresent()) {
-            Proven.UnderId id = call.underId().get();
-            json.writeObjectFieldStart("requestId");
-            json.writeStringField("id", id.id());
-            json.writeNumberField("firstSequence", id.firstSequence());
-            json.writeBooleanField("isFinal", id.isFinal());
-            json.writeStringField("sendersNote", id.note());
-            json.writeEndObject();
-        }
-        json.writeStringField("client", AddressBook.hex(call.operation().client()));
-        json.writeBooleanField("isQuery", call.isQuery());
-        if (text.name().isPresent()) {
-            json.writeStringField("name", text.name().get());
-        } else {
-            json.writeNumberField("service", call.request().service());
-        }
-        if (text.typeMismatch().isPresent()) {
-            json.writeStringField("typeMismatch", text.typeMismatch().get());
-        }
-        if (text.hasUncheckedTypes()) {
-            json.writeBooleanField("typesUnchecked", true);
-        }
-        json.writeFieldName("request");
-        json.writeRawValue(text.requestJson());
-        Optional<String> untidy = text.untidyRecord();
-        if (untidy.isPresent()) {
-            json.writeFieldName("signedRequest");
-            json.writeRawValue(untidy.get());
-        }
-        json.writeStringField("status", call.reply().statusName());
-        json.writeBooleanField("effective", call.reply().effective());
-        json.writeFieldName("answer");
-        json.writeRawValue(text.answerJson());
-        write("signers", call.signers(), json);
-    }
+    private record ProofJson(String schema, int version, boolean valid, String kind, Digest group, List<CulpritJson> culprits, List<String> proves, List<String> limits) {}
 
-    private static void write(List<Proven.Culprit> culprits, JsonGenerator json) throws IOException {
-        json.writeArrayFieldStart("culprits");
-        for (Proven.Culprit culprit : culprits) {
-            json.writeStartObject();
-            json.writeNumberField("replica", culprit.replicaId());
-            json.writeStringField("key", AddressBook.hex(culprit.key()));
-            json.writeStringField("offence", culprit.kind().name());
-            json.writeNumberField("sequence", culprit.sequence());
+    private record CulpritJson(int replica, ClientId key, String offence, long sequence) {}
 
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-    }
-
-    private static void write(String field, Proven.Signers signers, JsonGenerator json) throws IOException {
-        json.writeObjectFieldStart(field);
-        json.writeNumberField("configuration", signers.configuration().number());
-        write("keys", signers.keys().stream().map(AddressBook::hex).toList(), json);
-        write("retired", signers.retired().stream().map(AddressBook::hex).toList(), json);
-        json.writeEndObject();
-    }
-
-    private static void write(String field, List<String> texts, JsonGenerator json) throws IOException {
-        json.writeFieldName(field);
-        json.writeArray(texts.toArray(String[]::new), 0, texts.size());
+    private ProofJson proofJson(List<Proven.Culprit> culprits) {
+        List<CulpritJson> named = Lists.transform(culprits, each -> new CulpritJson(each.replicaId(), each.key(), each.kind().name(), each.sequence()));
+        return new ProofJson(SCHEMA, 1, isProven, kind, group, named, proves, limits);
     }
 }

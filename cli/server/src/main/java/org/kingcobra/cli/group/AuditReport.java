@@ -1,13 +1,14 @@
 package org.kingcobra.cli.group;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.cli.JsonOutput;
+import org.jspecify.annotations.Nullable;
+import com.google.common.collect.Lists;
+
 import com.google.common.base.Joiner;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.kingcobra.bft.ReplicaFault;
@@ -97,73 +98,28 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
         return lines;
     }
 
-    void printJson(PrintWriter out) throws IOException {
-        try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
-            json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET).setHighestNonEscapedChar('~');
-            json.writeStartObject();
-            json.writeStringField("group", audit.chain().groupId().toString());
-            json.writeNumberField("comparedBatches", audit.comparedBatches());
-            json.writeArrayFieldStart("folders");
-            for (AuditedFolder folder : audit.folders()) {
-                json.writeStartObject();
-                json.writeStringField("path", folder.path().toString());
-                json.writeNumberField("firstBatch", folder.firstBatch());
-                json.writeNumberField("lastBatch", folder.lastBatch());
-                writeTexts(json, "problems", folder.problems());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            json.writeArrayFieldStart("forks");
-            for (Fork fork : audit.forks()) {
-                write(json, fork);
-            }
-            json.writeEndArray();
-            json.writeArrayFieldStart("faulty");
-            for (FaultyVoter faulty : audit.faulty()) {
-                write(json, faulty);
-            }
-            json.writeEndArray();
-            writeTexts(json, "warnings", audit.warnings());
-            json.writeEndObject();
-        }
-        out.print("\n");
+    private record Json(String schema, int version, Digest group, long comparedBatches, List<FolderJson> folders, List<ForkJson> forks, List<FaultyJson> faulty, List<String> warnings) {}
+
+    private record FolderJson(Path path, long firstBatch, long lastBatch, List<String> problems) {}
+
+    private record ForkJson(Digest history, long sequence, int faultyAtLeast, List<BranchJson> branches) {}
+
+    private record BranchJson(Digest batch, long regency, List<Path> folders) {}
+
+    private record FaultyJson(int replica, ClientId key, String kind, long sequence, long regency, @Nullable Path proof) {}
+
+    void printJson(PrintWriter out) {
+        Json json = new Json("kingcobra.audit", 1, audit.chain().groupId(), audit.comparedBatches(),
+            Lists.transform(audit.folders(), each -> new FolderJson(each.path(), each.firstBatch(), each.lastBatch(), each.problems())),
+            Lists.transform(audit.forks(), AuditReport::forkJson), Lists.transform(audit.faulty(), this::faultyJson), audit.warnings());
+        out.print(JsonOutput.of(json) + "\n");
     }
 
-    private static void write(JsonGenerator json, Fork fork) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("history", fork.history().toString());
-        json.writeNumberField("sequence", fork.sequence());
-        json.writeNumberField("faultyAtLeast", fork.faultyAtLeast());
-        json.writeArrayFieldStart("branches");
-        for (Branch branch : fork.branches()) {
-            json.writeStartObject();
-            json.writeStringField("batch", branch.batch().toString());
-            json.writeNumberField("regency", branch.regency());
-            writeTexts(json, "folders", branch.folders());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+    private static ForkJson forkJson(Fork fork) {
+        return new ForkJson(fork.history(), fork.sequence(), fork.faultyAtLeast(), Lists.transform(fork.branches(), each -> new BranchJson(each.batch(), each.regency(), each.folders())));
     }
 
-    private void write(JsonGenerator json, FaultyVoter faulty) throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("replica", faulty.fault().replica());
-        json.writeStringField("key", HexFormat.of().formatHex(faulty.key().key().toByteArray()));
-        json.writeStringField("kind", faulty.fault().kind().name());
-        json.writeNumberField("sequence", faulty.sequence());
-        json.writeNumberField("regency", faulty.regency());
-        if (proofs.containsKey(faulty.key())) {
-            json.writeStringField("proof", String.valueOf(proofs.get(faulty.key())));
-        }
-        json.writeEndObject();
-    }
-
-    private static void writeTexts(JsonGenerator json, String field, List<?> values) throws IOException {
-        json.writeArrayFieldStart(field);
-        for (Object value : values) {
-            json.writeString(value.toString());
-        }
-        json.writeEndArray();
+    private FaultyJson faultyJson(FaultyVoter faulty) {
+        return new FaultyJson(faulty.fault().replica(), faulty.key(), faulty.fault().kind().name(), faulty.sequence(), faulty.regency(), proofs.get(faulty.key()));
     }
 }

@@ -1,11 +1,14 @@
 package org.kingcobra.cli.group;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.google.common.collect.Lists;
+import org.kingcobra.cli.JsonOutput;
+import java.util.ArrayList;
+import java.util.List;
+import java.time.Instant;
+
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,7 +66,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
     private Optional<Path> proofs = Optional.empty();
 
     @Override
-    public Integer call() throws UsageException, IOException {
+    public Integer call() throws UsageException {
         if (timeoutSeconds < 1 || timeoutSeconds > 86_400) {
             throw new UsageException("invalid --timeout: expected 1 to 86400 seconds, got " + timeoutSeconds);
         }
@@ -147,60 +150,22 @@ public final class ConvictionsCommand implements Callable<Integer> {
         };
     }
 
-    private static String json(FaultRecord record, Map<Conviction, ByteString> evidence) throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.writeStartObject();
-            json.writeArrayFieldStart("replicas");
-            for (FaultRecord.Entry replica : record.replicas()) {
-                json.writeStartObject();
-                json.writeNumberField("id", replica.id());
-                json.writeStringField("key", hex(replica.key()));
-                json.writeStringField("party", replica.party());
-                json.writeStringField("role", replica.role().name().toLowerCase(Locale.ROOT));
-                json.writeBooleanField("convicted", replica.isConvicted());
-                json.writeBooleanField("skipped", replica.isSkipped());
-                json.writeNumberField("presentIntervals", replica.availability().present());
-                json.writeNumberField("intervals", replica.availability().intervals());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            json.writeArrayFieldStart("convictions");
-            for (Map.Entry<Conviction, ByteString> each : evidence.entrySet()) {
-                write(json, each.getKey(), each.getValue());
-            }
-            json.writeEndArray();
-            json.writeNumberField("replacementsLeft", record.replacementsLeft());
-            json.writeObjectField("advice", record.advice().orElse(null));
-            json.writeEndObject();
-        }
-        return text + "\n";
-    }
+    private record Json(String schema, int version, List<ReplicaJson> replicas, List<ConvictionJson> convictions, int replacementsLeft, Optional<String> advice) {}
 
-    private static void write(JsonGenerator json, Conviction conviction, ByteString evidence) throws IOException {
-        json.writeStartObject();
-        json.writeNumberField("number", conviction.number());
-        json.writeNumberField("replica", conviction.replica());
-        json.writeStringField("key", hex(conviction.key()));
-        json.writeStringField("party", conviction.party());
-        json.writeStringField("offence", conviction.offence().name());
-        json.writeNumberField("offenceBatch", conviction.offenceSequence());
-        json.writeStringField("accuser", hex(conviction.accuser()));
-        json.writeNumberField("batch", conviction.sequence());
-        json.writeStringField("time", conviction.time().toString());
-        json.writeObjectField("replacedBy", conviction.replacedBy().orElse(null));
-        json.writeFieldName("lift");
-        if (conviction.lift().isPresent()) {
-            json.writeStartObject();
-            json.writeNumberField("batch", conviction.lift().get().sequence());
-            json.writeStringField("time", conviction.lift().get().time().toString());
-            json.writeStringField("reason", conviction.lift().get().reason());
-            json.writeEndObject();
-        } else {
-            json.writeNull();
-        }
-        json.writeBinaryField("evidence", evidence.toByteArray());
-        json.writeEndObject();
+    private record ReplicaJson(int id, ClientId key, String party, String role, boolean convicted, boolean skipped, int presentIntervals, int intervals) {}
+
+    private record ConvictionJson(long number, int replica, ClientId key, String party, String offence, long offenceBatch, ClientId accuser, long batch, Instant time, Optional<Integer> replacedBy, Optional<LiftJson> lift, ByteString evidence) {}
+
+    private record LiftJson(long batch, Instant time, String reason) {}
+
+    private static String json(FaultRecord record, Map<Conviction, ByteString> evidence) {
+        List<ReplicaJson> replicas = Lists.transform(record.replicas(), each -> new ReplicaJson(each.id(), each.key(), each.party(), each.role().name().toLowerCase(Locale.ROOT),
+            each.isConvicted(), each.isSkipped(), each.availability().present(), each.availability().intervals()));
+        List<ConvictionJson> convictions = new ArrayList<>();
+        evidence.forEach((each, bytes) -> convictions.add(new ConvictionJson(each.number(), each.replica(), each.key(), each.party(), each.offence().name(), each.offenceSequence(),
+            each.accuser(), each.sequence(), each.time(), each.replacedBy(), each.lift().map(lift -> new LiftJson(lift.sequence(), lift.time(), lift.reason())), bytes)));
+        Json json = new Json("kingcobra.faults", 1, replicas, convictions, record.replacementsLeft(), record.advice());
+        return JsonOutput.of(json) + "\n";
     }
 
     private static String hex(ClientId key) {

@@ -1,5 +1,10 @@
 package org.kingcobra.cli.group;
 
+import com.google.common.collect.Lists;
+import org.kingcobra.cli.JsonOutput;
+import java.util.OptionalInt;
+import org.kingcobra.bft.model.ClientId;
+
 import com.google.common.base.Strings;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -58,6 +63,15 @@ public final class StatusCommand implements Callable<Integer> {
             description = "first wait up to this long until all replicas are ready (default: 0)")
     private int waitSeconds;
 
+    @Option(names = "--json", description = "print one JSON object instead of text")
+    private boolean isJson;
+
+    private record Json(String schema, int version, long ready, long faultsStillTolerated, OptionalInt leader, Optional<Digest> history, List<ReplicaJson> replicas, List<String> notes) {}
+
+    private record ReplicaJson(int id, ClientId key, String party, String address, String role, String state, Optional<Boolean> convicted, Optional<ReportJson> report, String problem) {}
+
+    private record ReportJson(long sequence, Digest chainHead, Optional<Digest> history, int linkedPeers, int formatVersion, Instant certificateExpiry) {}
+
     @Override
     public Integer call() throws UsageException, InterruptedException {
         if (timeoutMillis < 1) {
@@ -70,11 +84,8 @@ public final class StatusCommand implements Callable<Integer> {
         List<String> notes = new ArrayList<>(StorageLines.of(status));
         Optional<FaultRecord> record = status.faultsStillTolerated() < 0 ? Optional.empty() : readRecord(config, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
-        PrintWriter out = spec.commandLine().getOut();
-        printTable(out, status, convicted);
-        out.print(status.faultsStillTolerated() < 0 ? "" : ServiceLines.of(status));
         StatusAdvice advice = new StatusAdvice(status, config.history());
-        Stream.concat(notes.stream(), advice.lines().stream()).forEach(line -> out.print(SafeText.line(line) + "\n"));
+        notes.addAll(advice.lines());
         long ready = status.replicas().stream()
                 .filter(GroupStatus.MemberStatus::isReady)
                 .count();
@@ -82,12 +93,20 @@ public final class StatusCommand implements Callable<Integer> {
         long convictedAndReady = status.replicas().stream()
                 .filter(replicaId -> replicaId.isReady() && convicted.contains(replicaId.id()))
                 .count();
-        out.print(ready + " of " + status.replicas().size() + " ready; "
-                + (tolerated < 0
-                        ? "the group needs " + status.size().responsive()
-                        : "faults still tolerated: " + Math.max(0, tolerated - convictedAndReady))
-                + "\n");
-
+        long left = tolerated < 0 ? tolerated : Math.max(0, tolerated - convictedAndReady);
+        String services = tolerated < 0 ? "" : ServiceLines.of(status);
+        PrintWriter out = spec.commandLine().getOut();
+        if (isJson) {
+            Json json = new Json("kingcobra.status", 1, ready, left, status.leader(), status.history(), Lists.transform(status.replicas(), each -> replicaJson(each, record)),
+                Stream.concat(services.lines(), notes.stream()).toList());
+            out.print(JsonOutput.of(json) + "\n");
+        } else {
+            printTable(out, status, convicted);
+            out.print(services);
+            notes.forEach(line -> out.print(SafeText.line(line) + "\n"));
+            out.print(ready + " of " + status.replicas().size() + " ready; "
+                + (tolerated < 0 ? "the group needs " + status.size().responsive() : "faults still tolerated: " + left) + "\n");
+        }
         if (tolerated < 0) {
             return ExitCode.GROUP_FAILED;
         }
@@ -156,11 +175,8 @@ public final class StatusCommand implements Callable<Integer> {
                 "state",
                 "     batch  chain     history   links  format  certificate until"));
         for (GroupStatus.MemberStatus replicaId : status.replicas()) {
-            String state = replicaId
-                            .health()
-                            .map(health -> health.name().toLowerCase(Locale.ROOT))
-                            .orElse("down")
-                    + (status.leader().orElse(-1) == replicaId.id() ? ", leader" : "")
+            String state = state(replicaId)
++ (status.leader().orElse(-1) == replicaId.id() ? ", leader" : "")
                     + (replicaId.isStandby() ? ", standby" : "")
                     + (replicaId.votes() || replicaId.isStandby() ? "" : ", learner")
                     + (convicted.contains(replicaId.id()) ? ", convicted" : "");
@@ -171,6 +187,17 @@ public final class StatusCommand implements Callable<Integer> {
                     state,
                     replicaId.report().map(StatusCommand::details).orElse(replicaId.problem())));
         }
+    }
+
+    private static ReplicaJson replicaJson(GroupStatus.MemberStatus replica, Optional<FaultRecord> record) {
+        String role = replica.votes() ? "voter" : "learner";
+        return new ReplicaJson(replica.id(), replica.key(), replica.party(), replica.address(), replica.isStandby() ? "standby" : role, state(replica),
+            record.map(read -> read.replicas().stream().anyMatch(each -> each.key().equals(replica.key()) && each.isConvicted())),
+            replica.report().map(own -> new ReportJson(own.sequence(), own.chainHead(), own.history(), own.linkedPeers(), own.formatVersion(), own.certificateExpiry())), replica.problem());
+    }
+
+    private static String state(GroupStatus.MemberStatus replica) {
+        return replica.health().map(health -> health.name().toLowerCase(Locale.ROOT)).orElse("down");
     }
 
     private static String place(GroupStatus.MemberStatus replica) {

@@ -1,14 +1,12 @@
 package org.kingcobra.cli.demo;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
-import java.io.StringWriter;
+import org.kingcobra.cli.JsonOutput;
+import org.jspecify.annotations.Nullable;
+import com.google.common.collect.Lists;
+
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
-import org.kingcobra.demo.Chapter;
 import org.kingcobra.demo.CloudReport;
 import org.kingcobra.demo.InvariantCheck;
 import org.kingcobra.demo.Population;
@@ -20,117 +18,39 @@ final class DemoJson {
     private static final String SCHEMA = "kingcobra.demo";
     private static final int SCHEMA_VERSION = 2;
 
-    private final JsonGenerator json;
+    private record Json(String schema, int version, long seed, String engine, int members, int corrupt, int rounds, long falseProofs, long falseAlarms, double falseAlarmBound, long honestObservations, long named,
+        List<StrategyJson> strategies, List<OffenceJson> offences, CloudReport.Cases cases, List<RivalJson> rivals, List<String> story, List<InvariantJson> invariants) {}
 
-    private DemoJson(JsonGenerator json) {
-        this.json = json;
-    }
+    private record StrategyJson(String name, String summary, long profit, long honestProfit, long gainOverHonest, int wronged) {}
+
+    private record OffenceJson(String name, String ground, long offenders, long caught, OptionalDouble precision, OptionalDouble recall, OptionalInt medianDelayRounds, OptionalInt longestDelayRounds) {}
+
+    private record RivalJson(String name, long loss) {}
+
+    private record InvariantJson(String name, boolean holds, @Nullable String failure) {}
+
+    private DemoJson() {}
 
     static String of(Population population, CloudReport report, List<StrategyResult> strategies) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            new DemoJson(json).write(population, report, strategies);
-        } catch (IOException e) {
-            throw new AssertionError("a StringWriter cannot fail", e);
-        }
-        return text + "\n";
+        Scorecard score = report.score();
+        Json json = new Json(SCHEMA, SCHEMA_VERSION, population.seed(), report.engine(), population.members().size(), population.corrupt(), population.rounds(),
+            score.falseProofs(), score.falseAlarms(), score.falseAlarmBound(), score.honestObservations(), score.named(),
+            Lists.transform(strategies, DemoJson::strategy), Lists.transform(score.offences(), DemoJson::offence), report.cases(),
+            report.rivalLosses().entrySet().stream().map(rival -> new RivalJson(rival.getKey(), rival.getValue())).toList(),
+            Lists.transform(report.story(), chapter -> chapter.title() + ": " + String.join(" ", chapter.lines())),
+            Lists.transform(report.invariants(), DemoJson::invariant));
+        return JsonOutput.of(json) + "\n";
     }
 
-    private void write(Population population, CloudReport report, List<StrategyResult> strategies) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("schema", SCHEMA);
-        json.writeNumberField("version", SCHEMA_VERSION);
-        json.writeNumberField("seed", population.seed());
-        json.writeStringField("engine", report.engine());
-        json.writeNumberField("members", population.members().size());
-        json.writeNumberField("corrupt", population.corrupt());
-        json.writeNumberField("rounds", population.rounds());
-        json.writeNumberField("falseProofs", report.score().falseProofs());
-        json.writeNumberField("falseAlarms", report.score().falseAlarms());
-        json.writeNumberField("falseAlarmBound", report.score().falseAlarmBound());
-        json.writeNumberField("honestObservations", report.score().honestObservations());
-        json.writeNumberField("named", report.score().named());
-        json.writeArrayFieldStart("strategies");
-        for (StrategyResult strategy : strategies) {
-            write(strategy);
-        }
-        json.writeEndArray();
-        json.writeArrayFieldStart("offences");
-        for (Scorecard.Row row : report.score().offences()) {
-            write(row);
-        }
-        json.writeEndArray();
-        write(report.cases());
-        json.writeArrayFieldStart("rivals");
-        for (Map.Entry<String, Long> rival : report.rivalLosses().entrySet()) {
-            json.writeStartObject();
-            json.writeStringField("name", rival.getKey());
-            json.writeNumberField("loss", rival.getValue());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeArrayFieldStart("story");
-        for (Chapter chapter : report.story()) {
-            json.writeString(chapter.title() + ": " + String.join(" ", chapter.lines()));
-        }
-        json.writeEndArray();
-        json.writeArrayFieldStart("invariants");
-        for (InvariantCheck check : report.invariants()) {
-            write(check);
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+    private static StrategyJson strategy(StrategyResult result) {
+        return new StrategyJson(result.name(), result.summary(), result.profit(), result.honestProfit(), result.gainOverHonest(), result.wronged());
     }
 
-    private void write(StrategyResult strategy) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("name", strategy.name());
-        json.writeStringField("summary", strategy.summary());
-        json.writeNumberField("profit", strategy.profit());
-        json.writeNumberField("honestProfit", strategy.honestProfit());
-        json.writeNumberField("gainOverHonest", strategy.gainOverHonest());
-        json.writeNumberField("wronged", strategy.wronged());
-        json.writeEndObject();
+    private static OffenceJson offence(Scorecard.Row row) {
+        return new OffenceJson(row.name(), DemoText.ground(row), row.offenders(), row.caught(), row.precision(), row.recall(), row.medianDelayRounds(), row.longestDelayRounds());
     }
 
-    private void write(Scorecard.Row row) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("name", row.name());
-        json.writeStringField("ground", DemoText.ground(row));
-        json.writeNumberField("offenders", row.offenders());
-        json.writeNumberField("caught", row.caught());
-        write("precision", row.precision());
-        write("recall", row.recall());
-        write("medianDelayRounds", row.medianDelayRounds());
-        write("longestDelayRounds", row.longestDelayRounds());
-        json.writeEndObject();
-    }
-
-    private void write(CloudReport.Cases cases) throws IOException {
-        json.writeObjectFieldStart("cases");
-        json.writeNumberField("decided", cases.decided());
-        json.writeNumberField("appealed", cases.appealed());
-        json.writeNumberField("wrong", cases.wrong());
-        json.writeNumberField("corruptArbiters", cases.corruptArbiters());
-        json.writeNumberField("corruptVotes", cases.corruptVotes());
-        json.writeEndObject();
-    }
-
-    private void write(InvariantCheck check) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("name", check.name());
-        json.writeBooleanField("holds", !check.isBroken());
-        if (check.failure().isPresent()) {
-            json.writeStringField("failure", check.failure().get());
-        }
-        json.writeEndObject();
-    }
-
-    private void write(String field, OptionalDouble value) throws IOException {
-        json.writeObjectField(field, value.isPresent() ? Double.valueOf(value.getAsDouble()) : null);
-    }
-
-    private void write(String field, OptionalInt value) throws IOException {
-        json.writeObjectField(field, value.isPresent() ? Integer.valueOf(value.getAsInt()) : null);
+    private static InvariantJson invariant(InvariantCheck check) {
+        return new InvariantJson(check.name(), !check.isBroken(), check.failure().orElse(null));
     }
 }

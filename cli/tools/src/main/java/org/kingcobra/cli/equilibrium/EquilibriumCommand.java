@@ -1,7 +1,8 @@
 package org.kingcobra.cli.equilibrium;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import org.kingcobra.cli.JsonOutput;
+import com.google.common.collect.Lists;
+
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -25,7 +26,6 @@ import org.kingcobra.cli.table.Table;
 import org.kingcobra.cli.table.TableOptions;
 import org.kingcobra.mac.economy.price.FisherMarket;
 import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium;
-import org.kingcobra.mac.economy.price.FisherMarket.Equilibrium.Purchase;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -151,23 +151,12 @@ public final class EquilibriumCommand implements Callable<Integer> {
     private TableOptions tableOptions;
 
     @Override
-    public Integer call() throws UsageException, IOException {
+    public Integer call() throws UsageException {
         List<NamedMarket> markets = markets();
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            try (JsonGenerator writer =
-                    new JsonFactory().createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
-                writer.writeStartObject();
-                writer.writeStringField("schema", "kingcobra.equilibrium");
-                writer.writeNumberField("version", 1);
-                writer.writeArrayFieldStart("cases");
-                for (NamedMarket market : markets) {
-                    write(writer, market, solve(market));
-                }
-                writer.writeEndArray();
-                writer.writeEndObject();
-            }
-            out.print('\n');
+            List<CaseJson> cases = markets.stream().map(market -> caseJson(market, solve(market))).toList();
+            out.print(JsonOutput.of(new Json("kingcobra.equilibrium", 1, cases)) + "\n");
         } else {
             out.print(
                     markets.stream().map(market -> text(market, solve(market))).collect(Collectors.joining("\n")));
@@ -222,40 +211,23 @@ public final class EquilibriumCommand implements Callable<Integer> {
         return exact ? named.market().solveExactly() : named.market().solve();
     }
 
-    private static void write(JsonGenerator writer, NamedMarket market, Equilibrium<?> result) throws IOException {
-        writer.writeStartObject();
-        writer.writeStringField("name", market.name());
-        if (!market.goods().isEmpty()) {
-            writer.writeFieldName("good_names");
-            write(writer, market.goods());
-            writer.writeFieldName("buyer_names");
-            write(writer, market.buyers());
-        }
-        writer.writeFieldName("prices");
-        write(writer, result.prices());
-        writer.writeFieldName("utilities");
-        write(writer, result.utilities());
-        writer.writeNumberField("objective", result.objective());
-        writer.writeNumberField("residual", result.certificate().max());
-        writer.writeObjectFieldStart("certificate");
-        writer.writeNumberField("budget", result.certificate().budget());
-        writer.writeNumberField("clearing", result.certificate().clearing());
-        writer.writeNumberField("optimality", result.certificate().optimality());
-        writer.writeEndObject();
-        writer.writeArrayFieldStart("allocation_sparse");
-        for (Purchase<?> purchase : result.allocation()) {
-            write(writer, List.of(purchase.buyer(), purchase.good(), purchase.quantity()));
-        }
-        writer.writeEndArray();
-        writer.writeEndObject();
+    private record Json(String schema, int version, List<CaseJson> cases) {}
+
+    private record CaseJson(String name, @Nullable List<String> good_names, @Nullable List<String> buyer_names, List<?> prices, List<?> utilities, double objective, double residual, CertificateJson certificate, List<List<?>> allocation_sparse) {}
+
+    private record CertificateJson(double budget, double clearing, double optimality) {}
+
+    private static CaseJson caseJson(NamedMarket market, Equilibrium<?> result) {
+        boolean hasNames = !market.goods().isEmpty();
+        var residuals = result.certificate();
+        return new CaseJson(market.name(), hasNames ? market.goods() : null, hasNames ? market.buyers() : null, numbers(result.prices()), numbers(result.utilities()), result.objective(), residuals.max(),
+            new CertificateJson(residuals.budget(), residuals.clearing(), residuals.optimality()),
+            Lists.transform(result.allocation(), each -> numbers(List.of(each.buyer(), each.good(), each.quantity()))));
     }
 
-    private static void write(JsonGenerator writer, List<?> numbers) throws IOException {
-        writer.writeStartArray();
-        for (Object number : numbers) {
-            writer.writeObject(number instanceof Number ? number : number.toString());
-        }
-        writer.writeEndArray();
+    /** An exact fraction is written as text. */
+    private static List<?> numbers(List<?> numbers) {
+        return Lists.transform(numbers, number -> number instanceof Number ? number : number.toString());
     }
 
     private static String text(NamedMarket market, Equilibrium<?> result) {

@@ -1,24 +1,21 @@
 package org.kingcobra.cli.flow;
 
+import org.kingcobra.cli.JsonOutput;
+
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.google.common.base.CaseFormat;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import java.io.IOException;
-import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -345,40 +342,19 @@ final class FlowReport {
         return SafeText.line(HtmlReport.cell(value));
     }
 
-    String json() throws IOException {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
-            json.setHighestNonEscapedChar('~' + 1).writeStartObject();
-            json.writeStringField("schema", "kingcobra.flow");
-            json.writeNumberField("version", 1);
-            for (Section section : sections) {
-                json.writeObjectFieldStart(key(section.title()));
-                writeFields(json, section.figures().keySet(), section.figures().values());
-                json.writeArrayFieldStart("rows");
-                for (List<?> row : section.rows()) {
-                    json.writeStartObject();
-                    writeFields(json, section.columns(), row);
-                    json.writeEndObject();
-                }
-                json.writeEndArray();
-                json.writeEndObject();
-            }
-            json.writeEndObject();
+    String json() {
+        Map<String, Object> json = new LinkedHashMap<>(ImmutableMap.of("schema", "kingcobra.flow", "version", 1));
+        for (Section section : sections) {
+            Map<String, Object> fields = fields(section.figures().keySet(), section.figures().values());
+            fields.put("rows", Lists.transform(section.rows(), row -> fields(section.columns(), row)));
+            json.put(key(section.title()), fields);
         }
-        return text + "\n";
+        return JsonOutput.of(json) + "\n";
     }
 
-    private static void writeFields(JsonGenerator json, Collection<String> labels, Collection<?> values)
-            throws IOException {
-        Iterator<String> label = labels.iterator();
-        for (Object value : values) {
-            json.writeFieldName(key(label.next()));
-            if (value instanceof List<?> names) {
-                json.writeArray(names.stream().map(Object::toString).toArray(String[]::new), 0, names.size());
-            } else {
-                json.writeObject(value);
-            }
-        }
+    private static Map<String, Object> fields(Collection<String> labels, Collection<?> values) {
+        return JsonOutput.row(labels.stream().map(FlowReport::key).toList(),
+            values.stream().map(value -> value instanceof List<?> names ? Lists.transform(names, Object::toString) : value).toList());
     }
 
     private static String key(String label) {

@@ -1,10 +1,11 @@
 package org.kingcobra.cli.fuse;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import org.kingcobra.cli.JsonOutput;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.Optional;
+
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.stream.Collectors;
@@ -17,8 +18,6 @@ import org.kingcobra.fusion.FusionResult.Fused;
 final class FusedRowPrinter implements FusedRow.Sink {
     static final String SCHEMA = "kingcobra.fuse.round";
     static final int SCHEMA_VERSION = 1;
-
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final PrintWriter out;
     private final UnitScale scale;
@@ -76,31 +75,11 @@ final class FusedRowPrinter implements FusedRow.Sink {
         return below.max(new BigDecimal(hi(fused)).subtract(estimate)).toPlainString();
     }
 
+    private record Json(String schema, int version, String round, String outcome, @Nullable String lo, @Nullable String hi, @Nullable String estimate, @Nullable String estimator, @Nullable String error_max, List<String> accused) {}
+
     private String json(FusedRow row) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            json.writeStringField("schema", SCHEMA);
-            json.writeNumberField("version", SCHEMA_VERSION);
-            json.writeStringField("round", row.round());
-            json.writeStringField("outcome", row.outcome());
-            if (row.fused().isPresent()) {
-                Fused fused = row.fused().get();
-                json.writeStringField("lo", lo(fused));
-                json.writeStringField("hi", hi(fused));
-                json.writeStringField("estimate", estimate(fused));
-                json.writeStringField("estimator", fused.estimate().estimator().name());
-                json.writeStringField("error_max", errorMax(fused));
-            }
-            json.writeArrayFieldStart("accused");
-            for (String sensor : row.accused()) {
-                json.writeString(sensor);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new AssertionError("a StringWriter cannot fail", e);
-        }
-        return text.toString();
+        Optional<Fused> fused = row.fused();
+        return JsonOutput.of(new Json(SCHEMA, SCHEMA_VERSION, row.round(), row.outcome(), fused.map(this::lo).orElse(null), fused.map(this::hi).orElse(null), fused.map(this::estimate).orElse(null),
+            fused.map(each -> each.estimate().estimator().name()).orElse(null), fused.map(this::errorMax).orElse(null), row.accused()));
     }
 }

@@ -1,9 +1,9 @@
 package org.kingcobra.cli.legacy;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.StreamWriteFeature;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.google.common.collect.ImmutableMap;
+import org.kingcobra.cli.JsonOutput;
+import com.google.common.collect.Lists;
+
 import com.google.common.base.Joiner;
 import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
@@ -177,48 +177,9 @@ final class Conversion {
         return SafeText.line(value instanceof List<?> list ? Joiner.on(", ").join(list) : value.toString());
     }
 
-    private void printJson(PrintWriter out) throws IOException {
-        JsonFactory factory = JsonFactory.builder()
-                .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
-                .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
-                .build();
-        try (JsonGenerator generator = factory.createGenerator(out)) {
-            generator.writeStartObject();
-            generator.writeStringField("schema", "kingcobra." + spec.name());
-            generator.writeNumberField("version", SCHEMA_VERSION);
-            writeField(generator, "summary", summary);
-            for (Map.Entry<String, Table> table : tables.entrySet()) {
-                generator.writeArrayFieldStart(table.getKey());
-                for (List<Object> row : table.getValue().rows) {
-                    generator.writeStartObject();
-                    for (int i = 0; i < row.size(); i++) {
-                        writeField(generator, table.getValue().columns.get(i), row.get(i));
-                    }
-                    generator.writeEndObject();
-                }
-                generator.writeEndArray();
-            }
-            generator.writeEndObject();
-        }
-        out.print('\n');
-    }
-
-    private static void writeField(JsonGenerator generator, String name, Object value) throws IOException {
-        generator.writeFieldName(name);
-        if (value instanceof Map<?, ?> map) {
-            generator.writeStartObject();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                writeField(generator, entry.getKey().toString(), entry.getValue());
-            }
-            generator.writeEndObject();
-        } else if (value instanceof List<?> list) {
-            generator.writeStartArray();
-            for (Object element : list) {
-                generator.writeObject(element);
-            }
-            generator.writeEndArray();
-        } else {
-            generator.writeObject(value);
-        }
+    private void printJson(PrintWriter out) {
+        Map<String, Object> report = new LinkedHashMap<>(ImmutableMap.of("schema", "kingcobra." + spec.name(), "version", SCHEMA_VERSION, "summary", summary));
+        tables.forEach((name, table) -> report.put(name, Lists.transform(table.rows, row -> JsonOutput.row(table.columns, row))));
+        out.print(JsonOutput.of(report) + "\n");
     }
 }

@@ -1,8 +1,9 @@
 package org.kingcobra.cli.merit;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.IOException;
+import org.kingcobra.cli.JsonOutput;
+import org.jspecify.annotations.Nullable;
+import com.google.common.collect.Lists;
+
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -99,59 +100,24 @@ record MeritReport(
         out.print(String.format(Locale.ROOT, format, values) + "\n");
     }
 
-    void printJson(PrintWriter out) throws IOException {
-        try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
-            json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET).setHighestNonEscapedChar('~');
-            json.writeStartObject();
-            json.writeStringField("schema", "kingcobra.merit");
-            json.writeNumberField("version", 1);
-            json.writeFieldName("seeds");
-            json.writeArray(seeds.toArray(String[]::new), 0, seeds.size());
-            if (at.isPresent()) {
-                json.writeStringField("at", at.get().toString());
-            }
-            json.writeArrayFieldStart("members");
-            for (Score<String> score : scores) {
-                writeMember(json, score);
-            }
-            json.writeEndArray();
-            json.writeEndObject();
-        }
-        out.print('\n');
+    private record Json(String schema, int version, List<String> seeds, @Nullable Instant at, List<MemberJson> members) {}
+
+    private record MemberJson(String id, double merit, double trust, double blame, double praise, boolean seed, boolean ring, @Nullable List<CutJson> trust_cut, @Nullable List<CutJson> blame_cut) {}
+
+    private record CutJson(String from, String to, JsonOutput.Raw rating, @Nullable Instant time, double capacity) {}
+
+    void printJson(PrintWriter out) {
+        Json json = new Json("kingcobra.merit", 1, seeds, at.orElse(null), Lists.transform(scores, this::memberJson));
+        out.print(JsonOutput.of(json) + "\n");
     }
 
-    private void writeMember(JsonGenerator json, Score<String> score) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("id", score.member());
-        json.writeNumberField("merit", score.merit());
-        json.writeNumberField("trust", score.trust());
-        json.writeNumberField("blame", score.blame());
-        json.writeNumberField("praise", score.praise());
-        json.writeBooleanField("seed", score.isSeed());
-        json.writeBooleanField("ring", score.isRingSuspect());
-        if (explained.isPresent()) {
-            writeCut(json, "trust_cut", explained.get().trustCut());
-            writeCut(json, "blame_cut", explained.get().blameCut());
-        }
-        json.writeEndObject();
+    private MemberJson memberJson(Score<String> score) {
+        return new MemberJson(score.member(), score.merit(), score.trust(), score.blame(), score.praise(), score.isSeed(), score.isRingSuspect(),
+            explained.map(cuts -> Lists.transform(cuts.trustCut(), this::cutJson)).orElse(null), explained.map(cuts -> Lists.transform(cuts.blameCut(), this::cutJson)).orElse(null));
     }
 
-    private void writeCut(JsonGenerator json, String name, List<Bottleneck<String>> cut) throws IOException {
-        json.writeArrayFieldStart(name);
-        for (Bottleneck<String> bottleneck : cut) {
-            Citation<String> citation = bottleneck.citation();
-            json.writeStartObject();
-            json.writeStringField("from", citation.from());
-            json.writeStringField("to", citation.to());
-            json.writeFieldName("rating");
-            json.writeNumber(rating(citation));
-            if (at.isPresent()) {
-                json.writeStringField(
-                        "time", Instant.ofEpochMilli(citation.timeMillis()).toString());
-            }
-            json.writeNumberField("capacity", bottleneck.capacity());
-            json.writeEndObject();
-        }
-        json.writeEndArray();
+    private CutJson cutJson(Bottleneck<String> bottleneck) {
+        Citation<String> citation = bottleneck.citation();
+        return new CutJson(citation.from(), citation.to(), new JsonOutput.Raw(rating(citation)), at.isPresent() ? Instant.ofEpochMilli(citation.timeMillis()) : null, bottleneck.capacity());
     }
 }

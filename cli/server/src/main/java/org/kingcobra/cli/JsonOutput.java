@@ -1,0 +1,100 @@
+package org.kingcobra.cli;
+
+import java.util.OptionalDouble;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.time.Instant;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import com.google.protobuf.ByteString;
+import org.kingcobra.bft.model.ClientId;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import org.kingcobra.bft.model.Digest;
+
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.jr.ob.JSON;
+import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
+import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
+import com.fasterxml.jackson.jr.ob.api.ReaderWriterProvider;
+import com.fasterxml.jackson.jr.ob.api.ValueWriter;
+import com.fasterxml.jackson.jr.ob.impl.JSONWriter;
+
+/**
+ * Writes records, maps and lists as JSON in ASCII, so that untrusted text cannot act on a terminal.
+ *
+ * <p>A record's components keep their names and their order. One that is null is left out, and an empty {@link Optional}
+ * is written as null. Keys and digests are hexadecimal, and a {@link ByteString} is Base64. The record of a command's
+ * {@code --json} begins with {@code schema} and {@code version} (docs/reference/command-output.md).
+ */
+public final class JsonOutput {
+    /** Text that is JSON already. */
+    public record Raw(String json) {}
+
+    private static final List<Form<?>> FORMS = List.of(
+            new Form<>(Raw.class, raw -> raw),
+            new Form<>(Optional.class, value -> value.isPresent() ? value.get() : null),
+            new Form<>(OptionalInt.class, value -> value.isPresent() ? value.getAsInt() : null),
+            new Form<>(OptionalDouble.class, value -> value.isPresent() ? value.getAsDouble() : null),
+            new Form<>(ClientId.class, id -> HexFormat.of().formatHex(id.key().toByteArray())),
+            new Form<>(Digest.class, Digest::toString),
+            new Form<>(ByteString.class, ByteString::toByteArray),
+            new Form<>(Instant.class, Instant::toString),
+            new Form<>(Path.class, Path::toString));
+
+    private static final JSON WRITER = JSON.builder(new JsonFactoryBuilder().highestNonEscapedChar('~').build())
+            .enable(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER)
+            .register(new JacksonJrExtension() {
+                @Override
+                protected void register(ExtensionContext context) {
+                    context.insertProvider(new Forms());
+                }
+            })
+            .build();
+
+    private JsonOutput() {}
+
+    /** The JSON on one line, without a line feed. */
+    public static String of(Object value) {
+        try {
+            return WRITER.asString(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** One row of a table as an object. */
+    public static Map<String, Object> row(List<String> columns, List<?> cells) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        for (int i = 0; i < cells.size(); i++) {
+            object.put(columns.get(i), cells.get(i));
+        }
+        return object;
+    }
+
+    private static final class Forms extends ReaderWriterProvider {
+        @Override
+        public @Nullable ValueWriter findValueWriter(JSONWriter context, Class<?> type) {
+            return FORMS.stream().filter(form -> form.valueType().isAssignableFrom(type)).findFirst().orElse(null);
+        }
+    }
+
+    /** Writes a simpler value in the place of each value of one type. */
+    private record Form<T>(Class<T> valueType, Function<T, @Nullable Object> simpler) implements ValueWriter {
+        @Override
+        public void writeValue(JSONWriter context, JsonGenerator json, Object value) throws IOException {
+            Object written = simpler.apply(valueType.cast(value));
+            if (written instanceof Raw raw) {
+                json.writeRawValue(raw.json());
+            } else {
+                context.writeValue(written);
+            }
+        }
+    }
+}
