@@ -55,7 +55,7 @@ public final class FusionScratch {
             throw illegalReading(lows, highs, present);
         }
         mirrorBack(tail);
-        if (!regions.sweep(lowWork, 0, highWork, tail, parameters.needed())) {
+        if (!regions.sweep(lowWork, highWork, tail, parameters.needed())) {
             maxOverlap = maxOverlapOf(lows, highs, present);
             return Outcome.NO_QUORUM;
         }
@@ -68,26 +68,8 @@ public final class FusionScratch {
         return Outcome.FUSED;
     }
 
-    /** Fuses columns that are each sorted already; {@code sums} holds lo + hi of every reading. */
-    Outcome fuseSorted(FusionParameters parameters, SortedColumn lows, SortedColumn highs, SortedColumn sums) {
-        int present = lows.size();
-        if (present < parameters.needed()) {
-            return Outcome.TOO_FEW_READINGS;
-        }
-        int tail = present - parameters.needed() + 1;
-        int lowsFrom = present - tail;
-        if (!regions.sweep(lows.values(), lowsFrom, highs.values(), tail, parameters.needed())) {
-            maxOverlap = RegionSweep.maxOverlap(lows.values(), highs.values(), present);
-            return Outcome.NO_QUORUM;
-        }
-        faultTolerantLo = lows.values()[lowsFrom];
-        faultTolerantHi = highs.values()[tail - 1];
-        setMedian(sums.values()[(present - 1) / 2], sums.values()[present / 2], present);
-        return Outcome.FUSED;
-    }
-
     /** Computes the estimate from the regions of the last sweep. */
-    void finish(FusionParameters parameters, Estimator with) {
+    private void finish(FusionParameters parameters, Estimator with) {
         maxOverlap = regions.maxOverlap();
         estimator = with;
         estimate = switch (with) {

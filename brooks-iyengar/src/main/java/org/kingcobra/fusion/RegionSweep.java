@@ -32,16 +32,15 @@ final class RegionSweep {
     }
 
     /**
-     * Lists the regions. {@code lows} holds the {@code size} largest lows ascending from index {@code lowsFrom},
+     * Lists the regions. {@code lows} holds the {@code size} largest lows ascending,
      * {@code highs} the {@code size} smallest highs ascending from index 0. Returns whether any point qualifies.
      */
-    boolean sweep(long[] lows, int lowsFrom, long[] highs, int size, int needed) {
+    boolean sweep(long[] lows, long[] highs, int size, int needed) {
         count = 0;
         peakSurplus = -1;
-        int lowsEnd = lowsFrom + size;
-        int low = lowsFrom;
+        int low = 0;
         int high = 0;
-        long x = lows[lowsFrom];
+        long x = lows[0];
         while (high < size && highs[high] < x) {
             high++;
         }
@@ -50,7 +49,7 @@ final class RegionSweep {
         while (high < size) {
             // Starts come before ends, because a high still covers its own coordinate.
             long end = highs[high];
-            long start = low < lowsEnd ? lows[low] : Long.MAX_VALUE;
+            long start = low < size ? lows[low] : Long.MAX_VALUE;
             long next = Math.min(start, end);
             if (surplus >= 0 && next > x) {
                 add(x, next, needed + surplus);
