@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
@@ -92,11 +91,6 @@ public interface Context {
      */
     default Reply propose(ByteString request) {
         return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
-    }
-
-    /** The group's configurations, as far as they are ordered. Empty where the service runs without a group. */
-    default Optional<ConfigurationChain> configurations() {
-        return Optional.empty();
     }
 
     /** Notifies services mounted above, in mount order, before the command ends. */

@@ -210,26 +210,6 @@ public final class FusionScratch {
         return maxOverlap;
     }
 
-    /** The number of regions. They are indexed from 0, from left to right. */
-    public int regionCount() {
-        return regions.count();
-    }
-
-    /** The lower end of a region, by its index below {@link #regionCount}. */
-    public long regionLo(int region) {
-        return regions.lo(region);
-    }
-
-    /** The upper end of a region, by its index below {@link #regionCount}. */
-    public long regionHi(int region) {
-        return regions.hi(region);
-    }
-
-    /** The number of readings that cover a region. */
-    public int regionWeight(int region) {
-        return regions.weight(region);
-    }
-
     /** The lower end of the fault-tolerant interval F, which contains the bounds. */
     public long faultTolerantLo() {
         return faultTolerantLo;

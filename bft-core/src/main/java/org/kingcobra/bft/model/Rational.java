@@ -74,15 +74,6 @@ public record Rational(BigInteger numerator, BigInteger denominator) implements 
         return new Rational(numerator.multiply(other.denominator), denominator.multiply(other.numerator));
     }
 
-    /**
-     * This fraction to a power.
-     *
-     * @throws ArithmeticException if the exponent is negative
-     */
-    public Rational power(int exponent) {
-        return new Rational(numerator.pow(exponent), denominator.pow(exponent));
-    }
-
     /** One minus this fraction. */
     public Rational complement() {
         return ONE.minus(this);
