@@ -112,4 +112,13 @@ public record ClientOptions(
                 newTimeoutMillis,
                 verifiesEveryAnswer);
     }
+
+    /**
+     * A copy with another {@link #envelopeBytes}.
+     *
+     * @throws IllegalArgumentException if the size is out of range
+     */
+    public ClientOptions withEnvelopeBytes(int bytes) {
+        return new ClientOptions(envelopesInFlight, envelopeOperations, bytes, lingerMicros, retryMillis, timeoutMillis, verifiesEveryAnswer);
+    }
 }

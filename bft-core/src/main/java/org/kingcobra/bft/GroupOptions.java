@@ -1,5 +1,7 @@
 package org.kingcobra.bft;
 
+import java.util.function.Consumer;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
@@ -13,11 +15,11 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * The immutable options of an embedded group. Start from {@link #DEFAULT} or {@link #in}, and change them with the {@code with}
- * methods or a {@link Builder}.
+ * methods. Each returns a copy.
  */
 public final class GroupOptions {
     /** A group in memory, on the engine {@code smart}, with the system clock and new keys. */
-    public static final GroupOptions DEFAULT = builder().build();
+    public static final GroupOptions DEFAULT = new GroupOptions(new Draft());
 
     private final Optional<String> engine;
     private final EngineSettings settings;
@@ -30,27 +32,17 @@ public final class GroupOptions {
     private final Optional<ClientId> authority;
     private final int standbys;
 
-    private GroupOptions(Builder builder) {
-        engine = builder.engine;
-        settings = builder.settings;
-        clock = builder.clock;
-        clockPeriodMillis = builder.clockPeriodMillis;
-        client = builder.client;
-        nonce = builder.nonce;
-        replicas = builder.replicas;
-        folder = builder.folder;
-        authority = builder.authority;
-        standbys = builder.standbys;
-    }
-
-    /** A builder that holds the defaults. */
-    public static Builder builder() {
-        return new Builder();
-    }
-
-    /** A builder that holds these options. */
-    public Builder toBuilder() {
-        return new Builder(this);
+    private GroupOptions(Draft draft) {
+        engine = draft.engine;
+        settings = draft.settings;
+        clock = draft.clock;
+        clockPeriodMillis = draft.clockPeriodMillis;
+        client = draft.client;
+        nonce = draft.nonce;
+        replicas = draft.replicas;
+        folder = draft.folder;
+        authority = draft.authority;
+        standbys = draft.standbys;
     }
 
     /**
@@ -111,48 +103,83 @@ public final class GroupOptions {
         return standbys;
     }
 
-    /** A copy with {@link Builder#folder}. */
-    public GroupOptions withFolder(Path path, Durability durability) {
-        return toBuilder().folder(path, durability).build();
-    }
-
-    /** A copy with {@link Builder#authority}. */
-    public GroupOptions withAuthority(ClientId key) {
-        return toBuilder().authority(key).build();
-    }
-
-    /** A copy with {@link Builder#standbys}. */
-    public GroupOptions withStandbys(int count) {
-        return toBuilder().standbys(count).build();
-    }
-
-    /** A copy with {@link Builder#engine}. */
+    /** Chooses one of {@link Replicas#engines}. The default is {@code smart}. */
     public GroupOptions withEngine(String name) {
-        return toBuilder().engine(name).build();
+        return changed(draft -> draft.engine = Optional.of(name));
     }
 
-    /** A copy with {@link Builder#settings}. */
+    /** Sets the timeouts and sizes of the ordering engine. */
     public GroupOptions withSettings(EngineSettings newSettings) {
-        return toBuilder().settings(newSettings).build();
+        return changed(draft -> draft.settings = newSettings);
     }
 
-    /** A copy whose replicas read this clock, in microseconds since the epoch, and report it only on {@link ReplicaGroup#syncClocks}. */
+    /** Sets the clock of all replicas, in microseconds since the epoch. The default is the system clock. */
+    public GroupOptions withClock(LongSupplier epochMicros) {
+        return changed(draft -> draft.clock = epochMicros);
+    }
+
+    /**
+     * Sets how often replicas report their clocks while the group is busy.
+     *
+     * @param millis the default is 200. With 0, they report only on {@link ReplicaGroup#syncClocks}
+     * @throws IllegalArgumentException if it is negative
+     */
+    public GroupOptions withClockPeriodMillis(int millis) {
+        checkArgument(millis >= 0, "expected a clock period of at least 0 ms, got %s", millis);
+        return changed(draft -> draft.clockPeriodMillis = millis);
+    }
+
+    /** Sets the options of each client that {@link ReplicaGroup#client} opens. */
+    public GroupOptions withClient(ClientOptions options) {
+        return changed(draft -> draft.client = options);
+    }
+
+    /**
+     * Fixes the nonce and the keys, which are random by default. Equal ones give an equal genesis and equal signatures.
+     *
+     * @param identities of the replicas by replica id, followed by those of the standbys
+     */
+    public GroupOptions withGenesis(ByteString newNonce, List<Identity> identities) {
+        return changed(draft -> {draft.nonce = Optional.of(newNonce); draft.replicas = List.copyOf(identities); });
+    }
+
+    /**
+     * Keeps the group in a folder. The first start creates it, and each later start resumes it.
+     *
+     * @throws IllegalArgumentException for {@link Durability#MEMORY}
+     */
+    public GroupOptions withFolder(Path path, Durability durability) {
+        return changed(draft -> draft.folder = Optional.of(new Folder(path, durability)));
+    }
+
+    /** Lets a client with this key change replicas and clients. The group must live in memory, on the default engine. */
+    public GroupOptions withAuthority(ClientId key) {
+        return changed(draft -> draft.authority = Optional.of(key));
+    }
+
+    /**
+     * Runs standbys beside the n replicas, with the ids from n on. The group needs an {@link #authority}.
+     *
+     * @throws IllegalArgumentException if the count is negative
+     */
+    public GroupOptions withStandbys(int count) {
+        checkArgument(count >= 0, "expected at least 0 standbys, got %s", count);
+        return changed(draft -> draft.standbys = count);
+    }
+
+    /** Makes the replicas read this clock, in microseconds since the epoch, and report it only on {@link ReplicaGroup#syncClocks}. */
     public GroupOptions withManualClock(LongSupplier epochMicros) {
-        return toBuilder().clock(epochMicros).clockPeriodMillis(0).build();
+        return withClock(epochMicros).withClockPeriodMillis(0);
     }
 
-    /** A copy with {@link Builder#client}. */
-    public GroupOptions withClient(ClientOptions newClient) {
-        return toBuilder().client(newClient).build();
+    private GroupOptions changed(Consumer<Draft> change) {
+        Draft draft = new Draft(this);
+        change.accept(draft);
+        return new GroupOptions(draft);
     }
 
-    /** A copy with {@link Builder#genesis}. */
-    public GroupOptions withGenesis(ByteString newNonce, List<Identity> newReplicas) {
-        return toBuilder().genesis(newNonce, newReplicas).build();
-    }
-
-    /** Collects the options of a group. It is not thread-safe. */
-    public static final class Builder {
+    /** The values of the next copy. They begin as the defaults. */
+    private static final class Draft {
         private Optional<String> engine = Optional.empty();
         private EngineSettings settings = EngineSettings.DEFAULT;
         private LongSupplier clock = () -> Math.multiplyExact(System.currentTimeMillis(), 1_000L);
@@ -164,9 +191,9 @@ public final class GroupOptions {
         private Optional<ClientId> authority = Optional.empty();
         private int standbys;
 
-        private Builder() {}
+        private Draft() {}
 
-        private Builder(GroupOptions options) {
+        private Draft(GroupOptions options) {
             engine = options.engine;
             settings = options.settings;
             clock = options.clock;
@@ -177,84 +204,6 @@ public final class GroupOptions {
             folder = options.folder;
             authority = options.authority;
             standbys = options.standbys;
-        }
-
-        /** Chooses one of {@link Replicas#engines}. The default is {@code smart}. */
-        public Builder engine(String name) {
-            engine = Optional.of(name);
-            return this;
-        }
-
-        /** Sets the timeouts and sizes of the ordering engine. */
-        public Builder settings(EngineSettings newSettings) {
-            settings = newSettings;
-            return this;
-        }
-
-        /** Sets the clock of all replicas, in microseconds since the epoch. The default is the system clock. */
-        public Builder clock(LongSupplier epochMicros) {
-            clock = epochMicros;
-            return this;
-        }
-
-        /**
-         * Sets how often replicas report their clocks while the group is busy.
-         *
-         * @param millis the default is 200. With 0, they report only on {@link ReplicaGroup#syncClocks}
-         * @throws IllegalArgumentException if it is negative
-         */
-        public Builder clockPeriodMillis(int millis) {
-            checkArgument(millis >= 0, "expected a clock period of at least 0 ms, got %s", millis);
-            clockPeriodMillis = millis;
-            return this;
-        }
-
-        /** Sets the options of each client that {@link ReplicaGroup#client} opens. */
-        public Builder client(ClientOptions options) {
-            client = options;
-            return this;
-        }
-
-        /**
-         * Fixes the nonce and the keys, which are random by default. Equal ones give an equal genesis and equal signatures.
-         *
-         * @param identities of the replicas by replica id, followed by those of the standbys
-         */
-        public Builder genesis(ByteString newNonce, List<Identity> identities) {
-            nonce = Optional.of(newNonce);
-            replicas = List.copyOf(identities);
-            return this;
-        }
-
-        /**
-         * Keeps the group in a folder. The first start creates it, and each later start resumes it.
-         *
-         * @throws IllegalArgumentException for {@link Durability#MEMORY}
-         */
-        public Builder folder(Path path, Durability durability) {
-            folder = Optional.of(new Folder(path, durability));
-            return this;
-        }
-
-        /** Lets a client with this key change replicas and clients. The group must live in memory, on the default engine. */
-        public Builder authority(ClientId key) {
-            authority = Optional.of(key);
-            return this;
-        }
-
-        /**
-         * Runs standbys beside the n replicas, with the ids from n on. The group needs an {@link #authority}.
-         *
-         * @throws IllegalArgumentException if the count is negative
-         */
-        public Builder standbys(int count) {
-            checkArgument(count >= 0, "expected at least 0 standbys, got %s", count);
-            standbys = count;
-            return this;
-        }
-
-        public GroupOptions build() {
-            return new GroupOptions(this);
         }
     }
 
@@ -328,6 +277,24 @@ public final class GroupOptions {
         /** With the newest format and the default term. */
         public EngineSettings(int leaderTimeoutMillis, int batchEnvelopesMax, int envelopeBytesMax) {
             this(leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, FormatVersion.NEWEST, 0, TERM_MILLIS);
+        }
+
+        /**
+         * A copy that orders at most this many envelopes as one batch.
+         *
+         * @throws IllegalArgumentException if the count is below 1
+         */
+        public EngineSettings withBatchEnvelopesMax(int count) {
+            return new EngineSettings(leaderTimeoutMillis, count, envelopeBytesMax, formatVersion, confirmedEpochMicros, leaderTermMillis);
+        }
+
+        /**
+         * A copy that accepts envelopes up to this size.
+         *
+         * @throws IllegalArgumentException if the size is below 1,024 bytes
+         */
+        public EngineSettings withEnvelopeBytesMax(int bytes) {
+            return new EngineSettings(leaderTimeoutMillis, batchEnvelopesMax, bytes, formatVersion, confirmedEpochMicros, leaderTermMillis);
         }
 
         /** A copy whose replicas write and read no newer format than this one. */

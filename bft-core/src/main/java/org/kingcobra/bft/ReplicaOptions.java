@@ -1,5 +1,7 @@
 package org.kingcobra.bft;
 
+import java.util.function.Consumer;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.nio.file.Path;
@@ -9,11 +11,11 @@ import org.kingcobra.bft.model.Identity;
 
 /**
  * The immutable options of one replica of a group on several machines. Replicas may differ in all of them. Start from
- * {@link #DEFAULT}, and change them with the {@code with} methods or a {@link Builder}.
+ * {@link #DEFAULT}, and change them with the {@code with} methods. Each returns a copy.
  */
 public final class ReplicaOptions {
     /** A durable replica whose key and folder lie in the key folder of its {@link GroupConfig}. */
-    public static final ReplicaOptions DEFAULT = builder().build();
+    public static final ReplicaOptions DEFAULT = new ReplicaOptions(new Draft());
 
     private final Optional<Path> data;
     private final Durability durability;
@@ -24,25 +26,15 @@ public final class ReplicaOptions {
     private final EngineSettings settings;
     private final ConnectionLimits limits;
 
-    private ReplicaOptions(Builder builder) {
-        data = builder.data;
-        durability = builder.durability;
-        identity = builder.identity;
-        listen = builder.listen;
-        tls = builder.tls;
-        history = builder.history;
-        settings = builder.settings;
-        limits = builder.limits;
-    }
-
-    /** A builder that holds the defaults. */
-    public static Builder builder() {
-        return new Builder();
-    }
-
-    /** A builder that holds these options. */
-    public Builder toBuilder() {
-        return new Builder(this);
+    private ReplicaOptions(Draft draft) {
+        data = draft.data;
+        durability = draft.durability;
+        identity = draft.identity;
+        listen = draft.listen;
+        tls = draft.tls;
+        history = draft.history;
+        settings = draft.settings;
+        limits = draft.limits;
     }
 
     /** The replica's folder; empty for {@code replica-N} in the key folder. */
@@ -85,48 +77,69 @@ public final class ReplicaOptions {
         return limits;
     }
 
-    /** A copy with {@link Builder#data}. */
+    /** Sets the replica's folder. The default is {@code replica-N} in the key folder. */
     public ReplicaOptions withData(Path newData) {
-        return toBuilder().data(newData).build();
+        return changed(draft -> draft.data = Optional.of(newData));
     }
 
-    /** A copy with {@link Builder#durability}. */
+    /**
+     * Sets when the log reaches the disk. The default is {@link Durability#DURABLE}.
+     *
+     * @throws IllegalArgumentException for {@link Durability#MEMORY}
+     */
     public ReplicaOptions withDurability(Durability newDurability) {
-        return toBuilder().durability(newDurability).build();
+        checkArgument(
+                newDurability != Durability.MEMORY, "expected a mode that writes files, got %s", newDurability);
+        return changed(draft -> draft.durability = newDurability);
     }
 
-    /** A copy with {@link Builder#identity}. */
+    /** Sets the replica's voting key. By default it is read from {@code replica-N.p12} in the key folder. */
     public ReplicaOptions withIdentity(Identity newIdentity) {
-        return toBuilder().identity(newIdentity).build();
+        return changed(draft -> draft.identity = Optional.of(newIdentity));
     }
 
-    /** A copy with {@link Builder#listen}. */
+    /**
+     * Sets the address to bind. By default the replica binds the port of its own address: on loopback for a loopback
+     * address, and otherwise on all interfaces.
+     */
     public ReplicaOptions withListen(Address newListen) {
-        return toBuilder().listen(newListen).build();
+        return changed(draft -> draft.listen = Optional.of(newListen));
     }
 
-    /** A copy with {@link Builder#tls}. */
+    /**
+     * Names a folder with the PEM files {@code tls.crt} and {@code tls.key}, which are read again when they change.
+     * By default the replica makes and renews its TLS key itself.
+     */
     public ReplicaOptions withTls(Path newTls) {
-        return toBuilder().tls(newTls).build();
+        return changed(draft -> draft.tls = Optional.of(newTls));
     }
 
-    /** A copy with {@link Builder#history}. */
+    /**
+     * Keeps every batch for ever in this folder, and fetches missing ones from peers that do the same. By default a replica
+     * forgets a batch after some checkpoints. See docs/how-to/audit-the-history.md.
+     */
     public ReplicaOptions withHistory(Path newHistory) {
-        return toBuilder().history(newHistory).build();
+        return changed(draft -> draft.history = Optional.of(newHistory));
     }
 
-    /** A copy with {@link Builder#settings}. */
+    /** Sets the timeouts and the format version. The sizes of batches and envelopes come from the group's rules instead. */
     public ReplicaOptions withSettings(EngineSettings newSettings) {
-        return toBuilder().settings(newSettings).build();
+        return changed(draft -> draft.settings = newSettings);
     }
 
-    /** A copy with {@link Builder#limits}. */
+    /** Sets the quotas for incoming connections. */
     public ReplicaOptions withLimits(ConnectionLimits newLimits) {
-        return toBuilder().limits(newLimits).build();
+        return changed(draft -> draft.limits = newLimits);
     }
 
-    /** Collects the options of a replica. It is not thread-safe. */
-    public static final class Builder {
+    private ReplicaOptions changed(Consumer<Draft> change) {
+        Draft draft = new Draft(this);
+        change.accept(draft);
+        return new ReplicaOptions(draft);
+    }
+
+    /** The values of the next copy. They begin as the defaults. */
+    private static final class Draft {
         private Optional<Path> data = Optional.empty();
         private Durability durability = Durability.DURABLE;
         private Optional<Identity> identity = Optional.empty();
@@ -136,9 +149,9 @@ public final class ReplicaOptions {
         private EngineSettings settings = EngineSettings.DEFAULT;
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
 
-        private Builder() {}
+        private Draft() {}
 
-        private Builder(ReplicaOptions options) {
+        private Draft(ReplicaOptions options) {
             data = options.data;
             durability = options.durability;
             identity = options.identity;
@@ -147,73 +160,6 @@ public final class ReplicaOptions {
             history = options.history;
             settings = options.settings;
             limits = options.limits;
-        }
-
-        /** Sets the replica's folder. The default is {@code replica-N} in the key folder. */
-        public Builder data(Path newData) {
-            data = Optional.of(newData);
-            return this;
-        }
-
-        /**
-         * Sets when the log reaches the disk. The default is {@link Durability#DURABLE}.
-         *
-         * @throws IllegalArgumentException for {@link Durability#MEMORY}
-         */
-        public Builder durability(Durability newDurability) {
-            checkArgument(
-                    newDurability != Durability.MEMORY, "expected a mode that writes files, got %s", newDurability);
-            durability = newDurability;
-            return this;
-        }
-
-        /** Sets the replica's voting key. By default it is read from {@code replica-N.p12} in the key folder. */
-        public Builder identity(Identity newIdentity) {
-            identity = Optional.of(newIdentity);
-            return this;
-        }
-
-        /**
-         * Sets the address to bind. By default the replica binds the port of its own address: on loopback for a loopback
-         * address, and otherwise on all interfaces.
-         */
-        public Builder listen(Address newListen) {
-            listen = Optional.of(newListen);
-            return this;
-        }
-
-        /**
-         * Names a folder with the PEM files {@code tls.crt} and {@code tls.key}, which are read again when they change.
-         * By default the replica makes and renews its TLS key itself.
-         */
-        public Builder tls(Path newTls) {
-            tls = Optional.of(newTls);
-            return this;
-        }
-
-        /**
-         * Keeps every batch for ever in this folder, and fetches missing ones from peers that do the same. By default a replica
-         * forgets a batch after some checkpoints. See docs/how-to/audit-the-history.md.
-         */
-        public Builder history(Path newHistory) {
-            history = Optional.of(newHistory);
-            return this;
-        }
-
-        /** Sets the timeouts and the format version. The sizes of batches and envelopes come from the group's rules instead. */
-        public Builder settings(EngineSettings newSettings) {
-            settings = newSettings;
-            return this;
-        }
-
-        /** Sets the quotas for incoming connections. */
-        public Builder limits(ConnectionLimits newLimits) {
-            limits = newLimits;
-            return this;
-        }
-
-        public ReplicaOptions build() {
-            return new ReplicaOptions(this);
         }
     }
 

@@ -65,18 +65,17 @@ final class NetworkConfiguration {
         KingCobraProperties.ReplicaProperties replica = properties.replica();
         String key =
                 Optional.ofNullable(replica.key()).orElse(config.keys().nameOfReplica(replicaId(properties, config)));
-        ReplicaOptions.Builder options = ReplicaOptions.builder()
-                .identity(key(config, key, "kingcobra.replica.id, kingcobra.replica.key"))
-                .settings(ReplicaSettings.engine(properties.engine()));
-        Optional.ofNullable(replica.data()).map(Path::of).ifPresent(options::data);
-        Optional.ofNullable(replica.tls()).map(Path::of).ifPresent(options::tls);
-        Optional.ofNullable(replica.history()).map(Path::of).ifPresent(options::history);
-        Optional.ofNullable(replica.listen())
+        ReplicaOptions options = ReplicaOptions.DEFAULT
+                .withIdentity(key(config, key, "kingcobra.replica.id, kingcobra.replica.key"))
+                .withSettings(ReplicaSettings.engine(properties.engine()));
+        options = Optional.ofNullable(replica.data()).map(Path::of).map(options::withData).orElse(options);
+        options = Optional.ofNullable(replica.tls()).map(Path::of).map(options::withTls).orElse(options);
+        options = Optional.ofNullable(replica.history()).map(Path::of).map(options::withHistory).orElse(options);
+        options = Optional.ofNullable(replica.listen())
                 .map(text -> SetupException.checked("kingcobra.replica.listen", () -> Address.parse(text)))
-                .ifPresent(options::listen);
-        return SetupException.checked(
-                "kingcobra.engine.durability",
-                () -> options.durability(properties.engine().durability()).build());
+                .map(options::withListen).orElse(options);
+        ReplicaOptions placed = options;
+ return SetupException.checked("kingcobra.engine.durability", () -> placed.withDurability(properties.engine().durability()));
     }
 
     private static int replicaId(KingCobraProperties properties, GroupConfig config) {

@@ -78,10 +78,9 @@ class DueWorkTest {
     @Test
     void anIdleGroupReadsItsClockOnceATimerIsDue() {
         AtomicLong clock = new AtomicLong(1_000_000);
-        GroupOptions options = GroupOptions.builder()
-                .clock(clock::get)
-                .clockPeriodMillis(1_500)
-                .build();
+        GroupOptions options = GroupOptions.DEFAULT
+                .withClock(clock::get)
+                .withClockPeriodMillis(1_500);
         try (ReplicaGroup group = Replicas.embedded(1, options, meter);
                 Client client = group.client(Identities.generate())) {
             client.call(new Start(Duration.ofSeconds(1)));
@@ -98,7 +97,7 @@ class DueWorkTest {
     void theFirstCommandAfterARestartSeesTheNewTime(@TempDir Path folder) {
         AtomicLong clock = new AtomicLong(TimeUnit.DAYS.toMicros(1));
         GroupOptions options =
-                GroupOptions.in(folder).toBuilder().clock(clock::get).build();
+                GroupOptions.in(folder).withClock(clock::get);
         for (int hours = 1; hours <= 2; hours++) {
             clock.addAndGet(TimeUnit.HOURS.toMicros(1));
             try (ReplicaGroup group = Replicas.embedded(4, options, meter);

@@ -86,11 +86,10 @@ class EmbeddedGroupTest {
     void aClockThatBlocksHoldsUpNoTimeout() {
         AtomicBoolean stuck = new AtomicBoolean();
         CountDownLatch end = new CountDownLatch(1);
-        GroupOptions options = GroupOptions.builder()
-                .clock(() -> stuck.get() ? awaitForever(end) : 1)
-                .clockPeriodMillis(1)
-                .client(ClientOptions.DEFAULT.withTimeouts(10, 100))
-                .build();
+        GroupOptions options = GroupOptions.DEFAULT
+                .withClock(() -> stuck.get() ? awaitForever(end) : 1)
+                .withClockPeriodMillis(1)
+                .withClient(ClientOptions.DEFAULT.withTimeouts(10, 100));
         var silent = FaultyAnswers.links((replica, leaf) -> stuck.get() ? ByteString.EMPTY : leaf);
         try (ReplicaGroup group = GroupLauncher.embedded(1, options, silent, Mount.of(Counter::new));
                 Client client = group.client(Identities.generate())) {

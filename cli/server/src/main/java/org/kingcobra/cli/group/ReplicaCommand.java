@@ -165,14 +165,14 @@ public final class ReplicaCommand implements Callable<Integer> {
                 .withLeaderTermMillis(leaderTermMillis)
                 .withConfirmedEpochMicros(TimeUnit.DAYS.toMicros(confirmedDate.toEpochDay()))
                 .withFormatVersion(FormatVersion.of(formatVersion));
-        ReplicaOptions.Builder options = ReplicaOptions.builder()
-                .identity(config.identity(key.orElse(config.keys().nameOfReplica(id))))
-                .settings(settings);
-        listen.map(Address::parse).ifPresent(options::listen);
-        data.ifPresent(options::data);
-        tls.ifPresent(options::tls);
-        history.ifPresent(options::history);
-        return options.durability(durability).build();
+        ReplicaOptions options = ReplicaOptions.DEFAULT
+                .withIdentity(config.identity(key.orElse(config.keys().nameOfReplica(id))))
+                .withSettings(settings);
+        options = listen.map(Address::parse).map(options::withListen).orElse(options);
+        options = data.map(options::withData).orElse(options);
+        options = tls.map(options::withTls).orElse(options);
+        options = history.map(options::withHistory).orElse(options);
+        return options.withDurability(durability);
     }
 
     private int serve(ReplicaServer server) throws InterruptedException {
