@@ -1,5 +1,10 @@
 package org.kingcobra.structure;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -54,6 +59,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ArchitectureTest {
     private static final String ROOT = "org.kingcobra.";
     private static final Path PUBLIC_TYPES = Path.of("../docs/reference/public-types.txt");
+
+    private static final Pattern STABILITY = Pattern.compile("Stability: <b>(stable|low-level)</b>");
+    private static final String LIBRARY_MODULES = "bft-core bft-core/http brooks-iyengar mac-state mac-state/economy arbiter-voting simulator";
 
     private static final String SERVICES = "mac.. request.. court.. fusion..";
     private static final String LIBRARIES = "bft.. http.. sim.. advice.. " + SERVICES;
@@ -283,6 +291,7 @@ class ArchitectureTest {
             io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
             io.micrometer..                     | bft.metrics cli..
             com.hivemq..                        | cli.mqtt
+            ch.qos.logback..                    | cli
             ..parquet..                         | cli.table
             org.apache.hadoop..                 | cli.table
             net.jqwik..                         | sim.jqwik
@@ -381,8 +390,7 @@ class ArchitectureTest {
         List<String> types = writtenTypes()
                 .filter(in(LIBRARIES).and(not(resideInAnyPackage("..internal.."))))
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
-                .map(JavaClass::getName)
-                .sorted()
+                .map(type -> type.getName() + " " + stabilityOf(type)).sorted()
                 .toList();
         if (Boolean.getBoolean("kingcobra.renew")) {
             Files.write(PUBLIC_TYPES, types);
@@ -391,6 +399,16 @@ class ArchitectureTest {
                 Set.of(),
                 Sets.symmetricDifference(new TreeSet<>(types), new TreeSet<>(Files.readAllLines(PUBLIC_TYPES))),
                 "The public types differ from " + PUBLIC_TYPES + ". If that is intended, change the list.");
+    }
+
+    /** The word in the Javadoc of the type's package. */
+    private static String stabilityOf(JavaClass type) {
+        String file = "src/main/java/" + type.getPackageName().replace('.', '/') + "/package-info.java";
+        Path info = words(LIBRARY_MODULES).map(module -> Path.of("..", module, file)).filter(Files::exists).findAny()
+                .orElseThrow(() -> new AssertionError("no library has " + file));
+        Matcher stated = STABILITY.matcher(assertDoesNotThrow(() -> Files.readString(info)));
+        assertTrue(stated.find(), info + " lacks " + STABILITY);
+        return stated.group(1);
     }
 
     /** In Guava's edition for Android, which gRPC brings, the result of these methods is no supplier of the JDK. */

@@ -1,4 +1,8 @@
-/** Blocking calls for a group's operator. Nothing here runs inside a replica. */
+/**
+ * Blocking calls for a group's operator. Nothing here runs inside a replica.
+ *
+ * <p>Stability: <b>stable</b>.
+ */
 @NullMarked
 package org.kingcobra.bft.admin;
 

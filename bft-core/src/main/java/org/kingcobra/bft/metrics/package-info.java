@@ -1,4 +1,8 @@
-/** {@link ReplicaMeters}: the only class that needs Micrometer. */
+/**
+ * {@link ReplicaMeters}: the only class that needs Micrometer.
+ *
+ * <p>Stability: <b>stable</b>.
+ */
 @NullMarked
 package org.kingcobra.bft.metrics;
 

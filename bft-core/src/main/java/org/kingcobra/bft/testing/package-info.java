@@ -1,4 +1,8 @@
-/** Unit tests of services, without a group. The module {@code simulator} tests them in groups, under faults. */
+/**
+ * Unit tests of services, without a group. The module {@code simulator} tests them in groups, under faults.
+ *
+ * <p>Stability: <b>stable</b>.
+ */
 @NullMarked
 package org.kingcobra.bft.testing;
 

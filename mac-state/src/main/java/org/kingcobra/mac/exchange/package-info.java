@@ -1,5 +1,8 @@
 /** A stock exchange on the ordered log, mounted above the ledger. Open {@link org.kingcobra.mac.exchange.OrderBook}
- * first. See docs/reference/exchange.md. */
+ * first. See docs/reference/exchange.md.
+ *
+ * <p>Stability: <b>stable</b>.
+ */
 @NullMarked
 @Namespace("exchange")
 package org.kingcobra.mac.exchange;

@@ -1,4 +1,8 @@
-/** Simulation of typed services: drawn records as requests, and the service alone as the oracle. */
+/**
+ * Simulation of typed services: drawn records as requests, and the service alone as the oracle.
+ *
+ * <p>Stability: <b>stable</b>.
+ */
 @NullMarked
 package org.kingcobra.sim.service;
 
