@@ -93,7 +93,7 @@ public interface Context {
         return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
     }
 
-    /** Notifies services mounted above, in mount order, before the command ends. */
+    /** Notifies services mounted above, in mount order, before the command ends. This is <b>low-level</b>. */
     void emit(DomainEvent event);
 
     /** Passes an event to the listeners of all typed services, before the command ends. */

@@ -10,6 +10,9 @@ import org.kingcobra.bft.model.ClientId;
  *
  * <p>The rules of {@link StateMachine} apply, with one difference: a command that is refused or throws leaves no trace
  * in any space. Keep no state in a field, or in a mutable value within a collection, because that cannot be undone.
+ *
+ * <p>This interface is <b>low-level</b>, for a hot path that was measured. Write a typed service on a
+ * {@code Definition}, or a {@link StateMachine} for existing code.
  */
 public interface Service {
     /**

@@ -227,7 +227,8 @@ public final class Ledger implements Service, StakeRegistry {
     }
 
     /**
-     * Puts coins of the payer into escrow, all or none, until they are released, refunded or due.
+     * Puts coins of the payer into escrow, all or none, until they are released, refunded or due. This method,
+     * {@link #release} and {@link #refund} are <b>low-level</b>: a typed service uses {@link Money}.
      *
      * @param deadlineMicros agreed time at which the coins return. If it has passed, they return when time next
      *     advances
