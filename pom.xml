@@ -43,7 +43,7 @@
         <!-- This is the oldest version that common platforms bring. Code that is generated for it runs on 4.x, but not the reverse. -->
         <protobuf.version>3.25.9</protobuf.version>
         <guava.version>33.8.0-jre</guava.version>
-        <netty.version>4.2.16.Final</netty.version>
+        <netty.version>4.2.21.Final</netty.version>
         <bouncycastle.version>1.87</bouncycastle.version>
         <accp.version>2.5.0</accp.version>
         <bftsmart.version>0.0.8.RELEASE</bftsmart.version>
@@ -351,7 +351,7 @@
             <dependency>
                 <groupId>org.snakeyaml</groupId>
                 <artifactId>snakeyaml-engine</artifactId>
-                <version>2.10</version>
+                <version>3.2</version>
             </dependency>
             <dependency>
                 <groupId>org.slf4j</groupId>
