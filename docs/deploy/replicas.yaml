@@ -74,7 +74,7 @@ spec:
           args:
             - replica
             - --config=/config/group.yaml
-            - --id=$(SEAT)
+            - --id=$(REPLICA_ID)
             - --keys=/key
             - --key=voting
             - --tls=/tls
@@ -82,7 +82,7 @@ spec:
             - --listen=0.0.0.0:7400
             - --monitor=0.0.0.0:7500
           env:
-            - name: SEAT
+            - name: REPLICA_ID
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['apps.kubernetes.io/pod-index']

@@ -60,7 +60,7 @@ const BODY = record({
   instance: "FIXED64",
 });
 
-/** HostCommand.seating changes nothing, and its receipt shows the agreed time. */
+/** HostCommand.membership_status changes nothing, and its receipt shows the agreed time. */
 export const ASK_TIME: Operation = { service: CORE, payload: fromHex("3001") };
 
 export function named(entry: { name: string; typeHashes?: string; answerHashes?: string }, body: Bytes): Operation {

@@ -28,9 +28,9 @@ export interface Proven {
 export const REPLY = record({ effective: "BOOL", status: "INT32", result: "RAW" });
 
 const LEAF = record({ reply: record({ client: "RAW", firstOperation: "UINT64", "results*": REPLY }) });
-const SEAT = record({ id: "UINT32", key: "RAW", address: "STRING", votes: "BOOL", isStandby: "BOOL", party: "STRING" });
+const MEMBER = record({ id: "UINT32", key: "RAW", address: "STRING", votes: "BOOL", isStandby: "BOOL", party: "STRING" });
 const AUTHORITY = record({ "keys*": "RAW", threshold: "UINT32", "parties*": "STRING" });
-const CONFIGURATION = record({ number: "UINT64", "seats*": SEAT, authority: AUTHORITY });
+const CONFIGURATION = record({ number: "UINT64", "members*": MEMBER, authority: AUTHORITY });
 const PAGE = record({ "links*": record({ next: CONFIGURATION, "signers*": "UINT32", "signatures*": "RAW" }) });
 const AHEAD = 2;
 const SIGN1_TAG = 0xd2;
@@ -149,19 +149,19 @@ export class ReceiptCheck {
       check(last.voters[id] && (await isSigned(last.voters[id], statement, signatures[index])), unproven);
     }
     // The statement of a standby does not cover its field "votes".
-    const voters = next.seats.filter((seat: any) => seat.votes && !seat.isStandby);
+    const voters = next.members.filter((member: any) => member.votes && !member.isStandby);
     if (number > this.#newest.number) {
-      this.#newest = { number, voters: Object.fromEntries(voters.map((seat: any) => [seat.id, hex(seat.key)])) };
+      this.#newest = { number, voters: Object.fromEntries(voters.map((member: any) => [member.id, hex(member.key)])) };
     }
   }
 
   /** Keys are hashed without their lengths, so one of another length could swallow its neighbours. */
-  #endorsed({ number, seats, authority }: any): Promise<Bytes> {
-    check(authority.keys.every(is32) && seats.every((seat: any) => is32(seat.key)), "a key in its chain is damaged");
+  #endorsed({ number, members, authority }: any): Promise<Bytes> {
+    check(authority.keys.every(is32) && members.every((member: any) => is32(member.key)), "a key in its chain is damaged");
     const parts = [sized("kingcobra configuration 3"), fromHex(this.#trust.group), long(number)];
     parts.push(long(authority.threshold), long(authority.keys.length));
     authority.keys.forEach((key: Bytes, index: number) => parts.push(key, sized(authority.parties[index] ?? "")));
-    for (const { id, key, address, party, isStandby, votes } of seats) {
+    for (const { id, key, address, party, isStandby, votes } of members) {
       parts.push(long(id), key, sized(address), sized(party), long(isStandby ? 2 : votes ? 1 : 0));
     }
     return sha256(concat(parts));

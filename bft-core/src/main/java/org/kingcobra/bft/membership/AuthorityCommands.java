@@ -9,7 +9,7 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
-import org.kingcobra.bft.internal.wire.SeatingProto;
+import org.kingcobra.bft.internal.wire.MembershipStatusProto;
 import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
@@ -33,8 +33,8 @@ public final class AuthorityCommands {
     public record MembershipStatus(Configuration configuration, List<Integer> vacant) {
         /** Decodes the result of the reply. */
         public static final Codec<MembershipStatus> CODEC = Codec.message(
-                SeatingProto.parser(),
-                membershipStatus -> SeatingProto.newBuilder()
+                MembershipStatusProto.parser(),
+                membershipStatus -> MembershipStatusProto.newBuilder()
                         .setConfiguration(membershipStatus.configuration.encode())
                         .addAllVacant(membershipStatus.vacant)
                         .build(),
@@ -196,7 +196,7 @@ public final class AuthorityCommands {
 
     /** Asks for the {@link MembershipStatus}. Any client may. */
     public static ByteString membershipStatus() {
-        return HostCommand.newBuilder().setSeating(true).build().toByteString();
+        return HostCommand.newBuilder().setMembershipStatus(true).build().toByteString();
     }
 
     /** Asks for the group's {@code FaultRecord}, as a command or as a read. Any client may. */
@@ -215,7 +215,7 @@ public final class AuthorityCommands {
     }
 
     private static ReconfigureProto.Builder of(ReconfigureProto.Kind kind, int replicaId) {
-        return ReconfigureProto.newBuilder().setKind(kind).setSeat(replicaId);
+        return ReconfigureProto.newBuilder().setKind(kind).setReplica(replicaId);
     }
 
     private static Command encode(ReconfigureProto.Builder change) {

@@ -37,12 +37,12 @@ final class CommandText {
         String key = " the key " + hex(change.getKey()) + at
                 + (change.getParty().isEmpty() ? "" : ", run by " + SafeText.line(change.getParty()));
         return switch (change.getKind()) {
-            case ADD -> "add replica " + change.getSeat() + " with" + key;
-            case ADD_STANDBY -> "add standby " + change.getSeat() + " with" + key;
-            case REPLACE -> "give replica " + change.getSeat() + key;
-            case MOVE -> "reach replica " + change.getSeat() + at;
+            case ADD -> "add replica " + change.getReplica() + " with" + key;
+            case ADD_STANDBY -> "add standby " + change.getReplica() + " with" + key;
+            case REPLACE -> "give replica " + change.getReplica() + key;
+            case MOVE -> "reach replica " + change.getReplica() + at;
             case REMOVE ->
-                "remove replica " + change.getSeat()
+                "remove replica " + change.getReplica()
                         + (change.getMayLowerF() ? ", even if the group then tolerates fewer faults" : "");
             case WITHDRAW -> "withdraw the replacement that waits";
             default -> "do nothing";

@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.wire.ConfigurationProto;
-import org.kingcobra.bft.internal.wire.SeatProto;
+import org.kingcobra.bft.internal.wire.MemberProto;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
@@ -237,8 +237,8 @@ public final class Configuration {
 
     ConfigurationProto encode() {
         ConfigurationProto.Builder encoded = ConfigurationProto.newBuilder().setNumber(number);
-        members.forEach((replicaId, holder) -> encoded.addSeats(SeatProto.newBuilder()
-                .setSeat(replicaId)
+        members.forEach((replicaId, holder) -> encoded.addMembers(MemberProto.newBuilder()
+                .setReplica(replicaId)
                 .setKey(holder.key().key())
                 .setAddress(holder.address())
                 .setVotes(holder.votes())
@@ -250,9 +250,9 @@ public final class Configuration {
 
     static Configuration decode(ConfigurationProto encoded) {
         ImmutableMap.Builder<Integer, Member> members = ImmutableMap.builder();
-        for (SeatProto member : encoded.getSeatsList()) {
+        for (MemberProto member : encoded.getMembersList()) {
             members.put(
-                    member.getSeat(),
+                    member.getReplica(),
                     new Member(
                             new ClientId(member.getKey()),
                             member.getAddress(),

@@ -158,7 +158,7 @@ public final class RelayApi extends GatewayApi {
         }
         try {
             HostCommand command = Wire.parse(HostCommand.getDefaultInstance(), operation.payload());
-            return command.hasSeating()
+            return command.hasMembershipStatus()
                     || isServed(
                             command.getRead().getService(), command.getRead().getQuery());
         } catch (InvalidProtocolBufferException e) {

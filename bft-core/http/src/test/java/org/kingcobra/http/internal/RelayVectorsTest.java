@@ -198,7 +198,7 @@ class RelayVectorsTest {
         addEnvelope(
                 json.createObjectNode(),
                 CoreCommands.TAG,
-                HostCommand.newBuilder().setSeating(true).build().toByteString());
+                HostCommand.newBuilder().setMembershipStatus(true).build().toByteString());
         return first;
     }
 

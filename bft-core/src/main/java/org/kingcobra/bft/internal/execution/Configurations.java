@@ -228,7 +228,7 @@ final class Configurations {
     }
 
     private Configuration changed(Configuration now, ReconfigureProto change) {
-        int replicaId = change.getSeat();
+        int replicaId = change.getReplica();
         String address = change.getAddress();
         checkArgument(
                 change.getParty().isEmpty() || now.parties().containsValue(change.getParty()),
@@ -237,12 +237,12 @@ final class Configurations {
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
         if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
             checkArgument(
-                    now.holder(replicaId).isEmpty(), "seat %s is taken: replace it, or choose a free one", replicaId);
+                    now.holder(replicaId).isEmpty(), "replica id %s is taken: replace it, or choose a free one", replicaId);
             return now.with(
                     replicaId,
                     new Member(unusedKey(change), address, /* votes= */ false, isStandby, change.getParty()));
         }
-        checkArgument(now.holder(replicaId).isPresent(), "the group has no seat %s", replicaId);
+        checkArgument(now.holder(replicaId).isPresent(), "the group has no replica %s", replicaId);
         Member old = now.holder(replicaId).orElseThrow();
         return switch (change.getKind()) {
             case REMOVE -> now.without(replicaId);

@@ -225,7 +225,7 @@ public final class CoreCommands {
                     endorsedThisBatch.add(command.client()) // Each costs a signature check.
                             ? state.configurations.endorse(command, decoded.getEndorse(), signatures)
                             : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "expected one endorsement a batch");
-                case SEATING -> metered(state.configurations.membershipStatus(command.sequence()));
+                case MEMBERSHIP_STATUS -> metered(state.configurations.membershipStatus(command.sequence()));
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
                 case STARTED -> started(command, decoded.getStarted());
                 case ANNOUNCE -> announce(command, decoded.getAnnounce());

@@ -135,7 +135,7 @@ class ConfigurationsTest {
         refuses(AuthorityCommands.add(0, NEW.id(), ""), "is taken");
         refuses(AuthorityCommands.add(100, NEW.id(), ""), "from 0 to 99");
         refuses(AuthorityCommands.add(4, AUTHORITY.id(), ""), "has used key");
-        refuses(AuthorityCommands.move(4, "a:1"), "no seat 4");
+        refuses(AuthorityCommands.move(4, "a:1"), "no replica 4");
         refuses(AuthorityCommands.move(0, "a\n"), "visible ASCII");
         refuses(AuthorityCommands.remove(0, false), "0 faults instead of 1");
         group.change(AuthorityCommands.replace(0, NEW.id(), ""));

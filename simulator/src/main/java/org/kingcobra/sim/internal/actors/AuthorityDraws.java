@@ -78,7 +78,7 @@ final class AuthorityDraws {
         return ReconfigureProto.newBuilder()
                 .setKind(kind)
                 .setParty(!now.parties().isEmpty() && onceIn(2) ? "party-" + random.below(3) : "")
-                .setSeat(onceIn(40) ? GroupSize.MAX_REPLICAS : replicaId)
+                .setReplica(onceIn(40) ? GroupSize.MAX_REPLICAS : replicaId)
                 .setKey(cut(onceIn(4) ? used : newKey.get()))
                 .setAddress(random.pick(List.of("", "", "a:1", "a:1", "b:2", "b:2", "c:3", "c 3")))
                 .setMayLowerF(onceIn(now.voters().size() > 4 ? 2 : 6))

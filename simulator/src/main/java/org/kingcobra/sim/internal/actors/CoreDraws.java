@@ -72,7 +72,7 @@ public final class CoreDraws {
                 command.getRecallBuilder()
                         .setFirstOperation(Math.max(0, group.firstFreeOperation(sender.id()) - random.below(6)))
                         .setOperations(random.below(4));
-            case SEATING -> command.setSeating(true);
+            case MEMBERSHIP_STATUS -> command.setMembershipStatus(true);
             case LINKS_AFTER -> command.setLinksAfter(random.below(4) - 1L);
             case STARTED -> command.setStarted(random.nextLong());
             case ANNOUNCE -> command.setAnnounce(malformedAtTimes(announcement(group, 1)));

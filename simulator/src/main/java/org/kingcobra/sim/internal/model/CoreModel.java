@@ -215,7 +215,7 @@ public final class CoreModel {
                 convictions.takeOver(step, command.getTakeOver());
                 yield proposed();
             }
-            case SEATING -> Prediction.done(members.status(step.sequence()));
+            case MEMBERSHIP_STATUS -> Prediction.done(members.status(step.sequence()));
             case FAULT_RECORD ->
                 Prediction.done(RecordCodec.of(FaultRecord.class).encode(convictions.record()));
             case EVIDENCE_OF -> Prediction.done(convictions.evidence(command.getEvidenceOf()));

@@ -189,7 +189,7 @@ final class ModelMembers {
             return this::withdraw;
         }
         requireNoProposal();
-        int replicaId = change.getSeat();
+        int replicaId = change.getReplica();
         Optional<Member> changed = changed(change);
         Configuration next = next(members -> members.compute(replicaId, (id, old) -> changed.orElse(null)));
         boolean cutsOffVoter = change.getKind() == ReconfigureProto.Kind.REPLACE && newest().votes(replicaId);
@@ -198,7 +198,7 @@ final class ModelMembers {
 
     /** The member that a change leaves under its id. */
     private Optional<Member> changed(ReconfigureProto change) {
-        int replicaId = change.getSeat();
+        int replicaId = change.getReplica();
         String address = change.getAddress();
         String party = change.getParty();
         require(party.isEmpty() || newest().parties().containsValue(party), CoreRefusal.CHANGE_MALFORMED);
