@@ -1,9 +1,15 @@
 package org.kingcobra.bft.internal.execution;
 
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.ImmutableSet;
+import java.util.Set;
+import com.google.common.collect.Sets;
+
+import com.google.common.collect.Collections2;
+import org.kingcobra.bft.internal.wire.StoredLinkProto;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Throwables;
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +30,6 @@ import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -42,7 +47,7 @@ final class Configurations {
     private final ReplicatedCell<Memberships> memberships;
 
     /** By number, from 1. The last may be a proposal, which no membership names yet, and which may hold consents. */
-    private final ReplicatedMap<Long, ChainLink> links;
+    private final ReplicatedMap<Long, StoredLink> links;
 
     /** A cache of the complete links. */
     private ConfigurationChain chain;
@@ -51,7 +56,7 @@ final class Configurations {
         this.genesis = genesis;
         this.rules = rules;
         this.memberships = memberships;
-        this.links = space.map("configurations", Codec.LONG, ChainLink.CODEC);
+        this.links = space.map("configurations", Codec.LONG, StoredLink.CODEC);
         this.chain = ConfigurationChain.of(genesis);
     }
 
@@ -60,7 +65,7 @@ final class Configurations {
         long newest = Membership.configurationOf(memberships.get().last().id());
         try {
             chain = ConfigurationChain.of(genesis)
-                    .trusting(links.view().headMap(newest, true).values());
+                    .trusting(Collections2.transform(links.view().headMap(newest, true).values(), StoredLink::link));
             checkArgument(chain.newest().number() == newest, "expected %s configurations", newest);
         } catch (IllegalArgumentException e) {
             throw new MalformedStateException(String.valueOf(e.getMessage()));
@@ -83,7 +88,11 @@ final class Configurations {
     }
 
     private ChainLink proposal() {
-        return links.view().lastEntry().getValue();
+        return links.view().lastEntry().getValue().link();
+    }
+
+    private Set<Integer> consents() {
+        return links.view().lastEntry().getValue().consents();
     }
 
     /**
@@ -94,7 +103,7 @@ final class Configurations {
         Configuration now = chain.newest();
         return isProposed()
                 && (isTakeOver() || now.voters().stream().anyMatch(this::isReplaced))
-                && proposal().signatures().size() < now.size().quorum();
+                && consents().size() < now.size().quorum();
     }
 
     /** Whether a standby, and not the authority, has made the proposal. */
@@ -145,12 +154,6 @@ final class Configurations {
         return next.isPresent() && !next.equals(chain.newest().key(replicaId));
     }
 
-    /** A consent is the bare statement, which is shorter than a signature. */
-    private static ChainLink withoutConsents(ChainLink link) {
-        return new ChainLink(
-                link.configuration(), Maps.filterValues(link.signatures(), given -> given.size() != Digest.BYTES));
-    }
-
     /** The proposal, if it lacks the consent or the signature of this voter. */
     Optional<Configuration> toEndorse(ClientId voter) {
         int replicaId = isProposed() ? chain.newest().replicaIdOf(voter) : -1;
@@ -158,8 +161,8 @@ final class Configurations {
             return Optional.empty();
         }
         boolean isDone = lacksConsent()
-                ? isReplaced(replicaId) || proposal().signatures().containsKey(replicaId)
-                : withoutConsents(proposal()).signatures().containsKey(replicaId);
+                ? isReplaced(replicaId) || consents().contains(replicaId)
+                : proposal().signatures().containsKey(replicaId);
         return isDone ? Optional.empty() : Optional.of(proposal().configuration());
     }
 
@@ -215,7 +218,7 @@ final class Configurations {
         } catch (IllegalArgumentException e) { // Each message is our own, so it is equal at all replicas.
             return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, String.valueOf(e.getMessage()));
         }
-        links.put(next.number(), ChainLink.unsigned(next));
+        links.put(next.number(), StoredLink.proposing(next));
         return Reply.done(Codec.LONG.encode(next.number()));
     }
 
@@ -298,7 +301,7 @@ final class Configurations {
         Member holder = chain.newest().holder(replicaId).orElseThrow();
         if (!holder.votes() && !holder.isStandby()) {
             Configuration next = chain.newest().with(replicaId, holder.asVoter());
-            links.put(next.number(), ChainLink.unsigned(next));
+            links.put(next.number(), StoredLink.proposing(next));
         }
     }
 
@@ -314,17 +317,45 @@ final class Configurations {
                         .isEmpty()) {
             return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "no proposal lacks this endorsement");
         }
-        ChainLink link = proposal().endorsedBy(now.replicaIdOf(command.client()), signature);
-        ChainLink signed = withoutConsents(link);
+        int voter = now.replicaIdOf(command.client());
+        long number = proposal().configuration().number();
+        if (lacksConsent()) {
+            links.put(number, new StoredLink(proposal(), Sets.union(consents(), ImmutableSet.of(voter))));
+            return Reply.DONE;
+        }
+        ChainLink signed = proposal().endorsedBy(voter, signature);
         boolean isComplete = signed.signatures().size() == now.size().quorum();
         if (isComplete && command.sequence() < memberships.get().last().firstSequence()) {
             return Reply.refused(CoreStatus.CHANGE_PENDING);
         }
-        links.put(link.configuration().number(), isComplete ? signed : link);
+        links.put(number, new StoredLink(signed, isComplete ? ImmutableSet.of() : consents()));
         if (isComplete) { // An endorsement is not metered, so nothing takes it back after this point.
-            memberships.set(memberships.get().reconfigured(now, link.configuration(), command.sequence(), rules));
+            memberships.set(memberships.get().reconfigured(now, signed.configuration(), command.sequence(), rules));
             chain = chain.trusting(List.of(signed));
         }
         return Reply.DONE;
+    }
+
+    /** A link, and while it is a proposal, the voters that have consented to it. */
+    private record StoredLink(ChainLink link, Set<Integer> consents) {
+        static final Codec<StoredLink> CODEC = Codec.message(StoredLinkProto.parser(),
+                stored -> StoredLinkProto.newBuilder().setLink(ChainLink.CODEC.encode(stored.link)).addAllConsents(stored.consents).build(),
+                StoredLink::decoded);
+
+        StoredLink {
+            consents = ImmutableSortedSet.copyOf(consents);
+        }
+
+        static StoredLink proposing(Configuration next) {
+            return new StoredLink(ChainLink.unsigned(next), ImmutableSet.of());
+        }
+
+        private static StoredLink decoded(StoredLinkProto encoded) {
+            try {
+                return new StoredLink(ChainLink.CODEC.decode(encoded.getLink()), ImmutableSet.copyOf(encoded.getConsentsList()));
+            } catch (MalformedStateException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+        }
     }
 }
