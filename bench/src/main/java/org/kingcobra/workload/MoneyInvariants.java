@@ -44,7 +44,7 @@ final class MoneyInvariants implements Check {
     private void onExecuted(Executed event) {
         if (event.sequence() == model.sequence() && event.sequence() > checked) {
             checked = event.sequence();
-            Ledger ledger = event.host().service(Ledger.class);
+            Ledger ledger = event.executor().service(Ledger.class);
             model.adopt(coin -> stateOf(coin, event));
             conservation(event, ledger.supply());
             noDoubleSpend(event, ledger);
@@ -56,7 +56,7 @@ final class MoneyInvariants implements Check {
 
     private static Optional<LedgerQueries.CoinState> stateOf(CoinId coin, Executed event) {
         LedgerQueries.HoldersOf query = new LedgerQueries.HoldersOf(List.of(coin));
-        return NamedRequest.answer(query, event.host().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
+        return NamedRequest.answer(query, event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
                 .value()
                 .map(states -> states.get(0));
     }
@@ -90,16 +90,16 @@ final class MoneyInvariants implements Check {
     /** Cross-checks the ledger's redundant data. This is slow, so it runs only once. */
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
-            List<String> audit = standing.host()
-                    .filter(host -> standing.hasArchive())
-                    .map(host -> host.service(Ledger.class).audit())
+            List<String> audit = standing.executor()
+                    .filter(executor -> standing.hasArchive())
+                    .map(executor -> executor.service(Ledger.class).audit())
                     .orElse(List.of());
             if (!audit.isEmpty()) {
                 findings.add(new Violation(
                         "I5",
                         event.atMicros(),
                         standing.replicaId(),
-                        standing.host().get().sequence(),
+                        standing.executor().get().sequence(),
                         audit.get(0)));
                 return;
             }

@@ -58,7 +58,7 @@ final class SensorInvariants implements Check {
                     .tryDecode(Leaf.parseFrom(reported.leaf()).getEvent().getPayload())
                     .orElseThrow();
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected an event, as the host has written it", e);
+            throw new IllegalStateException("expected an event, as the executor has written it", e);
         }
     }
 
@@ -87,7 +87,7 @@ final class SensorInvariants implements Check {
     }
 
     private void accuracy(Executed event) {
-        FusionService service = event.host().service(FusionService.class);
+        FusionService service = event.executor().service(FusionService.class);
         for (Sensor sensor : config.rules().sensors().subList(0, honest)) {
             Counts counts = service.record(config.channel(), sensor.id()).counts();
             if (counts.equivocations() + counts.alarms() > 0) {

@@ -187,7 +187,7 @@ final class FormatSamples {
     }
 
     /** All standard services, with {@link #CLIENT} in every role. It checks no envelope's signature. */
-    static BatchExecutor host() {
+    static BatchExecutor executor() {
         try {
             Map<String, String> settings =
                     StandardServices.settings(Maps.toMap(StandardServices.CLIENTS, name -> CLIENT.id()));
@@ -200,18 +200,18 @@ final class FormatSamples {
         }
     }
 
-    static Execution execute(BatchExecutor host, ByteString envelope) {
-        return host.apply(DecidedBatch.wrapping(host.sequence() + 1, List.of(envelope.toByteArray())));
+    static Execution execute(BatchExecutor executor, ByteString envelope) {
+        return executor.apply(DecidedBatch.wrapping(executor.sequence() + 1, List.of(envelope.toByteArray())));
     }
 
     static StateImage state() {
-        BatchExecutor host = host();
-        execute(host, ENVELOPE);
-        return host.snapshot().copy();
+        BatchExecutor executor = executor();
+        execute(executor, ENVELOPE);
+        return executor.snapshot().copy();
     }
 
     static SignedReply reply() {
-        Execution execution = execute(host(), ENVELOPE);
+        Execution execution = execute(executor(), ENVELOPE);
         ByteString attestation = SignedReplies.attestation(GENESIS, 1, execution);
         return SignedReplies.reply(execution, 0, attestation, SignedReplies.sign(REPLICAS.get(1), attestation));
     }

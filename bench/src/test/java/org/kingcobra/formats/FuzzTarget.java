@@ -252,7 +252,7 @@ public enum FuzzTarget {
             pages.set(page, Page.of(bytes));
         }
         try {
-            FormatSamples.host().restore(new StateImage(page < pages.size() ? IMAGE.summary() : bytes, pages));
+            FormatSamples.executor().restore(new StateImage(page < pages.size() ? IMAGE.summary() : bytes, pages));
             return true;
         } catch (MalformedStateException e) {
             return false;
@@ -260,11 +260,11 @@ public enum FuzzTarget {
     }
 
     private static boolean command(int service, ByteString payload) {
-        BatchExecutor host = FormatSamples.host();
-        FormatSamples.execute(host, FormatSamples.ENVELOPE);
-        Execution execution = FormatSamples.execute(host, FormatSamples.envelope(service, payload, 2));
-        var unused = host.read(service, payload);
-        Stream.concat(execution.failures().stream(), host.takeFailures().stream())
+        BatchExecutor executor = FormatSamples.executor();
+        FormatSamples.execute(executor, FormatSamples.ENVELOPE);
+        Execution execution = FormatSamples.execute(executor, FormatSamples.envelope(service, payload, 2));
+        var unused = executor.read(service, payload);
+        Stream.concat(execution.failures().stream(), executor.takeFailures().stream())
                 .forEach(failure -> {
                     throw new AssertionError(failure.service() + " has thrown", failure.thrown());
                 });

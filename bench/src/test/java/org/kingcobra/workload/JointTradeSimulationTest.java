@@ -327,7 +327,7 @@ class JointTradeSimulationTest {
         @Override
         public void on(SimEvent event) {
             if (event instanceof Executed executed && executed.sequence() == sequence) {
-                Ledger ledger = executed.host().service(Ledger.class);
+                Ledger ledger = executed.executor().service(Ledger.class);
                 assertEquals(
                         holders,
                         IntStream.rangeClosed(1, holders.size())

@@ -264,19 +264,19 @@ final class CourtModel {
     }
 
     /** Compares a replica's court with the model. Both have seen the same batches. */
-    void compare(BatchExecutor host) {
-        Court court = host.service(Court.class);
-        long held = host.service(Ledger.class).balance(Money.account(Court.TAG));
+    void compare(BatchExecutor executor) {
+        Court court = executor.service(Court.class);
+        long held = executor.service(Ledger.class).balance(Money.account(Court.TAG));
         if (held != court.liabilities()) {
             broken("the court's account holds " + held + ", and the court owes " + court.liabilities());
         }
-        openCases.forEach(number -> checkDeadline(number, host));
+        openCases.forEach(number -> checkDeadline(number, executor));
         newReplies.clear();
         ListMultimap<ClientId, Trade> waiting = ArrayListMultimap.create();
         for (Iterator<Trade> oldest = trades.values().iterator(); oldest.hasNext(); ) {
             Trade trade = oldest.next();
             ClientId seller = trade.order.seller;
-            if (!trade.isSettled && !trade.isDisputed && trade.windowEndMicros <= host.agreedTimeMicros()) {
+            if (!trade.isSettled && !trade.isDisputed && trade.windowEndMicros <= executor.agreedTimeMicros()) {
                 broken("a dispute window of " + seller + " is open after " + trade.windowEndMicros);
             }
             Set<Integer> before = scores.computeIfAbsent(seller, first -> Set.of(0));
@@ -291,10 +291,10 @@ final class CourtModel {
     }
 
     /** Each phase ends at its deadline, and begins once for each panel. So every case ends. */
-    private void checkDeadline(long number, BatchExecutor host) {
+    private void checkDeadline(long number, BatchExecutor executor) {
         LookUpCase query = new LookUpCase(number);
         Optional<CourtCase> found = NamedRequest.answer(
-                        query, host.read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
+                        query, executor.read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
                 .value();
         if (found.isEmpty()) {
             broken("case " + number + " is gone without a verdict");
@@ -304,12 +304,12 @@ final class CourtModel {
         long deadline = micros(open.deadline());
         long first = deadlinesMicros.computeIfAbsent(
                 new CaseStep(number, open.panels().size(), open.phase()), step -> deadline);
-        long left = deadline - host.agreedTimeMicros();
+        long left = deadline - executor.agreedTimeMicros();
         if (deadline != first
                 || left <= 0
                 || left > MarketLimits.DAY_MICROS
                 || open.panels().size() > 2) {
-            broken("case " + number + " is in the phase " + open.phase() + " at " + host.agreedTimeMicros() + ", until "
+            broken("case " + number + " is in the phase " + open.phase() + " at " + executor.agreedTimeMicros() + ", until "
                     + deadline + ", and its first deadline was " + first);
         }
     }

@@ -97,7 +97,7 @@ final class MarketInvariants implements Check {
             money(event);
             rounds(event);
             convictions(event);
-            known.model().court().compare(event.host());
+            known.model().court().compare(event.executor());
         } else {
             known.model().takeSettled(); // the deal ended long ago, so others may hold the coins by now
             known.model().cheats().takeProven();
@@ -111,7 +111,7 @@ final class MarketInvariants implements Check {
     }
 
     private void money(Executed event) {
-        Ledger ledger = event.host().service(Ledger.class);
+        Ledger ledger = event.executor().service(Ledger.class);
         for (Settled settled : known.model().takeSettled()) {
             Optional<ClientId> owner = ledger.owner(settled.coin());
             if (!owner.equals(Optional.of(settled.owner())) && !dishonest.contains(settled.owner())) {
@@ -165,7 +165,7 @@ final class MarketInvariants implements Check {
             return RecordCodec.of(type)
                     .tryDecode(Leaf.parseFrom(leaf.leaf()).getEvent().getPayload());
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("expected an event, as the host has written it", e);
+            throw new IllegalStateException("expected an event, as the executor has written it", e);
         }
     }
 

@@ -62,9 +62,9 @@ public sealed interface SimEvent {
      * A replica has executed its next batch.
      *
      * @param envelopes the batch, in its order
-     * @param host the replica's executor after the batch; an observer must not change it
+     * @param executor the replica's executor after the batch; an observer must not change it
      */
-    record Executed(long atMicros, int replicaId, List<ByteString> envelopes, Execution execution, BatchExecutor host)
+    record Executed(long atMicros, int replicaId, List<ByteString> envelopes, Execution execution, BatchExecutor executor)
             implements AtReplica {
         public Executed {
             envelopes = ImmutableList.copyOf(envelopes);
@@ -176,10 +176,10 @@ public sealed interface SimEvent {
     /**
      * One replica at the end of a run.
      *
-     * @param host its executor; empty if the replica is down
+     * @param executor its executor; empty if the replica is down
      * @param hasArchive whether its old blocks can be read; a replica fetches them after a state transfer
      */
-    record ReplicaState(int replicaId, Optional<BatchExecutor> host, boolean hasArchive) {}
+    record ReplicaState(int replicaId, Optional<BatchExecutor> executor, boolean hasArchive) {}
 
     /** An operation that a client has awaited since {@code sinceMicros}. */
     record Unanswered(int node, long operation, long sinceMicros) {}

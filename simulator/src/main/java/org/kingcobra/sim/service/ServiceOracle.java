@@ -92,7 +92,7 @@ final class ServiceOracle implements Check, ServiceView {
     private final Map<ByteString, Envelope> lateReadings = new LinkedHashMap<>();
 
     private Violations findings = new Violations();
-    private @Nullable BatchExecutor host;
+    private @Nullable BatchExecutor executor;
     private @Nullable StateImage firstState;
     private List<StateEntry> timers = List.of();
     private long timeMicros;
@@ -119,11 +119,11 @@ final class ServiceOracle implements Check, ServiceView {
         return hasFailed ? setUpSize : setUpCount;
     }
 
-    private BatchExecutor host() {
-        return requireNonNull(host, "expected a batch first");
+    private BatchExecutor executor() {
+        return requireNonNull(executor, "expected a batch first");
     }
 
-    private BatchExecutor newHost(ExecutionLimits rules) {
+    private BatchExecutor newExecutor(ExecutionLimits rules) {
         EnvelopeCheck signed = new EnvelopeCheck(setting.genesis().groupId(), setting.signatures());
         EnvelopeReader reader =
                 bytes -> lateReadings.containsKey(bytes) ? Decoded.valid(lateReadings.get(bytes)) : signed.check(bytes);
@@ -133,11 +133,11 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     /** The oracle as it was after a batch. */
-    private BatchExecutor hostAt(long sequence) {
-        if (sequence == host().sequence()) {
-            return host();
+    private BatchExecutor executorAt(long sequence) {
+        if (sequence == executor().sequence()) {
+            return executor();
         }
-        BatchExecutor earlier = newHost(host().rules());
+        BatchExecutor earlier = newExecutor(executor().rules());
         try {
             earlier.restore(requireNonNull(
                     sequence == 0
@@ -146,7 +146,7 @@ final class ServiceOracle implements Check, ServiceView {
         } catch (MalformedStateException e) {
             throw new IllegalStateException("the services cannot restore their own state: " + e.getMessage(), e);
         }
-        earlier.archive().keepIn(host().archive().store());
+        earlier.archive().keepIn(executor().archive().store());
         return earlier;
     }
 
@@ -164,18 +164,18 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     private void onExecuted(Executed event) {
-        if (host == null) {
-            host = newHost(event.host().rules());
-            firstState = host.snapshot();
+        if (executor == null) {
+            executor = newExecutor(event.executor().rules());
+            firstState = executor.snapshot();
         }
         atMicros = event.atMicros();
-        if (event.sequence() > host().sequence()) {
+        if (event.sequence() > executor().sequence()) {
             pending.putIfAbsent(event.sequence(), event.envelopes());
         }
-        while (!hasFailed && pending.containsKey(host().sequence() + 1)) {
-            apply(requireNonNull(pending.remove(host().sequence() + 1)))
+        while (!hasFailed && pending.containsKey(executor().sequence() + 1)) {
+            apply(requireNonNull(pending.remove(executor().sequence() + 1)))
                     .ifPresent(execution -> outcomes.put(
-                            execution.sequence(), new Outcome(execution, host().stateRoots(), host().snapshot())));
+                            execution.sequence(), new Outcome(execution, executor().stateRoots(), executor().snapshot())));
         }
         Outcome expected = outcomes.get(event.sequence());
         if (!hasFailed && expected != null) {
@@ -185,22 +185,22 @@ final class ServiceOracle implements Check, ServiceView {
 
     private Optional<Execution> apply(List<ByteString> envelopes) {
         try {
-            return Optional.of(host().apply(new DecidedBatch(host().sequence() + 1, envelopes), this::afterOperation));
+            return Optional.of(executor().apply(new DecidedBatch(executor().sequence() + 1, envelopes), this::afterOperation));
         } catch (UnfitServicesException unfit) {
             hasFailed = true;
-            findings.add(Violation.ofUnfitRelease(atMicros, Violation.NOWHERE, host().sequence(), unfit.getMessage()));
+            findings.add(Violation.ofUnfitRelease(atMicros, Violation.NOWHERE, executor().sequence(), unfit.getMessage()));
             return Optional.empty();
         }
     }
 
     private void afterOperation(OperationId id, RequestedOperation operation, Reply reply) {
-        sequences.put(id, host().sequence());
+        sequences.put(id, executor().sequence());
         Supplier<String> step;
         if (operation.service() != CoreCommands.TAG) {
-            transcript.add(host().sequence(), id, operation, reply);
+            transcript.add(executor().sequence(), id, operation, reply);
             step = () -> text.operation(operation) + " of " + text.client(id.client());
-        } else if (host().agreedTimeMicros() != timeMicros) {
-            timeMicros = host().agreedTimeMicros();
+        } else if (executor().agreedTimeMicros() != timeMicros) {
+            timeMicros = executor().agreedTimeMicros();
             step = noteFiredTimers();
         } else {
             noteOrderedRead(operation, reply);
@@ -208,7 +208,7 @@ final class ServiceOracle implements Check, ServiceView {
         }
         timers = pendingTimers();
         checkExceptions(step, operation.service() != CoreCommands.TAG);
-        if (id.client().equals(ServiceWorkload.OPERATOR.id()) && setUpCount < setUpSize && host().hasServices()) {
+        if (id.client().equals(ServiceWorkload.OPERATOR.id()) && setUpCount < setUpSize && executor().hasServices()) {
             setUpCount++;
             if (!reply.effective()) {
                 fail(
@@ -217,7 +217,7 @@ final class ServiceOracle implements Check, ServiceView {
                         List.of());
             }
         }
-        if (setUpCount == setUpSize && host().hasServices()) {
+        if (setUpCount == setUpSize && executor().hasServices()) {
             check(test::checkAlways, () -> "after " + step.get());
         }
     }
@@ -227,12 +227,12 @@ final class ServiceOracle implements Check, ServiceView {
         fired.removeAll(pendingTimers());
         String time = RecordText.seconds(timeMicros);
         fired.forEach(timer ->
-                transcript.add(host().sequence(), () -> "at " + time + ": the timer " + text.show(timer.value())));
+                transcript.add(executor().sequence(), () -> "at " + time + ": the timer " + text.show(timer.value())));
         return () -> "the clock reading of " + time;
     }
 
     private List<StateEntry> pendingTimers() {
-        return host().servicesInForce().values().stream()
+        return executor().servicesInForce().values().stream()
                 .flatMap(service -> Services.timers(service).stream())
                 .toList();
     }
@@ -243,7 +243,7 @@ final class ServiceOracle implements Check, ServiceView {
             if (command.hasRead()) {
                 RequestedOperation query = new RequestedOperation(
                         command.getRead().getService(), command.getRead().getQuery());
-                orderedAnswers.put(new OrderedAnswer(query, reply), host().sequence());
+                orderedAnswers.put(new OrderedAnswer(query, reply), executor().sequence());
                 checkExceptions(() -> text.operation(query), /* isRequest= */ true);
             }
         } catch (InvalidProtocolBufferException e) {
@@ -252,7 +252,7 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     private void checkExceptions(Supplier<String> step, boolean isRequest) {
-        checkExceptions(host(), step, isRequest);
+        checkExceptions(executor(), step, isRequest);
     }
 
     private void checkExceptions(BatchExecutor source, Supplier<String> step, boolean isRequest) {
@@ -278,18 +278,18 @@ final class ServiceOracle implements Check, ServiceView {
                     ? wrong.getMessage()
                     : wrong.toString();
             List<String> details = new ArrayList<>(ServiceExceptions.stack(wrong));
-            details.addAll(transcript.state(host()));
+            details.addAll(transcript.state(executor()));
             fail("I21", when.get() + ": " + message, details);
         }
     }
 
     private void compare(Executed event, Outcome expected) {
         Optional<String> answer = transcript.firstDifference(expected.execution(), event.execution());
-        SortedMap<String, Digest> roots = event.host().stateRoots();
+        SortedMap<String, Digest> roots = event.executor().stateRoots();
         if (answer.isEmpty() && roots.equals(expected.roots())) {
             return;
         }
-        List<String> details = transcript.difference(hostAt(event.sequence()), event.host(), event.replicaId());
+        List<String> details = transcript.difference(executorAt(event.sequence()), event.executor(), event.replicaId());
         details.add(ADVICE + (test.isUpgraded() ? " It must mark every change with its version." : ""));
         String what = answer.orElseGet(() -> "its state of "
                 + String.join(
@@ -310,7 +310,7 @@ final class ServiceOracle implements Check, ServiceView {
 
     /** A read must have the oracle's answer after some batch, from the last one that was acknowledged when it began. */
     private void onRead(Read event) {
-        if (host == null || hasFailed || !pending.isEmpty()) {
+        if (executor == null || hasFailed || !pending.isEmpty()) {
             return;
         }
         atMicros = event.atMicros();
@@ -320,8 +320,8 @@ final class ServiceOracle implements Check, ServiceView {
             return;
         }
         Reply newest = null;
-        for (long sequence = host().sequence(); sequence >= oldest; sequence--) {
-            BatchExecutor then = hostAt(sequence);
+        for (long sequence = executor().sequence(); sequence >= oldest; sequence--) {
+            BatchExecutor then = executorAt(sequence);
             Reply reply = then.read(query.service(), query.payload());
             checkExceptions(then, () -> text.operation(query), /* isRequest= */ true);
             if (reply.equals(event.reply())) {
@@ -331,11 +331,11 @@ final class ServiceOracle implements Check, ServiceView {
         }
         String what = "the read " + text.operation(query) + " is answered with " + text.answer(query, event.reply())
                 + ", but by the service alone with " + text.answer(query, requireNonNull(newest));
-        fail(new Violation("I6", atMicros, event.node(), host().sequence(), what, List.of(ADVICE)));
+        fail(new Violation("I6", atMicros, event.node(), executor().sequence(), what, List.of(ADVICE)));
     }
 
     private void onRunEnded(RunEnded event) {
-        if (host == null || hasFailed || !event.unanswered().isEmpty() || !host().hasServices()) {
+        if (executor == null || hasFailed || !event.unanswered().isEmpty() || !executor().hasServices()) {
             return;
         }
         atMicros = event.atMicros();
@@ -360,10 +360,10 @@ final class ServiceOracle implements Check, ServiceView {
         List<RequestedOperation> reading =
                 List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(micros)));
         lateReadings.clear();
-        for (int replicaId : host().configuration().voters()) {
+        for (int replicaId : executor().configuration().voters()) {
             ClientId key =
-                    host().configuration().holder(replicaId).orElseThrow().key();
-            long number = host().firstFreeOperation(key);
+                    executor().configuration().holder(replicaId).orElseThrow().key();
+            long number = executor().firstFreeOperation(key);
             ByteString bytes = ByteString.copyFromUtf8("reading " + number + " of replica " + replicaId);
             lateReadings.put(
                     bytes, new Envelope(bytes, Digest.of(bytes), new ClientInstance(key, 0), number, number, reading));
@@ -372,7 +372,7 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     private void fail(String invariant, String what, List<String> details) {
-        fail(new Violation(invariant, atMicros, Violation.NOWHERE, host().sequence(), what, details));
+        fail(new Violation(invariant, atMicros, Violation.NOWHERE, executor().sequence(), what, details));
     }
 
     private void fail(Violation found) {
@@ -389,14 +389,14 @@ final class ServiceOracle implements Check, ServiceView {
 
     @Override
     public <T> T service(Class<T> type) {
-        return host().service(type);
+        return executor().service(type);
     }
 
     @Override
     public <R> R ask(Query<R> query) {
-        Reply reply = host().read(NamedRequest.TAG, NamedRequest.payloadOf(query));
+        Reply reply = executor().read(NamedRequest.TAG, NamedRequest.payloadOf(query));
         checkExceptions(() -> text.show(query), /* isRequest= */ true);
-        var unusedButUnmetered = host().service(Object.class); // The check may go on to read maps directly.
+        var unusedButUnmetered = executor().service(Object.class); // The check may go on to read maps directly.
         return NamedRequest.answer(query, reply).orThrow();
     }
 

@@ -66,8 +66,8 @@ final class Transcript {
         return lines;
     }
 
-    List<String> state(BatchExecutor host) {
-        return section("state:", entries(host));
+    List<String> state(BatchExecutor executor) {
+        return section("state:", entries(executor));
     }
 
     /** The entries that only one of two states has. */
@@ -79,9 +79,9 @@ final class Transcript {
         return lines;
     }
 
-    private Set<String> entries(BatchExecutor host) {
+    private Set<String> entries(BatchExecutor executor) {
         Set<String> entries = new LinkedHashSet<>();
-        host.servicesInForce()
+        executor.servicesInForce()
                 .forEach((name, service) ->
                         Services.entries(service).forEach(entry -> entries.add(text.entry(name, entry))));
         return entries;
@@ -147,7 +147,7 @@ final class Transcript {
         try {
             return Leaf.parseFrom(leaf);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+            throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
         }
     }
 }

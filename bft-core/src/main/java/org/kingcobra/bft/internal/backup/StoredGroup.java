@@ -64,7 +64,7 @@ public final class StoredGroup {
      * @param configuration the oldest one whose keys it rests on: that of its checkpoint
      * @param differingSequence the first batch after which the mounts gave another chain head than the files name
      */
-    public record Restored(BatchExecutor host, Path source, long configuration, OptionalLong differingSequence) {}
+    public record Restored(BatchExecutor executor, Path source, long configuration, OptionalLong differingSequence) {}
 
     private final Path path;
 
@@ -257,13 +257,13 @@ public final class StoredGroup {
         for (StoredHistory candidate : candidates) {
             long claimed =
                     isWhole ? candidate.extent().decided() : candidate.extent().checkpoint();
-            if (best.isPresent() && best.get().host().sequence() >= claimed) {
+            if (best.isPresent() && best.get().executor().sequence() >= claimed) {
                 continue;
             }
             try {
                 Restored found = restore(candidate, mounts, isWhole);
                 best = best.filter(earlier ->
-                                earlier.host().sequence() >= found.host().sequence())
+                                earlier.executor().sequence() >= found.executor().sequence())
                         .or(() -> Optional.of(found));
             } catch (MalformedStateException | ArchiveException e) {
                 problems.add(candidate.source() + ": " + e.getMessage());
@@ -272,7 +272,7 @@ public final class StoredGroup {
                         "the given services do not fit " + candidate.source() + ": " + e.getMessage(), e);
             }
         }
-        if (best.isEmpty() || (best.get().host().sequence() == 0 && !problems.isEmpty())) {
+        if (best.isEmpty() || (best.get().executor().sequence() == 0 && !problems.isEmpty())) {
             throw new MalformedStateException("no state is intact and certified (" + String.join("; ", problems)
                     + "): use another folder or backup");
         }
@@ -285,51 +285,51 @@ public final class StoredGroup {
         Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(candidate.history());
         // Unlike a replica, this reader verifies each envelope. A command that a whole quorum has forged shows as a
         // difference.
-        BatchExecutor host = newExecutor(
+        BatchExecutor executor = newExecutor(
                 group,
                 candidate.history(),
                 new EnvelopeCheck(
                         genesis.groupId(), Ed25519.fastest(), group.rules().envelopeBytesMax()),
                 mounts);
-        host.archive().keepIn(new FoundFiles(host.archive()));
+        executor.archive().keepIn(new FoundFiles(executor.archive()));
         StoredHistory.Contents contents = candidate.contents().get();
         long membership = 0;
         if (candidate.extent().checkpoint() > 0) {
             Recovered.Snapshot snapshot =
                     certified(contents.snapshot(), candidate.extent().checkpoint(), signers);
             if (isWhole) {
-                host.restore(snapshot.state());
+                executor.restore(snapshot.state());
             } else {
-                host.restoreSome(snapshot.state());
+                executor.restoreSome(snapshot.state());
             }
             membership = snapshot.checkpoint().slot().membership();
         }
         OptionalLong differing = OptionalLong.empty();
         for (Message.Decided decided : isWhole ? contents.decisions() : List.<Message.Decided>of()) {
             Certificate certificate = decided.certificate();
-            if (certificate.sequence() != host.sequence() + 1
+            if (certificate.sequence() != executor.sequence() + 1
                     || !certificate.digest().equals(decided.batch().digest())
                     || !certificate.isValid(
-                            signers.knowing(host.configurations())
-                                    .numbered(host.membership().id()),
+                            signers.knowing(executor.configurations())
+                                    .numbered(executor.membership().id()),
                             SignedKind.ACCEPT)) {
                 break;
             }
-            host.apply(new DecidedBatch(
+            executor.apply(new DecidedBatch(
                     certificate.sequence(),
                     decided.batch().envelopes(),
                     decided.batch().digests()));
-            Set<Digest> heads = contents.heads().get(host.sequence());
-            if (differing.isEmpty() && !heads.isEmpty() && !heads.contains(host.chainHead())) {
-                differing = OptionalLong.of(host.sequence());
+            Set<Digest> heads = contents.heads().get(executor.sequence());
+            if (differing.isEmpty() && !heads.isEmpty() && !heads.contains(executor.chainHead())) {
+                differing = OptionalLong.of(executor.sequence());
             }
         }
-        if (isWhole && host.sequence() < candidate.extent().decided() && !Files.isDirectory(candidate.source())) {
+        if (isWhole && executor.sequence() < candidate.extent().decided() && !Files.isDirectory(candidate.source())) {
             throw new MalformedStateException(
-                    "no quorum has signed batch " + (host.sequence() + 1) + ", so the backup was altered");
+                    "no quorum has signed batch " + (executor.sequence() + 1) + ", so the backup was altered");
         }
-        requireKnownChain(host.configurations());
-        return new Restored(host, candidate.source(), Membership.configurationOf(membership), differing);
+        requireKnownChain(executor.configurations());
+        return new Restored(executor, candidate.source(), Membership.configurationOf(membership), differing);
     }
 
     /** An executor at a group's genesis, for a reader. Its pages and archive files go to a temporary file. */

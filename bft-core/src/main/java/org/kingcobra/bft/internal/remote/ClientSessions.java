@@ -160,7 +160,7 @@ final class ClientSessions {
     void admit(Connection connection, Consumer<Optional<String>> verdict) {
         ClientId key = connection.key();
         if (!replica.afterInputs(
-                node -> verdict.accept(node.host().permits(key) ? Optional.empty() : Optional.of(NOT_PERMITTED)))) {
+                node -> verdict.accept(node.executor().permits(key) ? Optional.empty() : Optional.of(NOT_PERMITTED)))) {
             verdict.accept(Optional.empty());
         }
     }
@@ -329,7 +329,7 @@ final class ClientSessions {
         var unused = replica.afterInputs(
                 Inbox.OWN,
                 node -> some.forEach(session -> {
-                    session.isPermitted = node.host().permits(session.connection.key());
+                    session.isPermitted = node.executor().permits(session.connection.key());
                     if (!session.isPermitted) {
                         session.connection.closeSoon(NOT_PERMITTED);
                     }

@@ -49,7 +49,7 @@ final class LostGroup {
         } catch (MalformedStateException e) {
             throw new IOException(e.getMessage(), e);
         }
-        if (!old.host().hasServices()) {
+        if (!old.executor().hasServices()) {
             throw new IOException(old.source()
                     + " holds no certified batch with a state of the services: use another folder or backup");
         }
@@ -69,13 +69,13 @@ final class LostGroup {
     /** The longest chain that the state, the files or the group.yaml know. */
     ConfigurationChain chain() {
         return Collections.max(
-                List.of(stored.group().chain(), old.host().configurations()),
+                List.of(stored.group().chain(), old.executor().configurations()),
                 Comparator.comparingLong(chain -> chain.newest().number()));
     }
 
     /** A succession without consents. */
     Succession succession(GroupConfig known, long clockMicros) {
-        BatchExecutor state = old.host();
+        BatchExecutor state = old.executor();
         return new Succession(
                 known.withChain(chain()).withHistory(stored.history()),
                 state.sequence(),
@@ -102,7 +102,7 @@ final class LostGroup {
     Successor successor(
             Genesis genesis, GroupConfig.Rules rules, SortedMap<String, String> settings, long clockMicros) {
         return new Successor(
-                old.host(),
+                old.executor(),
                 new GroupRecord(
                         genesis, ConfigurationChain.of(genesis), rules, GroupRecord.ServiceRecord.of(mounts), settings),
                 clockMicros);
@@ -118,7 +118,7 @@ final class LostGroup {
     }
 
     Backups.Recovery report(Genesis genesis) {
-        long sequence = old.host().sequence();
+        long sequence = old.executor().sequence();
         List<String> warnings = new ArrayList<>();
         if (stored.votedSequence() > sequence) {
             warnings.add("The files know of batches up to " + stored.votedSequence()
@@ -135,7 +135,7 @@ final class LostGroup {
                     + " have signed this state, and the group has since reached configuration " + newest
                     + ". If keys were retired because they had leaked, make sure that the source is your own.");
         }
-        Instant time = Instant.EPOCH.plus(old.host().agreedTimeMicros(), ChronoUnit.MICROS);
+        Instant time = Instant.EPOCH.plus(old.executor().agreedTimeMicros(), ChronoUnit.MICROS);
         if (Duration.between(time, Instant.now()).toDays() >= GroupOptions.EngineSettings.CLOCK_JUMP_DAYS_MAX - 1) {
             warnings.add("Agreed time continues from " + time
                     + ". So large a jump needs consent: start the replicas with --confirm-date and today's date.");

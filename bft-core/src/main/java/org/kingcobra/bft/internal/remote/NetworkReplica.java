@@ -288,7 +288,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         if (isCleared
                 && replica.afterInputs(
                         Inbox.OWN,
-                        node -> takesPart = node.takesPart() && node.host().hasServices())
+                        node -> takesPart = node.takesPart() && node.executor().hasServices())
                 && takesPart) {
             if (!hasReportedTime) {
                 hasReportedTime = true;
@@ -437,19 +437,19 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     @Override
     public ReplicaStatus status() {
         return replica.isStarted()
-                ? replica.inspect(host -> new ReplicaStatus(
-                        id(), host.sequence(), host.chainHead(), host.stateRoots(), !isStopping.get(), isReady()))
+                ? replica.inspect(executor -> new ReplicaStatus(
+                        id(), executor.sequence(), executor.chainHead(), executor.stateRoots(), !isStopping.get(), isReady()))
                 : new ReplicaStatus(id(), 0, endpoint.genesis().groupId(), new TreeMap<>(), !isStopping.get(), false);
     }
 
     @Override
     public <S extends Service, R> R inspect(Class<S> type, Function<S, R> view) {
-        return replica.inspect(host -> view.apply(host.service(type)));
+        return replica.inspect(executor -> view.apply(executor.service(type)));
     }
 
     @Override
     public StateImage snapshot() {
-        return replica.inspect(host -> host.snapshot().copy());
+        return replica.inspect(executor -> executor.snapshot().copy());
     }
 
     @Override

@@ -142,7 +142,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                         .isPresent()
                 && owner.isCleared()
                 && node.hasArchive()
-                && node.host().agreedTimeMicros() > 0
+                && node.executor().agreedTimeMicros() > 0
                 && 1
                                 + transport.linkedReplicas().stream()
                                         .filter(newest::votes)
@@ -410,23 +410,23 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     /** Without a mark no client begins. So even the first command runs at an agreed time. */
     private ByteString complete(LinkReport.Builder report, ReplicaNode node, ClientId asker) {
-        BatchExecutor host = node.host();
+        BatchExecutor executor = node.executor();
         node.order().ifPresent(order -> {
             report.setLeader(order.leader());
             order.readMark()
                     .filter(mark ->
-                            owner.isCleared() && host.agreedTimeMicros() > 0 && mark.executed() == host.sequence())
+                            owner.isCleared() && executor.agreedTimeMicros() > 0 && mark.executed() == executor.sequence())
                     .map(LinkCodec::encode)
                     .ifPresent(report::setMark);
         });
         if (node.order().isEmpty()) {
             report.setHealth(LinkCodec.encode(Health.DISK_FULL));
         }
-        return report.setFirstFree(host.firstFreeOperation(asker))
-                .setSequence(host.sequence())
-                .setChainHead(host.chainHead().bytes())
+        return report.setFirstFree(executor.firstFreeOperation(asker))
+                .setSequence(executor.sequence())
+                .setChainHead(executor.chainHead().bytes())
                 .setIsReady(isReady(node))
-                .addAllServices(host.services().stream().map(LinkCodec::encode).toList())
+                .addAllServices(executor.services().stream().map(LinkCodec::encode).toList())
                 .build()
                 .toByteString();
     }

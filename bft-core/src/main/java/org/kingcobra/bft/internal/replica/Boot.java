@@ -37,7 +37,7 @@ import org.kingcobra.bft.state.Page;
  */
 public record Boot(
         Incarnation incarnation,
-        BatchExecutor host,
+        BatchExecutor executor,
         Optional<ReplicaLog> log,
         WriteBarrier barrier,
         Optional<Snapshot> snapshot,
@@ -146,7 +146,7 @@ public record Boot(
     }
 
     private long highest(Stream<LogRecord> records) {
-        return records.mapToLong(LogSalvage::sequenceOf).reduce(host.sequence(), Math::max);
+        return records.mapToLong(LogSalvage::sequenceOf).reduce(executor.sequence(), Math::max);
     }
 
     private static Boot begin(
@@ -161,7 +161,7 @@ public record Boot(
                                 .members()
                                 .size(),
                         nonce),
-                config.newHost().get(),
+                config.newExecutor().get(),
                 durability == Durability.MEMORY ? Optional.empty() : Optional.of(log),
                 new WriteBarrier(log, durability),
                 Optional.empty(),
@@ -184,7 +184,7 @@ public record Boot(
         WriteBarrier barrier = new WriteBarrier(opened.log(), durability);
         Optional<Snapshot> snapshot = restored.map(Restored::snapshot);
 
-        BatchExecutor started = restored.map(Restored::host).orElseGet(config.newHost());
+        BatchExecutor started = restored.map(Restored::executor).orElseGet(config.newExecutor());
         Incarnation incarnation = new Incarnation(
                 nonce,
                 Rosters.current(started),
@@ -194,7 +194,7 @@ public record Boot(
         return new Boot(incarnation, started, Optional.of(opened.log()), barrier, snapshot, repairs);
     }
 
-    private record Restored(BatchExecutor host, Snapshot snapshot) {}
+    private record Restored(BatchExecutor executor, Snapshot snapshot) {}
 
     /**
      * Restores a snapshot, if a quorum has signed it. Services that cannot restore such a snapshot fail at every
@@ -207,28 +207,28 @@ public record Boot(
         if (!Snapshot.manifest(stored.state(), index).digest().equals(checkpoint.digest())) {
             return Optional.empty();
         }
-        BatchExecutor host = config.newHost().get();
+        BatchExecutor executor = config.newExecutor().get();
         try {
-            host.restore(stored.state());
+            executor.restore(stored.state());
         } catch (MalformedStateException e) {
             throw new GroupStartException(unfit(stored, "they cannot restore it (" + e.getMessage() + ")"), e);
         } catch (UnfitServicesException e) {
             throw new GroupStartException(String.valueOf(e.getMessage()), e);
         }
-        boolean isProven = host.sequence() == checkpoint.sequence()
+        boolean isProven = executor.sequence() == checkpoint.sequence()
                 && checkpoint.isValid(
                         config.replica()
                                 .membership()
-                                .knowing(host.configurations())
+                                .knowing(executor.configurations())
                                 .numbered(checkpoint.slot().membership()),
                         SignedKind.CHECKPOINT);
         if (!isProven) {
             return Optional.empty();
         }
-        Snapshot snapshot = CheckpointStates.ofRestored(host, checkpoint, chunkBytes)
+        Snapshot snapshot = CheckpointStates.ofRestored(executor, checkpoint, chunkBytes)
                 .orElseThrow(() -> new GroupStartException(
                         unfit(stored, "after restoring it, they fail to write it again or write other bytes")));
-        return Optional.of(new Restored(host, snapshot));
+        return Optional.of(new Restored(executor, snapshot));
     }
 
     private static String unfit(Recovered.Snapshot stored, String problem) {
@@ -240,22 +240,22 @@ public record Boot(
     static final class Rosters {
         private Rosters() {}
 
-        static Roster current(BatchExecutor host) {
-            return roster(host.membership());
+        static Roster current(BatchExecutor executor) {
+            return roster(executor.membership());
         }
 
-        static Optional<Roster> next(BatchExecutor host) {
-            return host.nextMembership().map(Rosters::roster);
+        static Optional<Roster> next(BatchExecutor executor) {
+            return executor.nextMembership().map(Rosters::roster);
         }
 
         /** The newest roster that was ordered. */
-        static Roster newest(BatchExecutor host) {
-            return roster(host.newestMembership());
+        static Roster newest(BatchExecutor executor) {
+            return roster(executor.newestMembership());
         }
 
         /** The membership id of the newest roster. */
-        static long newestId(BatchExecutor host) {
-            return host.newestMembership().id();
+        static long newestId(BatchExecutor executor) {
+            return executor.newestMembership().id();
         }
 
         private static Roster roster(MembershipChange membership) {

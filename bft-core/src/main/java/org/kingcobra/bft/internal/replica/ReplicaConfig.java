@@ -12,14 +12,14 @@ import org.kingcobra.bft.internal.transfer.TransferSettings;
 /**
  * The identity, settings and factories of a replica.
  *
- * @param newHost creates an executor in the state of the genesis
+ * @param newExecutor creates an executor in the state of the genesis
  * @param validation creates the rules for batches, which read the replica's current executor
  */
 public record ReplicaConfig(
         Replica replica,
         OrderSettings order,
         TransferSettings transfer,
-        Supplier<BatchExecutor> newHost,
+        Supplier<BatchExecutor> newExecutor,
         Function<Supplier<BatchExecutor>, Validation> validation) {
     private static final int SLICE_CHUNKS_MIN = 16;
 

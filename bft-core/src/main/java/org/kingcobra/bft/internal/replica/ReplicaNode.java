@@ -102,7 +102,7 @@ public final class ReplicaNode {
         lastLoggedAccept = boot.highestAccepted();
         isLaterIncarnation = !boot.incarnation().nonce().equals(Digest.ZERO);
         clock = new AwakeClock(config.order().leaderTimeoutMicros() / 8);
-        executor = boot.host();
+        executor = boot.executor();
 
         log.map(ReplicaLog::archive).ifPresent(executor.archive()::keepIn);
 
@@ -131,7 +131,7 @@ public final class ReplicaNode {
         boot.snapshot().ifPresent(this::scheduleAfter);
         backups = new BackupServer(order, transfer);
         reads = new PendingReads(
-                this::host,
+                this::executor,
                 () -> transfer.hasArchive() && order.freshness().mayVote() ? order.readMark() : Optional.empty(),
                 config.order().leaderTimeoutMicros());
     }
@@ -302,7 +302,7 @@ public final class ReplicaNode {
     }
 
     /** The executor with the replicated state. The caller must not change it. */
-    public BatchExecutor host() {
+    public BatchExecutor executor() {
         return executor;
     }
 
@@ -704,7 +704,7 @@ public final class ReplicaNode {
             return;
         }
         BatchExecutor transferred =
-                CheckpointStates.restored(state, config.newHost().get(), executor);
+                CheckpointStates.restored(state, config.newExecutor().get(), executor);
         OptionalLong fork = executor.fork(transferred);
         if (fork.isPresent()) {
             throw new ForkException(fork.getAsLong(), executor.sequence());

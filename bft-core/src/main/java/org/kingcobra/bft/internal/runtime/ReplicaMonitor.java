@@ -374,8 +374,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         Health complete = node.hasArchive() && node.isAnnounced() ? Health.READY : Health.LAGGING;
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
-        follow(node.host().faultRecord());
-        sample(order.membership().voters(), node.host().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
+        follow(node.executor().faultRecord());
+        sample(order.membership().voters(), node.executor().sequence(), order.isDiverged() ? Health.DIVERGED : voting);
     }
 
     /** A term's end is routine, so only a replaced leader is logged. */

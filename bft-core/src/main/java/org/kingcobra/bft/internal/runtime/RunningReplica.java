@@ -311,7 +311,7 @@ public final class RunningReplica implements ReplicaHandle {
 
     @Override
     public <R> R inspect(Function<BatchExecutor, R> view) {
-        return inspectNode(node -> view.apply(node.host()));
+        return inspectNode(node -> view.apply(node.executor()));
     }
 
     /** The description of the group in this replica's folder and in a backup. */
@@ -498,15 +498,15 @@ public final class RunningReplica implements ReplicaHandle {
                     setup.order(),
                     TransferSettings.DEFAULT,
                     newExecutor,
-                    host -> new BatchValidation(envelopes, host));
+                    executor -> new BatchValidation(envelopes, executor));
             Boot start = disk.start(config);
             long known = start.highestSequence();
             // Clients must not reuse a number that they may have used before the restart.
             executedSequence = Math.max(executedSequence, known == 0 ? 0 : known + 1);
-            monitor.reached(StateTime.of(start.host()));
+            monitor.reached(StateTime.of(start.executor()));
             start.repairs().forEach(this::damaged);
             node = new ReplicaNode(config, this, start);
-            validation = new BatchValidation(envelopes, () -> node.host());
+            validation = new BatchValidation(envelopes, () -> node.executor());
         }
 
         void start() {
@@ -579,7 +579,7 @@ public final class RunningReplica implements ReplicaHandle {
             } catch (Throwable thrown) {
                 if (isAlive) {
                     LOG.error("replica {} stops", replicaId, thrown);
-                    halt("batch " + (node.host().sequence() + 1) + " or a message before it failed: " + thrown);
+                    halt("batch " + (node.executor().sequence() + 1) + " or a message before it failed: " + thrown);
                 }
             } finally {
                 isAlive = false;
@@ -589,7 +589,7 @@ public final class RunningReplica implements ReplicaHandle {
         }
 
         private void checkAnnouncement() {
-            int bytes = node.host().announcement().size() + Limits.ENVELOPE_OVERHEAD_BYTES;
+            int bytes = node.executor().announcement().size() + Limits.ENVELOPE_OVERHEAD_BYTES;
             if (bytes > config.order().batchBytesMax()) {
                 throw new UnfitServicesException(
                         "the announcement of its services needs an envelope of " + bytes
@@ -601,7 +601,7 @@ public final class RunningReplica implements ReplicaHandle {
         }
 
         private void checkHeap() {
-            setup.heapCheck().refusal(node.host().storage().usedBytes()).ifPresent(reason -> {
+            setup.heapCheck().refusal(node.executor().storage().usedBytes()).ifPresent(reason -> {
                 throw new UnfitServicesException(reason + ". Its files are kept", /* lacksVersion= */ false);
             });
         }
@@ -610,7 +610,7 @@ public final class RunningReplica implements ReplicaHandle {
             if (nowMicros() >= storageSampleMicros) {
                 storageSampleMicros = nowMicros() + STORAGE_SAMPLE_MICROS;
                 checkHeap();
-                monitor.stored(node.host().storage(), disk.usage());
+                monitor.stored(node.executor().storage(), disk.usage());
             }
         }
 
@@ -662,7 +662,7 @@ public final class RunningReplica implements ReplicaHandle {
                 lock.unlock();
             }
             if (Thread.interrupted()) { // Every replica would stop at the same command, and again at each restart.
-                String during = "a call after batch " + node.host().sequence();
+                String during = "a call after batch " + node.executor().sequence();
                 logFailures(List.of(new ServiceFailure(
                         "a service", during, new InterruptedException("it interrupted its thread"))));
             }
@@ -706,7 +706,7 @@ public final class RunningReplica implements ReplicaHandle {
                 }
                 if (isAlive) {
                     node.settle(nowMicros());
-                    logFailures(node.host().takeFailures());
+                    logFailures(node.executor().takeFailures());
                     monitor.turned(node, nowMicros());
                     protocolLog.turned(node);
                     sampleStorage();
@@ -746,7 +746,7 @@ public final class RunningReplica implements ReplicaHandle {
             } else if (input instanceof Input.Query query) {
                 node.read(query.request(), nowMicros());
             } else if (input instanceof Input.Offer offered) {
-                replies.offered(offered.relay(), offered.offer(), node.host());
+                replies.offered(offered.relay(), offered.offer(), node.executor());
             } else if (input instanceof Input.Link link) {
                 node.linked(link.from(), nowMicros());
                 protocolLog.linked(link.from());
@@ -905,24 +905,24 @@ public final class RunningReplica implements ReplicaHandle {
         @Override
         public void executed(DecidedBatch batch, Execution execution) {
             monitor.executed(execution.sequence(), execution.chainHead());
-            monitor.reached(StateTime.of(node.host()));
+            monitor.reached(StateTime.of(node.executor()));
             logFailures(execution.failures());
             hasServedClient |= replies.answersClient(execution);
             executedSequence = Math.max(executedSequence, execution.sequence());
             if (isRunning()) {
-                replies.send(batch, execution, node.host()::mayRead);
+                replies.send(batch, execution, node.executor()::mayRead);
             }
             logSwitches();
             long batchBytes =
                     batch.envelopes().stream().mapToLong(ByteString::size).sum();
             budgets.executed(peerKeys.values(), batchBytes, nowMicros());
-            ownOperation = node.host().firstFreeOperation(replies.identity().id());
+            ownOperation = node.executor().firstFreeOperation(replies.identity().id());
             envelopes.forget(batch.digests(), execution.waitingOn());
         }
 
         private void logSwitches() {
             if (replayed.isDone()) {
-                node.host()
+                node.executor()
                         .switched()
                         .forEach(service -> LOG.info(
                                 "replica {} runs version {} of the service {} from batch {}",

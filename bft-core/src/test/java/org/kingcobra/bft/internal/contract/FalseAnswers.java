@@ -104,7 +104,7 @@ public final class FalseAnswers {
         try {
             return Leaf.parseFrom(leaf).toBuilder();
         } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError("the host's own leaf must parse", e);
+            throw new AssertionError("the executor's own leaf must parse", e);
         }
     }
 }

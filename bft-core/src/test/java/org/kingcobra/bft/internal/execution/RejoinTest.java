@@ -67,7 +67,7 @@ class RejoinTest {
                     .getResults(0)
                     .getStatus();
         } catch (InvalidProtocolBufferException e) {
-            throw new AssertionError("the host's own leaf must parse", e);
+            throw new AssertionError("the executor's own leaf must parse", e);
         }
     }
 

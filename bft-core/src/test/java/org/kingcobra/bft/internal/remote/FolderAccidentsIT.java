@@ -193,7 +193,7 @@ class FolderAccidentsIT {
                         try {
                             return trueLines(new StoredGroup(replica(id), record, Optional.empty())
                                     .restore(List.of(Chronicle.MOUNT))
-                                    .host()
+                                    .executor()
                                     .service(Chronicle.class)
                                     .lines());
                         } catch (IOException | MalformedStateException e) {

@@ -69,7 +69,7 @@ class HistoriesIT {
     private List<String> stored(Path replica) throws IOException, MalformedStateException {
         return new StoredGroup(replica)
                 .restore(List.of(Chronicle.MOUNT))
-                .host()
+                .executor()
                 .service(Chronicle.class)
                 .lines();
     }

@@ -113,7 +113,7 @@ final class InMemoryGroup {
     }
 
     /** A counter service, which a test can make miscount at one replica. */
-    private BatchExecutor newHost(Node at) {
+    private BatchExecutor newExecutor(Node at) {
         Mount counter = new Mount(TAG, "counter", space -> {
             space.cell("ballast", Codec.STRING, ballast);
             ReplicatedCell<Long> count = space.cell("count", Codec.LONG, 0L);
@@ -261,8 +261,8 @@ final class InMemoryGroup {
                     new Replica(membership, number, replicas.get(number)),
                     settings,
                     TRANSFER,
-                    () -> newHost(this),
-                    host -> new BatchValidation(new CheckedEnvelopes(check), host));
+                    () -> newExecutor(this),
+                    executor -> new BatchValidation(new CheckedEnvelopes(check), executor));
         }
 
         LogSettings log() {
@@ -296,11 +296,11 @@ final class InMemoryGroup {
         }
 
         long sequence() {
-            return node().host().sequence();
+            return node().executor().sequence();
         }
 
         Digest chainHead() {
-            return node().host().chainHead();
+            return node().executor().chainHead();
         }
 
         private boolean syncIfAsked() {

@@ -32,7 +32,7 @@ class PendingReadsTest {
 
     private long readSteps;
     private int resultBytes;
-    private final BatchExecutor host = new BatchExecutor(
+    private final BatchExecutor executor = new BatchExecutor(
             Replies.GENESIS,
             new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest()),
             List.of(new Mount(1, "sized", space -> new Service() {
@@ -48,7 +48,7 @@ class PendingReadsTest {
                 }
             })));
     private final PendingReads reads = new PendingReads(
-            () -> host, () -> Optional.of(new ReadMark(0, host.sequence(), host.sequence())), HOLD_MICROS);
+            () -> executor, () -> Optional.of(new ReadMark(0, executor.sequence(), executor.sequence())), HOLD_MICROS);
     private final List<Integer> answered = new ArrayList<>();
 
     private void ask(int client, long minimum) {
@@ -60,7 +60,7 @@ class PendingReadsTest {
     }
 
     private void execute(long nowMicros) {
-        host.apply(new DecidedBatch(host.sequence() + 1, List.of()));
+        executor.apply(new DecidedBatch(executor.sequence() + 1, List.of()));
         reads.settle(nowMicros);
     }
 

@@ -210,10 +210,10 @@ final class PaymentSource {
         if (ledger == null) {
             throw new IOException("the group has no ledger");
         }
-        BatchExecutor host =
-                (all.isPresent() ? group.restore(all.get()) : group.restoreCheckpoint(List.of(ledger))).host();
-        if (host.sequence() < group.sequence()) {
-            warn("read up to batch " + host.sequence() + " of " + group.sequence()
+        BatchExecutor executor =
+                (all.isPresent() ? group.restore(all.get()) : group.restoreCheckpoint(List.of(ledger))).executor();
+        if (executor.sequence() < group.sequence()) {
+            warn("read up to batch " + executor.sequence() + " of " + group.sequence()
                     + (all.isPresent()
                             ? ": no quorum has signed the rest"
                             : ": the rest needs the code of the group's other services; give --service"));
@@ -221,8 +221,8 @@ final class PaymentSource {
         Map<ClientId, String> keys = new HashMap<>();
         Function<ClientId, String> hex = id -> keys.computeIfAbsent(
                 id, absent -> HexFormat.of().formatHex(id.key().toByteArray()));
-        if (host.hasServices()) {
-            new HopReader(query -> host.read(NamedRequest.TAG, query))
+        if (executor.hasServices()) {
+            new HopReader(query -> executor.read(NamedRequest.TAG, query))
                     .forEachRemaining(move -> consumer.accept(PaymentRow.of(move, hex)));
         }
     }

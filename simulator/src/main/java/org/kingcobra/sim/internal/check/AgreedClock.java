@@ -54,8 +54,8 @@ final class AgreedClock implements Check {
 
     private void onExecuted(Executed event) {
         configurations.putIfAbsent(
-                event.host().membership().configuredAt(), event.host().configuration());
-        long agreed = event.host().agreedTimeMicros();
+                event.executor().membership().configuredAt(), event.executor().configuration());
+        long agreed = event.executor().agreedTimeMicros();
         Shown first = shown.computeIfAbsent(event.sequence(), unused -> new Shown(event.replicaId(), agreed));
         if (first.agreedMicros() != agreed) {
             add(
@@ -107,11 +107,11 @@ final class AgreedClock implements Check {
 
     /** Compares the time after a re-executed batch with that of the replicas. */
     void endBatch(Executed event) {
-        Shown host = shown.getOrDefault(event.sequence(), new Shown(event.replicaId(), nowMicros));
-        if (host.agreedMicros() != nowMicros) {
+        Shown first = shown.getOrDefault(event.sequence(), new Shown(event.replicaId(), nowMicros));
+        if (first.agreedMicros() != nowMicros) {
             add(
                     event,
-                    "replica " + host.replicaId() + " has the agreed time " + host.agreedMicros() + ", not "
+                    "replica " + first.replicaId() + " has the agreed time " + first.agreedMicros() + ", not "
                             + nowMicros);
         }
         if (nowMicros > highestHonestMicros) {

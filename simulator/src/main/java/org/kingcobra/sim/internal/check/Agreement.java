@@ -77,9 +77,9 @@ final class Agreement implements Check {
 
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
-            if (standing.host().isPresent()) {
-                BatchExecutor host = standing.host().get();
-                compare(event.atMicros(), standing.replicaId(), host.sequence(), host.chainHead());
+            if (standing.executor().isPresent()) {
+                BatchExecutor executor = standing.executor().get();
+                compare(event.atMicros(), standing.replicaId(), executor.sequence(), executor.chainHead());
             }
         }
         compareStates(event);
@@ -89,25 +89,25 @@ final class Agreement implements Check {
     private void compareStates(RunEnded event) {
         TreeMap<Long, ReplicaState> first = new TreeMap<>();
         for (ReplicaState standing : event.replicas()) {
-            standing.host().ifPresent(host -> {
-                ReplicaState other = first.putIfAbsent(host.sequence(), standing);
+            standing.executor().ifPresent(executor -> {
+                ReplicaState other = first.putIfAbsent(executor.sequence(), standing);
                 if (other != null) {
-                    compare(event.atMicros(), standing, host, other);
+                    compare(event.atMicros(), standing, executor, other);
                 }
             });
         }
     }
 
-    private void compare(long atMicros, ReplicaState standing, BatchExecutor host, ReplicaState first) {
-        BatchExecutor other = first.host().orElseThrow();
-        MapDifference<String, Digest> roots = Maps.difference(other.stateRoots(), host.stateRoots());
-        StateImage state = host.snapshot();
+    private void compare(long atMicros, ReplicaState standing, BatchExecutor executor, ReplicaState first) {
+        BatchExecutor other = first.executor().orElseThrow();
+        MapDifference<String, Digest> roots = Maps.difference(other.stateRoots(), executor.stateRoots());
+        StateImage state = executor.snapshot();
         StateImage others = other.snapshot();
         if (!roots.areEqual() || !state.equals(others)) {
             add(
                     atMicros,
                     standing.replicaId(),
-                    host.sequence(),
+                    executor.sequence(),
                     "replica " + standing.replicaId() + " and replica " + first.replicaId()
                             + " end with different states"
                             + (roots.areEqual()
@@ -215,7 +215,7 @@ final class Agreement implements Check {
             try {
                 return Leaf.parseFrom(leaf);
             } catch (InvalidProtocolBufferException e) {
-                throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+                throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
             }
         }
     }

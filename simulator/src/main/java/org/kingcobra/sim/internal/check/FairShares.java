@@ -95,7 +95,7 @@ public final class FairShares implements Check {
                     .filter(client -> hasProgressed(client, leaf))
                     .ifPresent(client -> client.sinceMicros = event.atMicros());
         }
-        clients.values().forEach(client -> client.pending.removeIf(event.host()::isSpent));
+        clients.values().forEach(client -> client.pending.removeIf(event.executor()::isSpent));
     }
 
     private static boolean hasProgressed(Waiting client, Execution.Answer leaf) {

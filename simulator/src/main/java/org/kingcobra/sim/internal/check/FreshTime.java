@@ -64,12 +64,12 @@ public final class FreshTime implements Check {
                 executed.envelopes().forEach(envelope -> check(executed, envelope));
             }
             sequence = executed.sequence();
-            agreedMicros = executed.host().agreedTimeMicros();
+            agreedMicros = executed.executor().agreedTimeMicros();
         }
     }
 
     private boolean isWithinF(Executed event) {
-        List<Integer> voters = event.host().configuration().voters();
+        List<Integer> voters = event.executor().configuration().voters();
         return voters.stream().filter(voter -> !context.isHonest(voter)).count() <= RunContext.faultyMax(voters);
     }
 

@@ -153,21 +153,21 @@ final class LeaderTimeoutCheck implements Check {
     private void onExecuted(Executed event) {
         settle(event.replicaId(), event.sequence());
         long now = now(event.replicaId());
-        boolean isToChange = event.host().newestMembership().firstSequence() > event.sequence() + 1;
+        boolean isToChange = event.executor().newestMembership().firstSequence() > event.sequence() + 1;
         Waiting waiting = replicas.get(event.replicaId());
         waiting.changeSince = isToChange ? Math.min(waiting.changeSince, now) : Long.MAX_VALUE;
         long interval = context.settings().checkpointInterval();
-        if (event.sequence() / interval * interval < event.host().membership().configuredAt()) {
+        if (event.sequence() / interval * interval < event.executor().membership().configuredAt()) {
             waiting.changeSince = Math.min(waiting.changeSince, now);
         }
         if (waiting.changeSince != Long.MAX_VALUE) {
             filling.add(event.sequence());
         }
-        MembershipChange newest = event.host().newestMembership();
+        MembershipChange newest = event.executor().newestMembership();
         for (int replicaId = 0; replicaId < newest.nonces().size(); replicaId++) {
             if (newest.nonces().get(replicaId).equals(Roster.VACANT.bytes())) {
                 vacant.put(newest.id(), replicaId);
-                vacant.put(event.host().membership().id(), replicaId);
+                vacant.put(event.executor().membership().id(), replicaId);
             }
         }
     }

@@ -158,9 +158,9 @@ final class Reexecution implements Check, Order {
                 services.clock().endBatch(event);
                 services.core().endBatch(event.execution());
             }
-            if (!stopped && event.host().sequence() == event.sequence()) {
+            if (!stopped && event.executor().sequence() == event.sequence()) {
                 services.core()
-                        .differenceFrom(event.host())
+                        .differenceFrom(event.executor())
                         .ifPresent(difference -> violation(CoreModel.INVARIANT, event, difference));
             }
         }
@@ -315,18 +315,18 @@ final class Reexecution implements Check, Order {
             boolean isOfReplica =
                     services.signedByReplicas().apply(envelope.bytes()).isPresent();
             try {
-                HostCommand host =
+                HostCommand core =
                         HostCommand.parseFrom(envelope.operations().get(index).payload());
-                if (host.hasRecall() && actual.effective()) {
-                    expectRecalled(envelope, host.getRecall());
+                if (core.hasRecall() && actual.effective()) {
+                    expectRecalled(envelope, core.getRecall());
                 }
                 boolean advances = isOfReplica
-                        && host.hasClockReading()
+                        && core.hasClockReading()
                         && services.clock()
                                 .take(
                                         envelope.client(),
                                         windows.isLatest(envelope, index),
-                                        host.getClockReading().getEpochMicros());
+                                        core.getClockReading().getEpochMicros());
                 if (advances) {
                     services.model().onTime(services.clock().nowMicros());
                 }
@@ -382,7 +382,7 @@ final class Reexecution implements Check, Order {
             Leaf parsed = Leaf.parseFrom(leaf);
             return parsed.hasReply() ? Optional.of(parsed.getReply()) : Optional.empty();
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+            throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
         }
     }
 }

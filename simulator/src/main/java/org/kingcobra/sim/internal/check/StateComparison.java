@@ -45,7 +45,7 @@ public final class StateComparison implements Check {
         if (event.sequence() % everySequences != 0) {
             return;
         }
-        StateImage state = event.host().snapshot();
+        StateImage state = event.executor().snapshot();
         First first = states.putIfAbsent(event.sequence(), new First(event.replicaId(), state));
         if (first != null && !first.state().equals(state)) {
             between(first.state(), state)

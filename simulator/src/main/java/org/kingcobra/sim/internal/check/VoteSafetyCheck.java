@@ -240,14 +240,14 @@ final class VoteSafetyCheck implements Check {
     /** A replica may have to start from the checkpoint for which its log was cut, so the log must hold all votes after that. */
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
-            standing.host()
-                    .ifPresent(host -> context.view().log(standing.replicaId()).ifPresent(log -> {
+            standing.executor()
+                    .ifPresent(executor -> context.view().log(standing.replicaId()).ifPresent(log -> {
                         LogContents contents = new LogContents(standing.replicaId());
                         log.records().forEach(contents::add);
                         expectLogged(
                                 event.atMicros(),
                                 contents,
-                                host.membership().id(),
+                                executor.membership().id(),
                                 log.cut().sequence());
                     }));
         }

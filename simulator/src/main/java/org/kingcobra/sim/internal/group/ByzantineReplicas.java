@@ -150,7 +150,7 @@ final class ByzantineReplicas {
 
         @Override
         public Optional<StateImage> state() {
-            return group.replica(replicaId).host().map(BatchExecutor::snapshot);
+            return group.replica(replicaId).executor().map(BatchExecutor::snapshot);
         }
 
         @Override

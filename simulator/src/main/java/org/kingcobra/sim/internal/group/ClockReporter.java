@@ -57,7 +57,7 @@ final class ClockReporter {
     /** Shows a starting replica its clock. Returns whether agreed time is so old that it must {@link #report} at once. */
     boolean start(ReplicaNode node) {
         long epochMicros = sample(node);
-        return isOn() && schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.host()), false);
+        return isOn() && schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.executor()), false);
     }
 
     /** A Byzantine replica ignores the age of agreed time. */
@@ -77,7 +77,7 @@ final class ClockReporter {
     /** Sends a reading, if one is due. */
     void report(ReplicaNode node) {
         long epochMicros = sample(node);
-        boolean isDue = schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.host()), hasWorked);
+        boolean isDue = schedule.isDue(periods * periodMicros(), epochMicros, StateTime.of(node.executor()), hasWorked);
         if (isDue && (node.takesPart() || node.isStandingBy()) && clock.nowMicros() > lastReading) {
             schedule.reported(periods * periodMicros(), epochMicros);
             hasWorked = false;
@@ -88,7 +88,7 @@ final class ClockReporter {
 
     private void send(ReplicaNode node, long reading) {
         lastOperation = Math.max(
-                lastOperation + 1, node.host().firstFreeOperation(identity().id()));
+                lastOperation + 1, node.executor().firstFreeOperation(identity().id()));
         ByteString command = CoreCommands.clockReading(reading);
         ByteString envelope = new EnvelopeSigner(group.identities().groupId(), identity())
                 .sign(lastOperation, lastOperation, List.of(new RequestedOperation(CoreCommands.TAG, command)));

@@ -361,7 +361,7 @@ final class FaultInjector {
                 return; // In mode ASYNC a restart keeps the votes only if the disk takes the record of a clean stop.
             }
             List<Page> pages = new ArrayList<>();
-            group.replica(replicaId).host().ifPresent(host -> host.forEachStoredPage(pages::add));
+            group.replica(replicaId).executor().ifPresent(executor -> executor.forEachStoredPage(pages::add));
             if (!pages.isEmpty()
                     && (rotting.contains(replicaId)
                             || rotting.size()

@@ -126,14 +126,14 @@ final class MarkObserver implements Observer {
             group.replica(replicaId).order().ifPresent(this::markTerms);
         }
         if (group.replica(replicaId)
-                .host()
-                .filter(host -> host.agreedTimeMicros() > 0)
+                .executor()
+                .filter(executor -> executor.agreedTimeMicros() > 0)
                 .isPresent()) {
             group.reach(Mark.TIME_AGREED);
         }
         if (event.sequence() > markedSequence) {
             markedSequence = event.sequence();
-            group.replica(replicaId).host().map(BatchExecutor::faultRecord).ifPresent(this::mark);
+            group.replica(replicaId).executor().map(BatchExecutor::faultRecord).ifPresent(this::mark);
         }
     }
 

@@ -77,7 +77,7 @@ final class RogueCommands implements Observer {
         isWatching = true;
         List<RequestedOperation> operations = new ArrayList<>();
         IntStream.range(0, group.replicaCount())
-                .mapToObj(replicaId -> group.replica(replicaId).host())
+                .mapToObj(replicaId -> group.replica(replicaId).executor())
                 .flatMap(Optional::stream)
                 .max(Comparator.comparingLong(BatchExecutor::sequence))
                 .ifPresent(executor -> {

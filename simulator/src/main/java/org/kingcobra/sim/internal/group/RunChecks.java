@@ -91,7 +91,7 @@ final class RunChecks implements Observer {
         List<ReplicaState> replicas = group.identities().membership().chain().newest().members().keySet().stream()
                 .map(replicaId -> new ReplicaState(
                         replicaId,
-                        group.replica(replicaId).host(),
+                        group.replica(replicaId).executor(),
                         group.replica(replicaId).hasArchive()))
                 .toList();
         group.publish(new RunEnded(

@@ -438,7 +438,7 @@ final class SimGroup {
         return shape.workload().isUpgraded();
     }
 
-    BatchExecutor newHost(List<Mount> mounts) {
+    BatchExecutor newExecutor(List<Mount> mounts) {
         return isUpgraded()
                 ? BatchExecutor.upgradable(
                         identities.genesis(),
@@ -505,8 +505,8 @@ final class SimGroup {
                 fresh = Math.max(
                         fresh,
                         replicas.get(replicaId)
-                                .host()
-                                .map(host -> host.firstFreeOperation(client))
+                                .executor()
+                                .map(executor -> executor.firstFreeOperation(client))
                                 .orElse(1L));
             }
         }

@@ -128,10 +128,10 @@ final class SimOperator implements Observer, OperatorScript {
         polls++;
         IntStream.range(0, group.replicaCount())
                 .filter(replicaId -> !group.isByzantine(replicaId))
-                .mapToObj(replicaId -> group.replica(replicaId).host())
+                .mapToObj(replicaId -> group.replica(replicaId).executor())
                 .flatMap(Optional::stream)
                 .max(Comparator.comparingLong(BatchExecutor::sequence))
-                .filter(host -> host.sequence() >= group.highestExecuted())
+                .filter(executor -> executor.sequence() >= group.highestExecuted())
                 .ifPresent(this::proceed);
         isPolling = !steps.isEmpty() || !changes.isEmpty();
         if (isPolling) {
@@ -141,8 +141,8 @@ final class SimOperator implements Observer, OperatorScript {
         }
     }
 
-    private void proceed(BatchExecutor host) {
-        while (steps.isEmpty() ? !changes.isEmpty() : steps.element().attempt().test(host)) {
+    private void proceed(BatchExecutor executor) {
+        while (steps.isEmpty() ? !changes.isEmpty() : steps.element().attempt().test(executor)) {
             if (steps.poll() == null) {
                 changes.remove().run();
             }
@@ -152,17 +152,17 @@ final class SimOperator implements Observer, OperatorScript {
     }
 
     private void then(Runnable action) {
-        steps.add(new Step("nothing", host -> {
+        steps.add(new Step("nothing", executor -> {
             action.run();
             return true;
         }));
     }
 
     private void command(String what, AuthorityCommands.Command payload, Predicate<Configuration> isDone) {
-        steps.add(new Step(what, host -> {
-            boolean hasEnded = isDone.test(host.configurations().newest());
-            if (!hasEnded && !isProposed(host) && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
-                submit(payload, host);
+        steps.add(new Step(what, executor -> {
+            boolean hasEnded = isDone.test(executor.configurations().newest());
+            if (!hasEnded && !isProposed(executor) && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
+                submit(payload, executor);
             }
             return hasEnded;
         }));
@@ -170,10 +170,10 @@ final class SimOperator implements Observer, OperatorScript {
 
     /** Sends commands until they are executed, with any outcome. The model of the core judges that. */
     private void once(List<AuthorityCommands.Command> commands) {
-        steps.add(new Step("its commands to be executed", host -> {
-            boolean hasEnded = !sent.isEmpty() && sent.stream().allMatch(host::isSpent);
+        steps.add(new Step("its commands to be executed", executor -> {
+            boolean hasEnded = !sent.isEmpty() && sent.stream().allMatch(executor::isSpent);
             if (!hasEnded && (sent.isEmpty() || polls % POLLS_PER_REPEAT == 0)) {
-                submit(commands, host);
+                submit(commands, executor);
             }
             return hasEnded;
         }));
@@ -215,30 +215,30 @@ final class SimOperator implements Observer, OperatorScript {
                 AuthorityCommands.resume()));
     }
 
-    private static boolean isProposed(BatchExecutor host) {
-        return host.configurations().newest().members().values().stream()
-                .anyMatch(holder -> host.toEndorse(holder.key()).isPresent());
+    private static boolean isProposed(BatchExecutor executor) {
+        return executor.configurations().newest().members().values().stream()
+                .anyMatch(holder -> executor.toEndorse(holder.key()).isPresent());
     }
 
     /** The withdrawal races the consents. If it wins, another change takes the number of the replacement. */
     private void proposeAndWithdraw(int replicaId, ClientId key) {
         Predicate<BatchExecutor> isReplaced =
-                host -> host.configurations().newest().replicaIdOf(key) == replicaId;
-        steps.add(new Step("the earlier change to end", host -> !isProposed(host)));
-        steps.add(new Step("a replacement to be proposed", host -> {
-            boolean hasEnded = isProposed(host) || isReplaced.test(host);
+                executor -> executor.configurations().newest().replicaIdOf(key) == replicaId;
+        steps.add(new Step("the earlier change to end", executor -> !isProposed(executor)));
+        steps.add(new Step("a replacement to be proposed", executor -> {
+            boolean hasEnded = isProposed(executor) || isReplaced.test(executor);
             if (!hasEnded) {
-                submit(AuthorityCommands.replace(replicaId, key, ""), host);
+                submit(AuthorityCommands.replace(replicaId, key, ""), executor);
             }
             return hasEnded;
         }));
-        steps.add(new Step("a withdrawal", host -> {
-            if (host.proposalLacksConsent()) {
-                submit(AuthorityCommands.withdraw(), host);
-            } else if (!sent.isEmpty() && !isProposed(host) && !isReplaced.test(host)) {
+        steps.add(new Step("a withdrawal", executor -> {
+            if (executor.proposalLacksConsent()) {
+                submit(AuthorityCommands.withdraw(), executor);
+            } else if (!sent.isEmpty() && !isProposed(executor) && !isReplaced.test(executor)) {
                 group.reach(Mark.REPLACEMENT_WITHDRAWN);
             }
-            return !host.proposalLacksConsent();
+            return !executor.proposalLacksConsent();
         }));
         command(
                 "replica " + replicaId + " to move instead",
@@ -247,18 +247,18 @@ final class SimOperator implements Observer, OperatorScript {
                         || now.holder(replicaId).orElseThrow().address().equals("instead:1"));
     }
 
-    private void submit(AuthorityCommands.Command command, BatchExecutor host) {
-        submit(List.of(command), host);
+    private void submit(AuthorityCommands.Command command, BatchExecutor executor) {
+        submit(List.of(command), executor);
     }
 
     /**
      * As many holders as are needed send the commands, from the first client's machine. Spent commands may have been
      * refused, so they are signed anew.
      */
-    private void submit(List<AuthorityCommands.Command> commands, BatchExecutor host) {
+    private void submit(List<AuthorityCommands.Command> commands, BatchExecutor executor) {
         int node = group.replicaCount();
-        if (sent.stream().allMatch(host::isSpent)) {
-            Configuration now = host.configurations().newest();
+        if (sent.stream().allMatch(executor::isSpent)) {
+            Configuration now = executor.configurations().newest();
             Authority authority = now.authority().orElseThrow();
             List<RequestedOperation> operations = commands.stream()
                     .map(command -> new RequestedOperation(AuthorityCommands.TAG, command.in(now.number())))
@@ -267,15 +267,15 @@ final class SimOperator implements Observer, OperatorScript {
             sent = authority.keys().stream()
                     .skip(absent)
                     .limit(authority.threshold())
-                    .map(key -> sign(requireNonNull(holders.get(key)), operations, host))
+                    .map(key -> sign(requireNonNull(holders.get(key)), operations, executor))
                     .toList();
             sent.forEach(envelope -> group.publish(new Signed(group.nowMicros(), node, envelope, false)));
         }
         sent.forEach(envelope -> group.broadcast(node, new SimMessage.Request(envelope.bytes())));
     }
 
-    private Envelope sign(Identity holder, List<RequestedOperation> operations, BatchExecutor host) {
-        long number = Math.max(operation + 1, host.firstFreeOperation(holder.id()));
+    private Envelope sign(Identity holder, List<RequestedOperation> operations, BatchExecutor executor) {
+        long number = Math.max(operation + 1, executor.firstFreeOperation(holder.id()));
         operation = number + operations.size() - 1;
         ByteString bytes = new EnvelopeSigner(group.identities().groupId(), holder).sign(number, number, operations);
         return group.identities().envelopes().check(bytes).toOptional().orElseThrow();
@@ -299,7 +299,7 @@ final class SimOperator implements Observer, OperatorScript {
         if (random.below(2) == 0 || replicaId == group.replicaCount() - 1) {
             steps.add(new Step(
                     "learners to vote",
-                    host -> newest().members().keySet().stream()
+                    executor -> newest().members().keySet().stream()
                             .allMatch(each -> group.isByzantine(each) || newest().votes(each))));
         }
     }
@@ -342,7 +342,7 @@ final class SimOperator implements Observer, OperatorScript {
                 "replica " + replicaId + " to get a new key",
                 AuthorityCommands.replace(replicaId, next.id(), ""),
                 now -> now.replicaIdOf(next.id()) == replicaId);
-        steps.add(new Step("a new machine", host -> random.below(4) == 0));
+        steps.add(new Step("a new machine", executor -> random.below(4) == 0));
         then(() -> {
             group.machines().switchOff(replicaId);
             group.identities().install(replicaId, next);
@@ -351,7 +351,7 @@ final class SimOperator implements Observer, OperatorScript {
         });
         steps.add(new Step(
                 "the new key of replica " + replicaId + " to vote",
-                host -> group.isByzantine(replicaId) || group.replica(replicaId).takesPart()));
+                executor -> group.isByzantine(replicaId) || group.replica(replicaId).takesPart()));
         then(() -> group.setReplacing(replicaId, false));
         return true;
     }

@@ -105,7 +105,7 @@ final class SimReplica {
         this.costs = new CostModel(loop::charge);
         this.clockReporter = new ClockReporter(group, replicaId);
         this.replies = new SimReplyRouter(group, replicaId, clockReporter);
-        this.validation = new BatchValidation(group.identities().envelopes(), () -> node().host());
+        this.validation = new BatchValidation(group.identities().envelopes(), () -> node().executor());
     }
 
     /** The configuration for a start, which knows only the genesis. */
@@ -121,9 +121,9 @@ final class SimReplica {
                 replica,
                 group.settings(),
                 TRANSFER,
-                () -> group.newHost(mounts),
-                host -> new ObservedValidation(
-                        new BatchValidation(group.identities().envelopes(), host)));
+                () -> group.newExecutor(mounts),
+                executor -> new ObservedValidation(
+                        new BatchValidation(group.identities().envelopes(), executor)));
     }
 
     private ReplicaNode node() {
@@ -260,8 +260,8 @@ final class SimReplica {
     }
 
     /** The replica's executor; empty while it is down. */
-    Optional<BatchExecutor> host() {
-        return node.map(ReplicaNode::host);
+    Optional<BatchExecutor> executor() {
+        return node.map(ReplicaNode::executor);
     }
 
     boolean hasArchive() {
@@ -269,11 +269,11 @@ final class SimReplica {
     }
 
     long executed() {
-        return node.map(running -> running.host().sequence()).orElse(0L);
+        return node.map(running -> running.executor().sequence()).orElse(0L);
     }
 
     Digest chainHead() {
-        return node.map(running -> running.host().chainHead()).orElse(Digest.ZERO);
+        return node.map(running -> running.executor().chainHead()).orElse(Digest.ZERO);
     }
 
     /** The replica's use of memory; empty while it is down. */
@@ -405,7 +405,7 @@ final class SimReplica {
 
     /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
     void answersRead(ReadMark mark) {
-        costs.read(node().host().readSteps());
+        costs.read(node().executor().readSteps());
         if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
             String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
             group.violate(new Violation(
@@ -485,11 +485,11 @@ final class SimReplica {
         @Override
         public void executed(DecidedBatch batch, Execution execution) {
             if (isAlive()) {
-                BatchExecutor host = node().host();
-                group.machines().verify(replicaId, host.configurations());
-                group.identities().learn(host.newestMembership());
+                BatchExecutor executor = node().executor();
+                group.machines().verify(replicaId, executor.configurations());
+                group.identities().learn(executor.newestMembership());
                 costs.executed(batch.envelopes(), execution);
-                group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, host));
+                group.executed(new Executed(group.nowMicros(), replicaId, batch.envelopes(), execution, executor));
                 replies.answer(batch, execution);
             }
         }

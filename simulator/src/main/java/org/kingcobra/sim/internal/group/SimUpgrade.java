@@ -62,7 +62,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         this.group = group;
         this.random = group.random("upgrade");
         this.signals = new RuntimeSignals(group);
-        this.first = group.newHost(group.session().earlierMounts()).services();
+        this.first = group.newExecutor(group.session().earlierMounts()).services();
     }
 
     /** Draws the script, most of which runs while there are faults. */
@@ -86,14 +86,14 @@ final class SimUpgrade implements Observer, OperatorScript {
         }
         order.forEach(replicaId -> install(replicaId, true));
         steps.add(
-                new Step("the new versions to be in force", host -> isComplete(host) || (isHeldUp() && !order(host))));
+                new Step("the new versions to be in force", executor -> isComplete(executor) || (isHeldUp() && !order(executor))));
         pollLater();
     }
 
     private void install(int replicaId, boolean isNew) {
         steps.add(new Step(
                 "replica " + replicaId + " to get the " + (isNew ? "new" : "old") + " release",
-                host -> tryInstall(replicaId, isNew)));
+                executor -> tryInstall(replicaId, isNew)));
     }
 
     /** If a restart costs the votes, it waits for the fault budget. If that stays used up, the replica keeps its release. */
@@ -122,8 +122,8 @@ final class SimUpgrade implements Observer, OperatorScript {
         return true;
     }
 
-    private boolean isComplete(BatchExecutor host) {
-        return host.services().stream()
+    private boolean isComplete(BatchExecutor executor) {
+        return executor.services().stream()
                         .filter(service -> service.versionInForce() == service.newestVersion())
                         .count()
                 == group.session().mounts().size();
@@ -136,7 +136,7 @@ final class SimUpgrade implements Observer, OperatorScript {
     }
 
     /** Orders every switch, unless a correct replica would stop and lose its votes. Returns whether it did. */
-    private boolean order(BatchExecutor host) {
+    private boolean order(BatchExecutor executor) {
         if (group.deployment().forgets()
                 && IntStream.range(0, group.replicaCount())
                         .anyMatch(replicaId -> !group.isByzantine(replicaId)
@@ -145,12 +145,12 @@ final class SimUpgrade implements Observer, OperatorScript {
         }
         hasOrdered = true;
         Identity authority = group.identities().authority();
-        operation = Math.max(operation + group.session().mounts().size(), host.firstFreeOperation(authority.id()));
+        operation = Math.max(operation + group.session().mounts().size(), executor.firstFreeOperation(authority.id()));
         List<RequestedOperation> orders = group.session().mounts().stream()
                 .map(mount -> new RequestedOperation(
                         CoreCommands.TAG,
                         AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
-                                .in(host.configurations().newest().number())))
+                                .in(executor.configurations().newest().number())))
                 .toList();
         ByteString bytes =
                 new EnvelopeSigner(group.identities().groupId(), authority).sign(operation, operation, orders);
@@ -174,7 +174,7 @@ final class SimUpgrade implements Observer, OperatorScript {
     private void poll() {
         IntStream.range(0, group.replicaCount())
                 .filter(replicaId -> !group.isByzantine(replicaId))
-                .mapToObj(replicaId -> group.replica(replicaId).host())
+                .mapToObj(replicaId -> group.replica(replicaId).executor())
                 .flatMap(Optional::stream)
                 .max(Comparator.comparingLong(BatchExecutor::sequence))
                 .ifPresent(this::proceed);
@@ -183,20 +183,20 @@ final class SimUpgrade implements Observer, OperatorScript {
         }
     }
 
-    private void proceed(BatchExecutor host) {
+    private void proceed(BatchExecutor executor) {
         if (group.nowMicros() < healAtMicros) {
             IntStream.range(0, group.replicaCount())
                     .filter(group::isByzantine)
-                    .forEach(replicaId -> announceFalsely(replicaId, host));
+                    .forEach(replicaId -> announceFalsely(replicaId, executor));
         }
-        if (steps.element().attempt().test(host)) {
+        if (steps.element().attempt().test(executor)) {
             steps.remove();
             progressMicros = group.nowMicros();
         }
     }
 
     /** It claims drawn versions of some services, which its code may lack. */
-    private void announceFalsely(int replicaId, BatchExecutor host) {
+    private void announceFalsely(int replicaId, BatchExecutor executor) {
         List<Mount> claimed = group.session().mounts().stream()
                 .filter(mount -> random.below(4) > 0)
                 .map(mount -> {
@@ -205,9 +205,9 @@ final class SimUpgrade implements Observer, OperatorScript {
                 })
                 .toList();
         Identity key = group.identities().replica(replicaId);
-        long number = host.firstFreeOperation(key.id());
+        long number = executor.firstFreeOperation(key.id());
         RequestedOperation announcement =
-                new RequestedOperation(CoreCommands.TAG, group.newHost(claimed).announcement());
+                new RequestedOperation(CoreCommands.TAG, group.newExecutor(claimed).announcement());
         group.broadcast(
                 replicaId,
                 new SimMessage.Request(new EnvelopeSigner(group.identities().groupId(), key)
@@ -228,12 +228,12 @@ final class SimUpgrade implements Observer, OperatorScript {
         if (group.isByzantine(replicaId)) {
             return;
         }
-        BatchExecutor host = group.replica(replicaId).host().orElseThrow();
-        for (ServiceStatus service : host.switched()) {
+        BatchExecutor executor = group.replica(replicaId).executor().orElseThrow();
+        for (ServiceStatus service : executor.switched()) {
             if (first.stream()
                     .noneMatch(old -> old.tag() == service.tag() && old.newestVersion() >= service.versionInForce())) {
                 hasSwitched = true;
-                judge(replicaId, event.sequence(), host.configuration(), service);
+                judge(replicaId, event.sequence(), executor.configuration(), service);
             }
         }
     }

@@ -210,7 +210,7 @@ public final class Timeline implements Observer {
         try {
             return Leaf.parseFrom(event.leaf()).getEvent().getPayload();
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalArgumentException("expected a leaf as a host makes it", e);
+            throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
         }
     }
 

@@ -74,7 +74,7 @@ final class CheckFixture {
             Digest.hasher().digest().bytes(),
             replicas.stream().map(Identity::id).toList());
     final Membership membership = new Membership(genesis.groupId(), 0, genesis.replicas(), keys);
-    private final List<BatchExecutor> hosts = new ArrayList<>();
+    private final List<BatchExecutor> executors = new ArrayList<>();
     final Checks checks = new Checks(
             new RunContext(
                     genesis.replicas().size(),
@@ -108,7 +108,7 @@ final class CheckFixture {
 
     CheckFixture() {
         EnvelopeCheck check = new EnvelopeCheck(genesis.groupId(), keys);
-        replicas.forEach(replica -> hosts.add(new BatchExecutor(genesis, check, List.of(counter()))));
+        replicas.forEach(replica -> executors.add(new BatchExecutor(genesis, check, List.of(counter()))));
     }
 
     private static Model counted() {
@@ -132,8 +132,8 @@ final class CheckFixture {
         });
     }
 
-    BatchExecutor host(int replicaId) {
-        return hosts.get(replicaId);
+    BatchExecutor executor(int replicaId) {
+        return executors.get(replicaId);
     }
 
     /** An envelope of which the checks get no event. */
@@ -161,13 +161,13 @@ final class CheckFixture {
     }
 
     void executeEverywhere(ByteString... batch) {
-        for (int replicaId = 0; replicaId < hosts.size(); replicaId++) {
+        for (int replicaId = 0; replicaId < executors.size(); replicaId++) {
             execute(replicaId, batch);
         }
     }
 
     Execution apply(int replicaId, ByteString... batch) {
-        return hosts.get(replicaId).apply(new DecidedBatch(hosts.get(replicaId).sequence() + 1, List.of(batch)));
+        return executors.get(replicaId).apply(new DecidedBatch(executors.get(replicaId).sequence() + 1, List.of(batch)));
     }
 
     void publish(int replicaId, List<ByteString> batch, Execution execution) {
@@ -175,7 +175,7 @@ final class CheckFixture {
                 .map(ByteString::toByteArray)
                 .map(UnsafeByteOperations::unsafeWrap)
                 .toList();
-        checks.on(new Executed(nowMicros, replicaId, copied, execution, hosts.get(replicaId)));
+        checks.on(new Executed(nowMicros, replicaId, copied, execution, executors.get(replicaId)));
     }
 
     /** The same execution with other leaves. */
@@ -194,8 +194,8 @@ final class CheckFixture {
     }
 
     List<Violation> end() {
-        List<ReplicaState> standings = IntStream.range(0, hosts.size())
-                .mapToObj(replicaId -> new ReplicaState(replicaId, Optional.of(hosts.get(replicaId)), true))
+        List<ReplicaState> standings = IntStream.range(0, executors.size())
+                .mapToObj(replicaId -> new ReplicaState(replicaId, Optional.of(executors.get(replicaId)), true))
                 .toList();
         checks.on(new RunEnded(nowMicros, standings, List.of()));
         return checks.violations();

@@ -271,8 +271,8 @@ final class ForkSchedule {
         int replicaId = random.pick(List.copyOf(faulty));
         int side = random.below(2);
         long operation = group.replica(replicaId)
-                .host()
-                .map(host -> host.firstFreeOperation(
+                .executor()
+                .map(executor -> executor.firstFreeOperation(
                         group.identities().replica(replicaId).id()))
                 .orElse(1L);
         ByteString nonce = Digest.hasher().add(random.nextLong()).digest().bytes();

@@ -43,14 +43,14 @@ final class NumberedOperations implements Workload, Session {
     /** Each executor records its operations. The first executors are those of the replicas, by id. */
     private Mount recorder() {
         return new Mount(SERVICE_TAG, "recorder", state -> {
-            int host = executedBy.size();
+            int replica = executedBy.size();
             List<String> executed = new ArrayList<>();
             executedBy.add(executed);
             ReplicatedCell<Long> count = state.cell("count", Codec.LONG, 0L);
             return (command, context) -> {
                 latestTimeMicros = Math.max(latestTimeMicros, command.agreedTimeMicros());
                 executed.add(command.payload().toStringUtf8());
-                count.set(count.get() + (damaged.remove(host) ? DAMAGE : 1));
+                count.set(count.get() + (damaged.remove(replica) ? DAMAGE : 1));
                 return Reply.done(count.get().toString());
             };
         });
