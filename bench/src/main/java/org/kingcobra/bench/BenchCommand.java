@@ -173,7 +173,11 @@ public final class BenchCommand implements Callable<Integer> {
 
     private void checkCombination() {
         expect(
-                !jmh || (only.isEmpty() && against == null && html == null && serviceOptions().isEmpty()),
+                !jmh
+                        || (only.isEmpty()
+                                && against == null
+                                && html == null
+                                && serviceOptions().isEmpty()),
                 "--jmh without --only, --against, --html, --payload and --service");
         List<Section> parts =
                 selection().stream().flatMap(name -> Section.of(name).stream()).toList();
@@ -198,7 +202,9 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private Report measure(Comparison.Settings settings) {
-        Scale usual = (quick ? Scale.QUICK : Scale.FULL).with(windowMillis, coins).withPayloadBytes(service.payloadBytes().orElse(0));
+        Scale usual = (quick ? Scale.QUICK : Scale.FULL)
+                .with(windowMillis, coins)
+                .withPayloadBytes(service.payloadBytes().orElse(0));
         Scale scale = windows == null ? usual : usual.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();

@@ -1,13 +1,12 @@
 package org.kingcobra.bench;
 
-import org.kingcobra.bench.measure.Pipeline;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.InterleavedRuns;
+import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bench.report.Figure;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;

@@ -1,6 +1,5 @@
 package org.kingcobra.bench;
 
-import org.kingcobra.bench.compare.EchoService;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,6 +8,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.kingcobra.bench.compare.EchoService;
 import org.kingcobra.bench.kill.NumberedLoad;
 import org.kingcobra.bench.kill.ProcessGroup;
 import org.kingcobra.bench.ledger.CoinHolders;
@@ -72,7 +72,8 @@ public final class ProcessSection implements Supplier<List<Mount>> {
             List<BenchRow> rows = new ArrayList<>();
             int payloadBytes = benchRun.scale().payloadBytes();
             List<Entrant> near = entrants("embedded-", durability, payloadBytes, embedded::client);
-            List<Entrant> far = entrants("tls-", durability, payloadBytes, identity -> processes.client(identity, options));
+            List<Entrant> far =
+                    entrants("tls-", durability, payloadBytes, identity -> processes.client(identity, options));
             for (int i = 0; i < near.size(); i++) {
                 benchRun.report("warming up the four processes");
                 var unusedWindow = far.get(i)

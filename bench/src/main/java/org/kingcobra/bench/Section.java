@@ -19,7 +19,6 @@ enum Section {
     TERMS("kingcobra-(permanent|terms)"),
     SIZES("(other|kingcobra)-n(4|7|10|16)-(0|20)ms-(1|64)"),
 
-
     TLS("(embedded|tls)-(pipelined|closed|transfers-4000)"),
     ASYNC("(embedded|tls)-async-closed"),
     JOIN("ours-join");
@@ -62,7 +61,6 @@ enum Section {
             case SIZES -> comparison.sizes();
             case TRANSFERS -> TransferSection.inMemory(benchRun);
             case DURABLE -> TransferSection.durable(benchRun);
-
 
             case TLS -> ProcessSection.tls(benchRun, Durability.DURABLE);
             case ASYNC -> ProcessSection.tls(benchRun, Durability.ASYNC);

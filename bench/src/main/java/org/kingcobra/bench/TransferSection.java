@@ -29,9 +29,11 @@ final class TransferSection {
         try (ReplicaGroup group = benchRun.group(BenchRun.CLIENT, CoinHolders.ledger())) {
             Wallets wallets = new Wallets(group::client, COINS);
             for (Pipeline.Shape shape : SHAPES) {
-                rows.addAll(benchRun.contest(new Entrant("ours-transfers-" + shape.operations(), title(shape),
-                                UNIT,
-                                new Pipeline(shape, wallets.moving(shape.operations())))));
+                rows.addAll(benchRun.contest(new Entrant(
+                        "ours-transfers-" + shape.operations(),
+                        title(shape),
+                        UNIT,
+                        new Pipeline(shape, wallets.moving(shape.operations())))));
             }
         }
         return rows;

@@ -22,11 +22,8 @@ import org.kingcobra.launcher.Launcher;
 
 /** Runs the parts in the command's own JVM with the shortest windows. Nothing else is printed, and no thread is left. */
 class BenchTableIT {
-    private static final List<String> ROWS = List.of(
-            "ours-transfers-4000",
-            "ours-transfers-1",
-            "ours-durable-4000",
-            "floor");
+    private static final List<String> ROWS =
+            List.of("ours-transfers-4000", "ours-transfers-1", "ours-durable-4000", "floor");
 
     @ParameterizedTest
     @ValueSource(strings = {"smart", "bftsmart"})

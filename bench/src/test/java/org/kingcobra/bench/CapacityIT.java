@@ -39,9 +39,9 @@ class CapacityIT {
         Scale scale = (COINS < Scale.FULL.coins() ? Scale.QUICK : Scale.FULL).with(null, COINS);
         Machine machine = Machine.here();
         BenchRun run = new BenchRun(scale, "smart", List.of(), progress -> {}, summary -> {});
-            List<BenchRow> rows = section.apply(run);
-            String table = TextTable.of(new Report(machine, "smart", scale.pace(), rows, run.figures(), List.of()));
-            System.out.print(table);
-            assertTrue(table.contains(expectedFigure), table);
+        List<BenchRow> rows = section.apply(run);
+        String table = TextTable.of(new Report(machine, "smart", scale.pace(), rows, run.figures(), List.of()));
+        System.out.print(table);
+        assertTrue(table.contains(expectedFigure), table);
     }
 }

@@ -67,8 +67,7 @@ final class EndlessSection {
 
     List<BenchRow> run() {
         try (TemporaryFolder folder = TemporaryFolder.create()) {
-            GroupOptions options =
-                    benchRun.options(BenchRun.CLIENT).withFolder(folder.path(), Durability.DURABLE);
+            GroupOptions options = benchRun.options(BenchRun.CLIENT).withFolder(folder.path(), Durability.DURABLE);
             transfer(options);
             benchRun.note(Figure.of(
                     "archive files, for each hop",

@@ -113,7 +113,8 @@ class TamperedReplicaIT {
         assertTrue(
                 faults.out().contains("\"replica\":3,") && faults.out().contains("\"replacedBy\":4,"),
                 faults::toString);
-        String json = run("status", "--json", "--as", "authority", "--timeout-ms", "60000").out();
+        String json = run("status", "--json", "--as", "authority", "--timeout-ms", "60000")
+                .out();
         assertTrue(json.startsWith("{\"schema\":\"kingcobra.status\",\"version\":1,"), json);
         assertTrue(json.matches(".*\"id\":4,[^{]*\"role\":\"voter\",[^{]*\"convicted\":false.*\n"), json);
         CommandRun status = run("status", "--as", "authority", "--timeout-ms", "60000");

@@ -1,10 +1,5 @@
 package org.kingcobra.structure;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -17,7 +12,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
@@ -43,6 +40,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -61,7 +60,8 @@ class ArchitectureTest {
     private static final Path PUBLIC_TYPES = Path.of("../docs/reference/public-types.txt");
 
     private static final Pattern STABILITY = Pattern.compile("Stability: <b>(stable|low-level)</b>");
-    private static final String LIBRARY_MODULES = "bft-core bft-core/http brooks-iyengar mac-state mac-state/economy arbiter-voting simulator";
+    private static final String LIBRARY_MODULES =
+            "bft-core bft-core/http brooks-iyengar mac-state mac-state/economy arbiter-voting simulator";
 
     private static final String SERVICES = "mac.. request.. court.. fusion..";
     private static final String LIBRARIES = "bft.. http.. sim.. advice.. " + SERVICES;
@@ -390,7 +390,8 @@ class ArchitectureTest {
         List<String> types = writtenTypes()
                 .filter(in(LIBRARIES).and(not(resideInAnyPackage("..internal.."))))
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
-                .map(type -> type.getName() + " " + stabilityOf(type)).sorted()
+                .map(type -> type.getName() + " " + stabilityOf(type))
+                .sorted()
                 .toList();
         if (Boolean.getBoolean("kingcobra.renew")) {
             Files.write(PUBLIC_TYPES, types);
@@ -404,7 +405,10 @@ class ArchitectureTest {
     /** The word in the Javadoc of the type's package. */
     private static String stabilityOf(JavaClass type) {
         String file = "src/main/java/" + type.getPackageName().replace('.', '/') + "/package-info.java";
-        Path info = words(LIBRARY_MODULES).map(module -> Path.of("..", module, file)).filter(Files::exists).findAny()
+        Path info = words(LIBRARY_MODULES)
+                .map(module -> Path.of("..", module, file))
+                .filter(Files::exists)
+                .findAny()
                 .orElseThrow(() -> new AssertionError("no library has " + file));
         Matcher stated = STABILITY.matcher(assertDoesNotThrow(() -> Files.readString(info)));
         assertTrue(stated.find(), info + " lacks " + STABILITY);

@@ -119,6 +119,13 @@ public record ClientOptions(
      * @throws IllegalArgumentException if the size is out of range
      */
     public ClientOptions withEnvelopeBytes(int bytes) {
-        return new ClientOptions(envelopesInFlight, envelopeOperations, bytes, lingerMicros, retryMillis, timeoutMillis, verifiesEveryAnswer);
+        return new ClientOptions(
+                envelopesInFlight,
+                envelopeOperations,
+                bytes,
+                lingerMicros,
+                retryMillis,
+                timeoutMillis,
+                verifiesEveryAnswer);
     }
 }

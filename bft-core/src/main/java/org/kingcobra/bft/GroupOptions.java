@@ -1,13 +1,12 @@
 package org.kingcobra.bft;
 
-import java.util.function.Consumer;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
@@ -140,7 +139,10 @@ public final class GroupOptions {
      * @param identities of the replicas by replica id, followed by those of the standbys
      */
     public GroupOptions withGenesis(ByteString newNonce, List<Identity> identities) {
-        return changed(draft -> {draft.nonce = Optional.of(newNonce); draft.replicas = List.copyOf(identities); });
+        return changed(draft -> {
+            draft.nonce = Optional.of(newNonce);
+            draft.replicas = List.copyOf(identities);
+        });
     }
 
     /**
@@ -285,7 +287,13 @@ public final class GroupOptions {
          * @throws IllegalArgumentException if the count is below 1
          */
         public EngineSettings withBatchEnvelopesMax(int count) {
-            return new EngineSettings(leaderTimeoutMillis, count, envelopeBytesMax, formatVersion, confirmedEpochMicros, leaderTermMillis);
+            return new EngineSettings(
+                    leaderTimeoutMillis,
+                    count,
+                    envelopeBytesMax,
+                    formatVersion,
+                    confirmedEpochMicros,
+                    leaderTermMillis);
         }
 
         /**
@@ -294,7 +302,13 @@ public final class GroupOptions {
          * @throws IllegalArgumentException if the size is below 1,024 bytes
          */
         public EngineSettings withEnvelopeBytesMax(int bytes) {
-            return new EngineSettings(leaderTimeoutMillis, batchEnvelopesMax, bytes, formatVersion, confirmedEpochMicros, leaderTermMillis);
+            return new EngineSettings(
+                    leaderTimeoutMillis,
+                    batchEnvelopesMax,
+                    bytes,
+                    formatVersion,
+                    confirmedEpochMicros,
+                    leaderTermMillis);
         }
 
         /** A copy whose replicas write and read no newer format than this one. */

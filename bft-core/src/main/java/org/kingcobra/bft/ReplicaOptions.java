@@ -1,11 +1,10 @@
 package org.kingcobra.bft;
 
-import java.util.function.Consumer;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.model.Identity;
 
@@ -88,8 +87,7 @@ public final class ReplicaOptions {
      * @throws IllegalArgumentException for {@link Durability#MEMORY}
      */
     public ReplicaOptions withDurability(Durability newDurability) {
-        checkArgument(
-                newDurability != Durability.MEMORY, "expected a mode that writes files, got %s", newDurability);
+        checkArgument(newDurability != Durability.MEMORY, "expected a mode that writes files, got %s", newDurability);
         return changed(draft -> draft.durability = newDurability);
     }
 

@@ -1,15 +1,15 @@
 package org.kingcobra.bench.compare;
 
-import org.kingcobra.bft.Service;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Client;
-import org.kingcobra.bench.measure.Pipeline;
-import org.kingcobra.bench.measure.LoadFailedException;
-import java.util.List;
 import com.google.protobuf.ByteString;
+import java.util.List;
+import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Pipeline;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Service;
 
 /** Returns each command unchanged, and has no state. */
 public final class EchoService implements Service {

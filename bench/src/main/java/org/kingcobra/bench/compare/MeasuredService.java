@@ -1,11 +1,10 @@
 package org.kingcobra.bench.compare;
 
-import java.util.Optional;
-
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import java.lang.reflect.Constructor;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -112,7 +111,8 @@ public record MeasuredService(List<Mount> mounts, Function<Client, Runnable> ope
 
     private static MeasuredService echo(int payloadBytes) throws UsageException {
         if (payloadBytes < 0 || payloadBytes > PAYLOAD_BYTES_MAX) {
-            throw new UsageException("invalid --payload: expected 0 to " + PAYLOAD_BYTES_MAX + " bytes, got " + payloadBytes);
+            throw new UsageException(
+                    "invalid --payload: expected 0 to " + PAYLOAD_BYTES_MAX + " bytes, got " + payloadBytes);
         }
         return new MeasuredService(List.of(EchoService.mount()), client -> EchoService.calling(client, payloadBytes));
     }

@@ -1,8 +1,8 @@
 package org.kingcobra.bench.peer;
 
-import bftsmart.tom.AsynchServiceProxy;
 import bftsmart.reconfiguration.util.HostsConfig;
 import bftsmart.reconfiguration.views.MemoryBasedViewStorage;
+import bftsmart.tom.AsynchServiceProxy;
 import bftsmart.tom.ServiceReplica;
 import bftsmart.tom.core.TOMLayer;
 import bftsmart.tom.server.defaultservices.DefaultReplier;
@@ -80,7 +80,8 @@ public final class BareGroup implements AutoCloseable {
             int id = replica;
             starting.add(threads.start("replica-" + id, () -> {
                 BareReplica bare = new BareReplica(services.get(), layer -> layers.set(id, layer));
-                return new ServiceReplica(settings.of(id), new MemoryBasedViewStorage(), bare, bare, null, new DefaultReplier());
+                return new ServiceReplica(
+                        settings.of(id), new MemoryBasedViewStorage(), bare, bare, null, new DefaultReplier());
             }));
             awaitListener(hosts.getPort(id));
         }

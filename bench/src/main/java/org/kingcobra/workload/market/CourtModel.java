@@ -309,8 +309,8 @@ final class CourtModel {
                 || left <= 0
                 || left > MarketLimits.DAY_MICROS
                 || open.panels().size() > 2) {
-            broken("case " + number + " is in the phase " + open.phase() + " at " + executor.agreedTimeMicros() + ", until "
-                    + deadline + ", and its first deadline was " + first);
+            broken("case " + number + " is in the phase " + open.phase() + " at " + executor.agreedTimeMicros()
+                    + ", until " + deadline + ", and its first deadline was " + first);
         }
     }
 

@@ -1,16 +1,16 @@
 package org.kingcobra.spring;
 
-import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
-import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
-import com.fasterxml.jackson.databind.util.StdConverter;
-import com.fasterxml.jackson.databind.type.TypeFactory;
-import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
+import com.fasterxml.jackson.databind.ser.std.StdKeySerializers;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.StdConverter;
 import java.io.IOException;
 
 /** Each {@link HexForm} as a value and as a map's key, for Jackson 2, which Spring Boot 3.5 uses. */
@@ -29,7 +29,8 @@ final class Jackson2Hex extends SimpleModule {
         };
         JavaType text = TypeFactory.defaultInstance().constructType(String.class);
         addSerializer(form.type(), new StdDelegatingSerializer(hex, text, ToStringSerializer.instance));
-        addKeySerializer(form.type(), new StdDelegatingSerializer(hex, text, new StdKeySerializers.StringKeySerializer()));
+        addKeySerializer(
+                form.type(), new StdDelegatingSerializer(hex, text, new StdKeySerializers.StringKeySerializer()));
         addDeserializer(form.type(), new JsonDeserializer<T>() {
             @Override
             public T deserialize(JsonParser json, DeserializationContext context) throws IOException {

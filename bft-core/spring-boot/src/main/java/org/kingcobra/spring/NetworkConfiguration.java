@@ -68,14 +68,26 @@ final class NetworkConfiguration {
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withIdentity(key(config, key, "kingcobra.replica.id, kingcobra.replica.key"))
                 .withSettings(ReplicaSettings.engine(properties.engine()));
-        options = Optional.ofNullable(replica.data()).map(Path::of).map(options::withData).orElse(options);
-        options = Optional.ofNullable(replica.tls()).map(Path::of).map(options::withTls).orElse(options);
-        options = Optional.ofNullable(replica.history()).map(Path::of).map(options::withHistory).orElse(options);
+        options = Optional.ofNullable(replica.data())
+                .map(Path::of)
+                .map(options::withData)
+                .orElse(options);
+        options = Optional.ofNullable(replica.tls())
+                .map(Path::of)
+                .map(options::withTls)
+                .orElse(options);
+        options = Optional.ofNullable(replica.history())
+                .map(Path::of)
+                .map(options::withHistory)
+                .orElse(options);
         options = Optional.ofNullable(replica.listen())
                 .map(text -> SetupException.checked("kingcobra.replica.listen", () -> Address.parse(text)))
-                .map(options::withListen).orElse(options);
+                .map(options::withListen)
+                .orElse(options);
         ReplicaOptions placed = options;
- return SetupException.checked("kingcobra.engine.durability", () -> placed.withDurability(properties.engine().durability()));
+        return SetupException.checked(
+                "kingcobra.engine.durability",
+                () -> placed.withDurability(properties.engine().durability()));
     }
 
     private static int replicaId(KingCobraProperties properties, GroupConfig config) {

@@ -78,9 +78,7 @@ class DueWorkTest {
     @Test
     void anIdleGroupReadsItsClockOnceATimerIsDue() {
         AtomicLong clock = new AtomicLong(1_000_000);
-        GroupOptions options = GroupOptions.DEFAULT
-                .withClock(clock::get)
-                .withClockPeriodMillis(1_500);
+        GroupOptions options = GroupOptions.DEFAULT.withClock(clock::get).withClockPeriodMillis(1_500);
         try (ReplicaGroup group = Replicas.embedded(1, options, meter);
                 Client client = group.client(Identities.generate())) {
             client.call(new Start(Duration.ofSeconds(1)));
@@ -96,8 +94,7 @@ class DueWorkTest {
     @Tag("full")
     void theFirstCommandAfterARestartSeesTheNewTime(@TempDir Path folder) {
         AtomicLong clock = new AtomicLong(TimeUnit.DAYS.toMicros(1));
-        GroupOptions options =
-                GroupOptions.in(folder).withClock(clock::get);
+        GroupOptions options = GroupOptions.in(folder).withClock(clock::get);
         for (int hours = 1; hours <= 2; hours++) {
             clock.addAndGet(TimeUnit.HOURS.toMicros(1));
             try (ReplicaGroup group = Replicas.embedded(4, options, meter);

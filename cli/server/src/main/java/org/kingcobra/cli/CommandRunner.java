@@ -1,11 +1,10 @@
 package org.kingcobra.cli;
 
-import com.google.common.base.Strings;
-
 import static java.util.Objects.requireNonNull;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
@@ -46,7 +45,18 @@ import picocli.CommandLine.TypeConversionException;
 public final class CommandRunner {
     /** The commands that the server's archive lacks. */
     private static final List<String> CHECKOUT_COMMANDS = List.of(
-            "demo", "history", "fuse", "flow", "export", "merit", "equilibrium", "eventnet", "import-queue", "import-ledger", "sim", "bench");
+            "demo",
+            "history",
+            "fuse",
+            "flow",
+            "export",
+            "merit",
+            "equilibrium",
+            "eventnet",
+            "import-queue",
+            "import-ledger",
+            "sim",
+            "bench");
 
     private final List<CommandGroup> groups;
 
@@ -80,7 +90,8 @@ public final class CommandRunner {
     /** Must run before the first logger is made. Returns false after it has reported an invalid setting. */
     private static boolean startLog(PrintWriter err, String... arguments) {
         System.getProperties().putIfAbsent("slf4j.internal.verbosity", "WARN");
-        String setting = System.getProperty("logback.configurationFile", Strings.nullToEmpty(System.getenv(LogSetup.VARIABLE)));
+        String setting =
+                System.getProperty("logback.configurationFile", Strings.nullToEmpty(System.getenv(LogSetup.VARIABLE)));
         if (setting.isEmpty() && !keepsRunning(List.of(arguments))) {
             // So a short command loads no class of Logback.
             System.getProperties().putIfAbsent("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
@@ -170,9 +181,11 @@ public final class CommandRunner {
     private static int explainUsage(ParameterException wrong, String[] arguments) {
         CommandLine line = wrong.getCommandLine();
         String name = Stream.of(arguments).dropWhile("help"::equals).findFirst().orElse("");
-        if (CHECKOUT_COMMANDS.contains(name) && !line.getCommandSpec().root().subcommands().containsKey(name)) {
-            line.getErr().println("kingcobra: the server's archive has no command '" + name + "': run './kingcobra "
-                    + name + "' in a checkout of KingCobra's sources");
+        if (CHECKOUT_COMMANDS.contains(name)
+                && !line.getCommandSpec().root().subcommands().containsKey(name)) {
+            line.getErr()
+                    .println("kingcobra: the server's archive has no command '" + name + "': run './kingcobra " + name
+                            + "' in a checkout of KingCobra's sources");
             return ExitCode.USAGE;
         }
         line.getErr().println("kingcobra: " + wrong.getMessage());

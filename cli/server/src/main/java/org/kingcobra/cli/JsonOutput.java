@@ -1,22 +1,5 @@
 package org.kingcobra.cli;
 
-import java.util.OptionalDouble;
-import java.io.UncheckedIOException;
-import java.util.List;
-import java.time.Instant;
-import java.util.OptionalInt;
-import java.util.function.Function;
-import com.google.protobuf.ByteString;
-import org.kingcobra.bft.model.ClientId;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.io.IOException;
-import java.util.HexFormat;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import org.kingcobra.bft.model.Digest;
-
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.jr.ob.JSON;
@@ -25,6 +8,22 @@ import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
 import com.fasterxml.jackson.jr.ob.api.ReaderWriterProvider;
 import com.fasterxml.jackson.jr.ob.api.ValueWriter;
 import com.fasterxml.jackson.jr.ob.impl.JSONWriter;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * Writes records, maps and lists as JSON in ASCII, so that untrusted text cannot act on a terminal.
@@ -48,7 +47,8 @@ public final class JsonOutput {
             new Form<>(Instant.class, Instant::toString),
             new Form<>(Path.class, Path::toString));
 
-    private static final JSON WRITER = JSON.builder(new JsonFactoryBuilder().highestNonEscapedChar('~').build())
+    private static final JSON WRITER = JSON.builder(
+                    new JsonFactoryBuilder().highestNonEscapedChar('~').build())
             .enable(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER)
             .register(new JacksonJrExtension() {
                 @Override
@@ -81,7 +81,10 @@ public final class JsonOutput {
     private static final class Forms extends ReaderWriterProvider {
         @Override
         public @Nullable ValueWriter findValueWriter(JSONWriter context, Class<?> type) {
-            return FORMS.stream().filter(form -> form.valueType().isAssignableFrom(type)).findFirst().orElse(null);
+            return FORMS.stream()
+                    .filter(form -> form.valueType().isAssignableFrom(type))
+                    .findFirst()
+                    .orElse(null);
         }
     }
 

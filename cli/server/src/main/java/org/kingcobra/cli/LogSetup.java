@@ -1,10 +1,5 @@
 package org.kingcobra.cli;
 
-import org.kingcobra.bft.internal.text.SafeText;
-import com.google.common.base.Throwables;
-import org.slf4j.LoggerFactory;
-import java.util.List;
-
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
@@ -17,8 +12,12 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.status.Status;
+import com.google.common.base.Throwables;
 import java.io.File;
+import java.util.List;
+import org.kingcobra.bft.internal.text.SafeText;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Configures Logback for the command line. It reads XML only if the operator names a file, because that slows the start. */
 public final class LogSetup extends ContextAwareBase implements Configurator {
@@ -86,7 +85,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                 throw unusable(file, status.getMessage());
             }
         }
-        if (loggers.getLoggerList().stream().noneMatch(each -> each.iteratorForAppenders().hasNext())) {
+        if (loggers.getLoggerList().stream()
+                .noneMatch(each -> each.iteratorForAppenders().hasNext())) {
             throw unusable(file, "no logger refers to an existing appender");
         }
     }

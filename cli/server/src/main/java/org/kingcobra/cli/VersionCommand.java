@@ -1,8 +1,7 @@
 package org.kingcobra.cli;
 
-import java.util.List;
-
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Replicas;
 import picocli.CommandLine.Command;
@@ -33,9 +32,11 @@ public final class VersionCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private record Json(String schema, int version, String kingcobra, String java, String signatures, List<String> engines) {}
+    private record Json(
+            String schema, int version, String kingcobra, String java, String signatures, List<String> engines) {}
 
     private static String json() {
-        return JsonOutput.of(new Json(SCHEMA, SCHEMA_VERSION, Version.number(), Version.java(), Version.signatures(), Replicas.engines()));
+        return JsonOutput.of(new Json(
+                SCHEMA, SCHEMA_VERSION, Version.number(), Version.java(), Version.signatures(), Replicas.engines()));
     }
 }

@@ -1,24 +1,36 @@
 package org.kingcobra.cli;
 
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import com.google.protobuf.ByteString;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class JsonOutputTest {
     private record Sample(
-            boolean isLast, @Nullable String absent, Optional<String> empty, Optional<Instant> time, List<Path> files, ByteString bytes, JsonOutput.Raw raw) {}
+            boolean isLast,
+            @Nullable String absent,
+            Optional<String> empty,
+            Optional<Instant> time,
+            List<Path> files,
+            ByteString bytes,
+            JsonOutput.Raw raw) {}
 
     @Test
     void aRecordKeepsTheNamesAndTheOrderOfItsComponents() {
-        Sample sample = new Sample(true, null, Optional.empty(), Optional.of(Instant.EPOCH), List.of(Path.of("a")),
-                ByteString.copyFromUtf8("abc"), new JsonOutput.Raw("[1.50]"));
+        Sample sample = new Sample(
+                true,
+                null,
+                Optional.empty(),
+                Optional.of(Instant.EPOCH),
+                List.of(Path.of("a")),
+                ByteString.copyFromUtf8("abc"),
+                new JsonOutput.Raw("[1.50]"));
         assertEquals(
                 "{'isLast':true,'empty':null,'time':'1970-01-01T00:00:00Z','files':['a'],'bytes':'YWJj','raw':[1.50]}",
                 JsonOutput.of(sample).replace('"', '\''));

@@ -1,20 +1,20 @@
 package org.kingcobra.cli;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.io.IOException;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogSetupTest {
     private final LoggerContext loggers = new LoggerContext();
@@ -62,7 +62,8 @@ class LogSetupTest {
     }
 
     private void assertRefused(String setting, String reason) {
-        String refusal = assertThrows(UsageException.class, () -> LogSetup.apply(loggers, setting)).toString();
+        String refusal = assertThrows(UsageException.class, () -> LogSetup.apply(loggers, setting))
+                .toString();
         assertTrue(refusal.contains(reason), refusal);
     }
 }

@@ -88,7 +88,9 @@ class ArchiveIT {
         }
         Predicate<Path> isForMqtt = jar -> MQTT.matcher(jar.toFile().getName()).matches();
         assertWithin(
-                JARS_MAX, BYTES_MAX + LOGBACK_BYTES_MAX, jars.stream().filter(isForMqtt.negate()).toList());
+                JARS_MAX,
+                BYTES_MAX + LOGBACK_BYTES_MAX,
+                jars.stream().filter(isForMqtt.negate()).toList());
         assertWithin(
                 MQTT_JARS_MAX, MQTT_BYTES_MAX, jars.stream().filter(isForMqtt).toList());
     }
@@ -116,8 +118,7 @@ class ArchiveIT {
         output(kingcobra("init --dir . --replicas 1 --hosts " + hosts.get(0)));
         ProcessBuilder debugged = kingcobra("replica --config group.yaml --id 0 --monitor " + hosts.get(1));
         debugged.environment().put("KINGCOBRA_LOG", "debug");
-        Process replica = debugged
-                .redirectErrorStream(true)
+        Process replica = debugged.redirectErrorStream(true)
                 .redirectOutput(folder.resolve("replica.log").toFile())
                 .start();
         try {

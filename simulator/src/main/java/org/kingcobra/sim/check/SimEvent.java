@@ -64,7 +64,8 @@ public sealed interface SimEvent {
      * @param envelopes the batch, in its order
      * @param executor the replica's executor after the batch; an observer must not change it
      */
-    record Executed(long atMicros, int replicaId, List<ByteString> envelopes, Execution execution, BatchExecutor executor)
+    record Executed(
+            long atMicros, int replicaId, List<ByteString> envelopes, Execution execution, BatchExecutor executor)
             implements AtReplica {
         public Executed {
             envelopes = ImmutableList.copyOf(envelopes);

@@ -175,7 +175,11 @@ final class ServiceOracle implements Check, ServiceView {
         while (!hasFailed && pending.containsKey(executor().sequence() + 1)) {
             apply(requireNonNull(pending.remove(executor().sequence() + 1)))
                     .ifPresent(execution -> outcomes.put(
-                            execution.sequence(), new Outcome(execution, executor().stateRoots(), executor().snapshot())));
+                            execution.sequence(),
+                            new Outcome(
+                                    execution,
+                                    executor().stateRoots(),
+                                    executor().snapshot())));
         }
         Outcome expected = outcomes.get(event.sequence());
         if (!hasFailed && expected != null) {
@@ -185,10 +189,12 @@ final class ServiceOracle implements Check, ServiceView {
 
     private Optional<Execution> apply(List<ByteString> envelopes) {
         try {
-            return Optional.of(executor().apply(new DecidedBatch(executor().sequence() + 1, envelopes), this::afterOperation));
+            return Optional.of(
+                    executor().apply(new DecidedBatch(executor().sequence() + 1, envelopes), this::afterOperation));
         } catch (UnfitServicesException unfit) {
             hasFailed = true;
-            findings.add(Violation.ofUnfitRelease(atMicros, Violation.NOWHERE, executor().sequence(), unfit.getMessage()));
+            findings.add(Violation.ofUnfitRelease(
+                    atMicros, Violation.NOWHERE, executor().sequence(), unfit.getMessage()));
             return Optional.empty();
         }
     }
@@ -208,7 +214,9 @@ final class ServiceOracle implements Check, ServiceView {
         }
         timers = pendingTimers();
         checkExceptions(step, operation.service() != CoreCommands.TAG);
-        if (id.client().equals(ServiceWorkload.OPERATOR.id()) && setUpCount < setUpSize && executor().hasServices()) {
+        if (id.client().equals(ServiceWorkload.OPERATOR.id())
+                && setUpCount < setUpSize
+                && executor().hasServices()) {
             setUpCount++;
             if (!reply.effective()) {
                 fail(
@@ -335,7 +343,10 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     private void onRunEnded(RunEnded event) {
-        if (executor == null || hasFailed || !event.unanswered().isEmpty() || !executor().hasServices()) {
+        if (executor == null
+                || hasFailed
+                || !event.unanswered().isEmpty()
+                || !executor().hasServices()) {
             return;
         }
         atMicros = event.atMicros();

@@ -50,8 +50,7 @@ final class FourParties implements AutoCloseable {
         }
         config = new Consortium(cards, 3).found(GroupConfig.Rules.usual(), Map.of(), folder);
         for (String name : NAMES) {
-            ReplicaOptions options =
-                    ReplicaOptions.DEFAULT.withIdentity(voter(name));
+            ReplicaOptions options = ReplicaOptions.DEFAULT.withIdentity(voter(name));
             ReplicaServer replica = Replicas.join(config, replicas.size(), options, Notes.mounts());
             replicas.add(replica);
             closing.push(replica::crash);

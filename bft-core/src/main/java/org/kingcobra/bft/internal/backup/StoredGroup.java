@@ -262,8 +262,8 @@ public final class StoredGroup {
             }
             try {
                 Restored found = restore(candidate, mounts, isWhole);
-                best = best.filter(earlier ->
-                                earlier.executor().sequence() >= found.executor().sequence())
+                best = best.filter(earlier -> earlier.executor().sequence()
+                                >= found.executor().sequence())
                         .or(() -> Optional.of(found));
             } catch (MalformedStateException | ArchiveException e) {
                 problems.add(candidate.source() + ": " + e.getMessage());

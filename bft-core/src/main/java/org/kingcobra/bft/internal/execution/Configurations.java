@@ -1,18 +1,16 @@
 package org.kingcobra.bft.internal.execution;
 
-import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.ImmutableSet;
-import java.util.Set;
-import com.google.common.collect.Sets;
-
-import com.google.common.collect.Collections2;
-import org.kingcobra.bft.internal.wire.StoredLinkProto;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Collections2;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -23,6 +21,7 @@ import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
+import org.kingcobra.bft.internal.wire.StoredLinkProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands.MembershipStatus;
 import org.kingcobra.bft.membership.Configuration;
@@ -65,7 +64,8 @@ final class Configurations {
         long newest = Membership.configurationOf(memberships.get().last().id());
         try {
             chain = ConfigurationChain.of(genesis)
-                    .trusting(Collections2.transform(links.view().headMap(newest, true).values(), StoredLink::link));
+                    .trusting(Collections2.transform(
+                            links.view().headMap(newest, true).values(), StoredLink::link));
             checkArgument(chain.newest().number() == newest, "expected %s configurations", newest);
         } catch (IllegalArgumentException e) {
             throw new MalformedStateException(String.valueOf(e.getMessage()));
@@ -240,7 +240,9 @@ final class Configurations {
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
         if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
             checkArgument(
-                    now.holder(replicaId).isEmpty(), "replica id %s is taken: replace it, or choose a free one", replicaId);
+                    now.holder(replicaId).isEmpty(),
+                    "replica id %s is taken: replace it, or choose a free one",
+                    replicaId);
             return now.with(
                     replicaId,
                     new Member(unusedKey(change), address, /* votes= */ false, isStandby, change.getParty()));
@@ -338,8 +340,12 @@ final class Configurations {
 
     /** A link, and while it is a proposal, the voters that have consented to it. */
     private record StoredLink(ChainLink link, Set<Integer> consents) {
-        static final Codec<StoredLink> CODEC = Codec.message(StoredLinkProto.parser(),
-                stored -> StoredLinkProto.newBuilder().setLink(ChainLink.CODEC.encode(stored.link)).addAllConsents(stored.consents).build(),
+        static final Codec<StoredLink> CODEC = Codec.message(
+                StoredLinkProto.parser(),
+                stored -> StoredLinkProto.newBuilder()
+                        .setLink(ChainLink.CODEC.encode(stored.link))
+                        .addAllConsents(stored.consents)
+                        .build(),
                 StoredLink::decoded);
 
         StoredLink {
@@ -352,7 +358,8 @@ final class Configurations {
 
         private static StoredLink decoded(StoredLinkProto encoded) {
             try {
-                return new StoredLink(ChainLink.CODEC.decode(encoded.getLink()), ImmutableSet.copyOf(encoded.getConsentsList()));
+                return new StoredLink(
+                        ChainLink.CODEC.decode(encoded.getLink()), ImmutableSet.copyOf(encoded.getConsentsList()));
             } catch (MalformedStateException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             }

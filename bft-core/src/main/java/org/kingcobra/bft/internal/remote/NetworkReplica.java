@@ -438,7 +438,12 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     public ReplicaStatus status() {
         return replica.isStarted()
                 ? replica.inspect(executor -> new ReplicaStatus(
-                        id(), executor.sequence(), executor.chainHead(), executor.stateRoots(), !isStopping.get(), isReady()))
+                        id(),
+                        executor.sequence(),
+                        executor.chainHead(),
+                        executor.stateRoots(),
+                        !isStopping.get(),
+                        isReady()))
                 : new ReplicaStatus(id(), 0, endpoint.genesis().groupId(), new TreeMap<>(), !isStopping.get(), false);
     }
 

@@ -414,8 +414,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         node.order().ifPresent(order -> {
             report.setLeader(order.leader());
             order.readMark()
-                    .filter(mark ->
-                            owner.isCleared() && executor.agreedTimeMicros() > 0 && mark.executed() == executor.sequence())
+                    .filter(mark -> owner.isCleared()
+                            && executor.agreedTimeMicros() > 0
+                            && mark.executed() == executor.sequence())
                     .map(LinkCodec::encode)
                     .ifPresent(report::setMark);
         });
@@ -426,7 +427,8 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 .setSequence(executor.sequence())
                 .setChainHead(executor.chainHead().bytes())
                 .setIsReady(isReady(node))
-                .addAllServices(executor.services().stream().map(LinkCodec::encode).toList())
+                .addAllServices(
+                        executor.services().stream().map(LinkCodec::encode).toList())
                 .build()
                 .toByteString();
     }

@@ -1,15 +1,14 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.jspecify.annotations.Nullable;
 import java.util.Set;
-import org.slf4j.LoggerFactory;
 import java.util.TreeSet;
-import org.kingcobra.bft.model.Digest;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
-import org.kingcobra.bft.internal.message.Slot;
-
+import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Logs one replica's leader changes, state transfers and checkpoints at DEBUG. The protocol does no I/O, so this class
@@ -76,7 +75,11 @@ final class ProtocolLog {
 
     private void followTransfer(ReplicaNode node, OrderingReplica order) {
         if (node.isFetchingState() && !wasFetching) {
-            LOG.debug("replica {} begins a state transfer after batch {}: {}", replicaId, order.executed(), transferReason(node, order));
+            LOG.debug(
+                    "replica {} begins a state transfer after batch {}: {}",
+                    replicaId,
+                    order.executed(),
+                    transferReason(node, order));
         } else if (wasFetching && !node.isFetchingState()) {
             LOG.debug("replica {} ends its state transfer at batch {}", replicaId, order.executed());
         }
@@ -89,7 +92,9 @@ final class ProtocolLog {
         } else if (!node.hasArchive()) {
             return "it lacks files of its state";
         }
-        return order.takesPart() ? "its peers have a later checkpoint" : "it does not vote yet, and asks for the newest checkpoint";
+        return order.takesPart()
+                ? "its peers have a later checkpoint"
+                : "it does not vote yet, and asks for the newest checkpoint";
     }
 
     void reached(long sequence, Digest state) {

@@ -1,13 +1,12 @@
 package org.kingcobra.cli.client;
 
-import org.kingcobra.cli.JsonOutput;
-import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.model.ClientId;
-
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.Panel.Vote;
 import org.kingcobra.court.client.Judge;
@@ -28,11 +27,28 @@ record ProgramJudge(ExternalProgram program) implements Judge {
                         + program.command().get(0) + ", got " + SafeText.of(answer)));
     }
 
-    private record Json(String offence, ClientId claimant, ClientId accused, String subject, @Nullable Integer type, @Nullable String request, ByteString requestBase64, @Nullable String reply, @Nullable ByteString replyBase64) {}
+    private record Json(
+            String offence,
+            ClientId claimant,
+            ClientId accused,
+            String subject,
+            @Nullable Integer type,
+            @Nullable String request,
+            ByteString requestBase64,
+            @Nullable String reply,
+            @Nullable ByteString replyBase64) {}
 
     private static String json(Matter matter) {
-        return JsonOutput.of(new Json(matter.offence(), matter.claimant(), matter.accused(), matter.subject(), matter.type().map(type -> type.number()).orElse(null),
-            text(matter.request()), matter.request(), matter.reply().map(ProgramJudge::text).orElse(null), matter.reply().orElse(null)));
+        return JsonOutput.of(new Json(
+                matter.offence(),
+                matter.claimant(),
+                matter.accused(),
+                matter.subject(),
+                matter.type().map(type -> type.number()).orElse(null),
+                text(matter.request()),
+                matter.request(),
+                matter.reply().map(ProgramJudge::text).orElse(null),
+                matter.reply().orElse(null)));
     }
 
     private static @Nullable String text(ByteString bytes) {

@@ -1,17 +1,14 @@
 package org.kingcobra.cli.client;
 
-import com.google.common.collect.Lists;
-import org.kingcobra.cli.JsonOutput;
-import org.jspecify.annotations.Nullable;
-
-import java.util.function.Supplier;
-import org.kingcobra.cli.JsonOutput.Raw;
 import com.google.common.base.Ascii;
+import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
@@ -19,6 +16,8 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.JsonOutput.Raw;
 
 /** Explains in plain words, or as JSON, the claims that a verified file proves, and their limits. */
 final class ProofReport {
@@ -220,9 +219,32 @@ final class ProofReport {
         return JsonOutput.of(new RefusalJson(SCHEMA, 1, false, reason)) + "\n";
     }
 
-    private record ReceiptJson(String schema, int version, boolean valid, @Nullable String reason, String kind, Digest group, Digest history, long sequence, Instant agreedTime,
-        @Nullable IdJson requestId, ClientId client, boolean isQuery, @Nullable String name, @Nullable Integer service, @Nullable String typeMismatch, @Nullable Boolean typesUnchecked,
-        Raw request, @Nullable Raw signedRequest, String status, boolean effective, Raw answer, SignersJson signers, @Nullable List<String> proves, @Nullable List<String> claims, List<String> limits) {}
+    private record ReceiptJson(
+            String schema,
+            int version,
+            boolean valid,
+            @Nullable String reason,
+            String kind,
+            Digest group,
+            Digest history,
+            long sequence,
+            Instant agreedTime,
+            @Nullable IdJson requestId,
+            ClientId client,
+            boolean isQuery,
+            @Nullable String name,
+            @Nullable Integer service,
+            @Nullable String typeMismatch,
+            @Nullable Boolean typesUnchecked,
+            Raw request,
+            @Nullable Raw signedRequest,
+            String status,
+            boolean effective,
+            Raw answer,
+            SignersJson signers,
+            @Nullable List<String> proves,
+            @Nullable List<String> claims,
+            List<String> limits) {}
 
     private record IdJson(String id, long firstSequence, boolean isFinal, String sendersNote) {}
 
@@ -230,20 +252,53 @@ final class ProofReport {
 
     private ReceiptJson receiptJson(Proven.Answered call, CallText text) {
         Proven.Signers signers = call.signers();
-        return new ReceiptJson(SCHEMA, 1, isProven, isProven ? null : TOO_FEW_VOTERS, kind, group, call.history(), call.sequence(), agreedTime(call),
-            call.underId().map(id -> new IdJson(id.id(), id.firstSequence(), id.isFinal(), id.note())).orElse(null),
-            call.operation().client(), call.isQuery(), text.name().orElse(null), text.name().isPresent() ? null : call.request().service(),
-            text.typeMismatch().orElse(null), text.hasUncheckedTypes() ? true : null, new Raw(text.requestJson()), text.untidyRecord().map(Raw::new).orElse(null),
-            call.reply().statusName(), call.reply().effective(), new Raw(text.answerJson()),
-            new SignersJson(signers.configuration().number(), signers.keys(), signers.retired()), isProven ? proves : null, isProven ? null : proves, limits);
+        return new ReceiptJson(
+                SCHEMA,
+                1,
+                isProven,
+                isProven ? null : TOO_FEW_VOTERS,
+                kind,
+                group,
+                call.history(),
+                call.sequence(),
+                agreedTime(call),
+                call.underId()
+                        .map(id -> new IdJson(id.id(), id.firstSequence(), id.isFinal(), id.note()))
+                        .orElse(null),
+                call.operation().client(),
+                call.isQuery(),
+                text.name().orElse(null),
+                text.name().isPresent() ? null : call.request().service(),
+                text.typeMismatch().orElse(null),
+                text.hasUncheckedTypes() ? true : null,
+                new Raw(text.requestJson()),
+                text.untidyRecord().map(Raw::new).orElse(null),
+                call.reply().statusName(),
+                call.reply().effective(),
+                new Raw(text.answerJson()),
+                new SignersJson(signers.configuration().number(), signers.keys(), signers.retired()),
+                isProven ? proves : null,
+                isProven ? null : proves,
+                limits);
     }
 
-    private record ProofJson(String schema, int version, boolean valid, String kind, Digest group, List<CulpritJson> culprits, List<String> proves, List<String> limits) {}
+    private record ProofJson(
+            String schema,
+            int version,
+            boolean valid,
+            String kind,
+            Digest group,
+            List<CulpritJson> culprits,
+            List<String> proves,
+            List<String> limits) {}
 
     private record CulpritJson(int replica, ClientId key, String offence, long sequence) {}
 
     private ProofJson proofJson(List<Proven.Culprit> culprits) {
-        List<CulpritJson> named = Lists.transform(culprits, each -> new CulpritJson(each.replicaId(), each.key(), each.kind().name(), each.sequence()));
+        List<CulpritJson> named = Lists.transform(
+                culprits,
+                each -> new CulpritJson(
+                        each.replicaId(), each.key(), each.kind().name(), each.sequence()));
         return new ProofJson(SCHEMA, 1, isProven, kind, group, named, proves, limits);
     }
 }

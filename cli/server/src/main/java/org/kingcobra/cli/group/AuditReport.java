@@ -1,23 +1,22 @@
 package org.kingcobra.cli.group;
 
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.cli.JsonOutput;
-import org.jspecify.annotations.Nullable;
-import com.google.common.collect.Lists;
-
 import com.google.common.base.Joiner;
+import com.google.common.collect.Lists;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ForkAudit;
 import org.kingcobra.bft.verify.ForkAudit.AuditedFolder;
 import org.kingcobra.bft.verify.ForkAudit.Branch;
 import org.kingcobra.bft.verify.ForkAudit.FaultyVoter;
 import org.kingcobra.bft.verify.ForkAudit.Fork;
+import org.kingcobra.cli.JsonOutput;
 
 /**
  * An audit in plain words, or as JSON.
@@ -98,7 +97,15 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
         return lines;
     }
 
-    private record Json(String schema, int version, Digest group, long comparedBatches, List<FolderJson> folders, List<ForkJson> forks, List<FaultyJson> faulty, List<String> warnings) {}
+    private record Json(
+            String schema,
+            int version,
+            Digest group,
+            long comparedBatches,
+            List<FolderJson> folders,
+            List<ForkJson> forks,
+            List<FaultyJson> faulty,
+            List<String> warnings) {}
 
     private record FolderJson(Path path, long firstBatch, long lastBatch, List<String> problems) {}
 
@@ -106,20 +113,44 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
 
     private record BranchJson(Digest batch, long regency, List<Path> folders) {}
 
-    private record FaultyJson(int replica, ClientId key, String kind, long sequence, long regency, @Nullable Path proof) {}
+    private record FaultyJson(
+            int replica,
+            ClientId key,
+            String kind,
+            long sequence,
+            long regency,
+            @Nullable Path proof) {}
 
     void printJson(PrintWriter out) {
-        Json json = new Json("kingcobra.audit", 1, audit.chain().groupId(), audit.comparedBatches(),
-            Lists.transform(audit.folders(), each -> new FolderJson(each.path(), each.firstBatch(), each.lastBatch(), each.problems())),
-            Lists.transform(audit.forks(), AuditReport::forkJson), Lists.transform(audit.faulty(), this::faultyJson), audit.warnings());
+        Json json = new Json(
+                "kingcobra.audit",
+                1,
+                audit.chain().groupId(),
+                audit.comparedBatches(),
+                Lists.transform(
+                        audit.folders(),
+                        each -> new FolderJson(each.path(), each.firstBatch(), each.lastBatch(), each.problems())),
+                Lists.transform(audit.forks(), AuditReport::forkJson),
+                Lists.transform(audit.faulty(), this::faultyJson),
+                audit.warnings());
         out.print(JsonOutput.of(json) + "\n");
     }
 
     private static ForkJson forkJson(Fork fork) {
-        return new ForkJson(fork.history(), fork.sequence(), fork.faultyAtLeast(), Lists.transform(fork.branches(), each -> new BranchJson(each.batch(), each.regency(), each.folders())));
+        return new ForkJson(
+                fork.history(),
+                fork.sequence(),
+                fork.faultyAtLeast(),
+                Lists.transform(fork.branches(), each -> new BranchJson(each.batch(), each.regency(), each.folders())));
     }
 
     private FaultyJson faultyJson(FaultyVoter faulty) {
-        return new FaultyJson(faulty.fault().replica(), faulty.key(), faulty.fault().kind().name(), faulty.sequence(), faulty.regency(), proofs.get(faulty.key()));
+        return new FaultyJson(
+                faulty.fault().replica(),
+                faulty.key(),
+                faulty.fault().kind().name(),
+                faulty.sequence(),
+                faulty.regency(),
+                proofs.get(faulty.key()));
     }
 }

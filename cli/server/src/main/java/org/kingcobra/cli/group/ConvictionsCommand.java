@@ -1,19 +1,17 @@
 package org.kingcobra.cli.group;
 
 import com.google.common.collect.Lists;
-import org.kingcobra.cli.JsonOutput;
-import java.util.ArrayList;
-import java.util.List;
-import java.time.Instant;
-
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +27,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
@@ -150,20 +149,66 @@ public final class ConvictionsCommand implements Callable<Integer> {
         };
     }
 
-    private record Json(String schema, int version, List<ReplicaJson> replicas, List<ConvictionJson> convictions, int replacementsLeft, Optional<String> advice) {}
+    private record Json(
+            String schema,
+            int version,
+            List<ReplicaJson> replicas,
+            List<ConvictionJson> convictions,
+            int replacementsLeft,
+            Optional<String> advice) {}
 
-    private record ReplicaJson(int id, ClientId key, String party, String role, boolean convicted, boolean skipped, int presentIntervals, int intervals) {}
+    private record ReplicaJson(
+            int id,
+            ClientId key,
+            String party,
+            String role,
+            boolean convicted,
+            boolean skipped,
+            int presentIntervals,
+            int intervals) {}
 
-    private record ConvictionJson(long number, int replica, ClientId key, String party, String offence, long offenceBatch, ClientId accuser, long batch, Instant time, Optional<Integer> replacedBy, Optional<LiftJson> lift, ByteString evidence) {}
+    private record ConvictionJson(
+            long number,
+            int replica,
+            ClientId key,
+            String party,
+            String offence,
+            long offenceBatch,
+            ClientId accuser,
+            long batch,
+            Instant time,
+            Optional<Integer> replacedBy,
+            Optional<LiftJson> lift,
+            ByteString evidence) {}
 
     private record LiftJson(long batch, Instant time, String reason) {}
 
     private static String json(FaultRecord record, Map<Conviction, ByteString> evidence) {
-        List<ReplicaJson> replicas = Lists.transform(record.replicas(), each -> new ReplicaJson(each.id(), each.key(), each.party(), each.role().name().toLowerCase(Locale.ROOT),
-            each.isConvicted(), each.isSkipped(), each.availability().present(), each.availability().intervals()));
+        List<ReplicaJson> replicas = Lists.transform(
+                record.replicas(),
+                each -> new ReplicaJson(
+                        each.id(),
+                        each.key(),
+                        each.party(),
+                        each.role().name().toLowerCase(Locale.ROOT),
+                        each.isConvicted(),
+                        each.isSkipped(),
+                        each.availability().present(),
+                        each.availability().intervals()));
         List<ConvictionJson> convictions = new ArrayList<>();
-        evidence.forEach((each, bytes) -> convictions.add(new ConvictionJson(each.number(), each.replica(), each.key(), each.party(), each.offence().name(), each.offenceSequence(),
-            each.accuser(), each.sequence(), each.time(), each.replacedBy(), each.lift().map(lift -> new LiftJson(lift.sequence(), lift.time(), lift.reason())), bytes)));
+        evidence.forEach((each, bytes) -> convictions.add(new ConvictionJson(
+                each.number(),
+                each.replica(),
+                each.key(),
+                each.party(),
+                each.offence().name(),
+                each.offenceSequence(),
+                each.accuser(),
+                each.sequence(),
+                each.time(),
+                each.replacedBy(),
+                each.lift().map(lift -> new LiftJson(lift.sequence(), lift.time(), lift.reason())),
+                bytes)));
         Json json = new Json("kingcobra.faults", 1, replicas, convictions, record.replacementsLeft(), record.advice());
         return JsonOutput.of(json) + "\n";
     }

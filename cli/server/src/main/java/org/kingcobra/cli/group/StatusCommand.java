@@ -1,11 +1,7 @@
 package org.kingcobra.cli.group;
 
-import com.google.common.collect.Lists;
-import org.kingcobra.cli.JsonOutput;
-import java.util.OptionalInt;
-import org.kingcobra.bft.model.ClientId;
-
 import com.google.common.base.Strings;
+import com.google.common.collect.Lists;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -24,8 +21,10 @@ import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,11 +65,34 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "print one JSON object instead of text")
     private boolean isJson;
 
-    private record Json(String schema, int version, long ready, long faultsStillTolerated, OptionalInt leader, Optional<Digest> history, List<ReplicaJson> replicas, List<String> notes) {}
+    private record Json(
+            String schema,
+            int version,
+            long ready,
+            long faultsStillTolerated,
+            OptionalInt leader,
+            Optional<Digest> history,
+            List<ReplicaJson> replicas,
+            List<String> notes) {}
 
-    private record ReplicaJson(int id, ClientId key, String party, String address, String role, String state, Optional<Boolean> convicted, Optional<ReportJson> report, String problem) {}
+    private record ReplicaJson(
+            int id,
+            ClientId key,
+            String party,
+            String address,
+            String role,
+            String state,
+            Optional<Boolean> convicted,
+            Optional<ReportJson> report,
+            String problem) {}
 
-    private record ReportJson(long sequence, Digest chainHead, Optional<Digest> history, int linkedPeers, int formatVersion, Instant certificateExpiry) {}
+    private record ReportJson(
+            long sequence,
+            Digest chainHead,
+            Optional<Digest> history,
+            int linkedPeers,
+            int formatVersion,
+            Instant certificateExpiry) {}
 
     @Override
     public Integer call() throws UsageException, InterruptedException {
@@ -97,15 +119,25 @@ public final class StatusCommand implements Callable<Integer> {
         String services = tolerated < 0 ? "" : ServiceLines.of(status);
         PrintWriter out = spec.commandLine().getOut();
         if (isJson) {
-            Json json = new Json("kingcobra.status", 1, ready, left, status.leader(), status.history(), Lists.transform(status.replicas(), each -> replicaJson(each, record)),
-                Stream.concat(services.lines(), notes.stream()).toList());
+            Json json = new Json(
+                    "kingcobra.status",
+                    1,
+                    ready,
+                    left,
+                    status.leader(),
+                    status.history(),
+                    Lists.transform(status.replicas(), each -> replicaJson(each, record)),
+                    Stream.concat(services.lines(), notes.stream()).toList());
             out.print(JsonOutput.of(json) + "\n");
         } else {
             printTable(out, status, convicted);
             out.print(services);
             notes.forEach(line -> out.print(SafeText.line(line) + "\n"));
             out.print(ready + " of " + status.replicas().size() + " ready; "
-                + (tolerated < 0 ? "the group needs " + status.size().responsive() : "faults still tolerated: " + left) + "\n");
+                    + (tolerated < 0
+                            ? "the group needs " + status.size().responsive()
+                            : "faults still tolerated: " + left)
+                    + "\n");
         }
         if (tolerated < 0) {
             return ExitCode.GROUP_FAILED;
@@ -176,7 +208,7 @@ public final class StatusCommand implements Callable<Integer> {
                 "     batch  chain     history   links  format  certificate until"));
         for (GroupStatus.MemberStatus replicaId : status.replicas()) {
             String state = state(replicaId)
-+ (status.leader().orElse(-1) == replicaId.id() ? ", leader" : "")
+                    + (status.leader().orElse(-1) == replicaId.id() ? ", leader" : "")
                     + (replicaId.isStandby() ? ", standby" : "")
                     + (replicaId.votes() || replicaId.isStandby() ? "" : ", learner")
                     + (convicted.contains(replicaId.id()) ? ", convicted" : "");
@@ -191,13 +223,30 @@ public final class StatusCommand implements Callable<Integer> {
 
     private static ReplicaJson replicaJson(GroupStatus.MemberStatus replica, Optional<FaultRecord> record) {
         String role = replica.votes() ? "voter" : "learner";
-        return new ReplicaJson(replica.id(), replica.key(), replica.party(), replica.address(), replica.isStandby() ? "standby" : role, state(replica),
-            record.map(read -> read.replicas().stream().anyMatch(each -> each.key().equals(replica.key()) && each.isConvicted())),
-            replica.report().map(own -> new ReportJson(own.sequence(), own.chainHead(), own.history(), own.linkedPeers(), own.formatVersion(), own.certificateExpiry())), replica.problem());
+        return new ReplicaJson(
+                replica.id(),
+                replica.key(),
+                replica.party(),
+                replica.address(),
+                replica.isStandby() ? "standby" : role,
+                state(replica),
+                record.map(read -> read.replicas().stream()
+                        .anyMatch(each -> each.key().equals(replica.key()) && each.isConvicted())),
+                replica.report()
+                        .map(own -> new ReportJson(
+                                own.sequence(),
+                                own.chainHead(),
+                                own.history(),
+                                own.linkedPeers(),
+                                own.formatVersion(),
+                                own.certificateExpiry())),
+                replica.problem());
     }
 
     private static String state(GroupStatus.MemberStatus replica) {
-        return replica.health().map(health -> health.name().toLowerCase(Locale.ROOT)).orElse("down");
+        return replica.health()
+                .map(health -> health.name().toLowerCase(Locale.ROOT))
+                .orElse("down");
     }
 
     private static String place(GroupStatus.MemberStatus replica) {

@@ -1,15 +1,14 @@
 package org.kingcobra.cli.mqtt;
 
 import com.google.common.collect.ImmutableMap;
-import org.kingcobra.cli.JsonOutput;
-import org.jspecify.annotations.Nullable;
-
-import org.kingcobra.cli.JsonOutput.Raw;
 import com.google.common.collect.Lists;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.cli.JsonOutput;
+import org.kingcobra.cli.JsonOutput.Raw;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.service.AlarmRaised;
 import org.kingcobra.fusion.service.ChannelRules;
@@ -18,8 +17,17 @@ import org.kingcobra.fusion.service.FusionConfig;
 
 /** The JSON messages that the bridge publishes. Numbers are in the channel's physical unit, and sensors have their names. */
 final class Reports {
-    private record RoundJson(Instant time, String outcome, @Nullable Raw value, @Nullable Raw lo, @Nullable Raw hi, @Nullable String unit, @Nullable Integer sensors,
-        List<String> accused, List<String> alarmed, @Nullable Boolean tauOrWidthIsWrong) {}
+    private record RoundJson(
+            Instant time,
+            String outcome,
+            @Nullable Raw value,
+            @Nullable Raw lo,
+            @Nullable Raw hi,
+            @Nullable String unit,
+            @Nullable Integer sensors,
+            List<String> accused,
+            List<String> alarmed,
+            @Nullable Boolean tauOrWidthIsWrong) {}
 
     private record AlarmJson(Instant time, List<String> sensors, String evidence, String premise) {}
 
@@ -29,14 +37,20 @@ final class Reports {
     static String fused(ClosedRound round, FusionConfig config) {
         ChannelRules.Unit unit = config.rules().unit();
         FusionResult.Fused fused = round.result() instanceof FusionResult.Fused result ? result : null;
-        return JsonOutput.of(new RoundJson(round.time(), round.result().outcome().name(),
-            fused == null ? null : plain(unit.decimal(fused.estimate().value())),
-            fused == null ? null : plain(unit.decimal(fused.bounds().lo())),
-            fused == null ? null : plain(unit.decimal(fused.bounds().hi())),
-            fused == null ? null : unit.name(), fused == null ? null : fused.present(),
-            Lists.transform(round.result().accused(), one -> config.sensor(one.sensor()).name()),
-            Lists.transform(round.watch().alarmed(), one -> config.sensor(one).name()),
-            round.watch().tauOrWidthIsWrong() ? true : null));
+        return JsonOutput.of(new RoundJson(
+                round.time(),
+                round.result().outcome().name(),
+                fused == null ? null : plain(unit.decimal(fused.estimate().value())),
+                fused == null ? null : plain(unit.decimal(fused.bounds().lo())),
+                fused == null ? null : plain(unit.decimal(fused.bounds().hi())),
+                fused == null ? null : unit.name(),
+                fused == null ? null : fused.present(),
+                Lists.transform(
+                        round.result().accused(),
+                        one -> config.sensor(one.sensor()).name()),
+                Lists.transform(
+                        round.watch().alarmed(), one -> config.sensor(one).name()),
+                round.watch().tauOrWidthIsWrong() ? true : null));
     }
 
     static String alarm(AlarmRaised alarm) {
@@ -44,7 +58,11 @@ final class Reports {
     }
 
     static String counts(Instant now, int waiting, Map<String, Long> counts) {
-        return JsonOutput.of(ImmutableMap.builder().put("time", now).put("waiting", waiting).putAll(counts).buildOrThrow());
+        return JsonOutput.of(ImmutableMap.builder()
+                .put("time", now)
+                .put("waiting", waiting)
+                .putAll(counts)
+                .buildOrThrow());
     }
 
     private static Raw plain(BigDecimal number) {

@@ -1,8 +1,6 @@
 package org.kingcobra.cli.equilibrium;
 
-import org.kingcobra.cli.JsonOutput;
 import com.google.common.collect.Lists;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -19,6 +17,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.equilibrium.MarketFile.NamedMarket;
 import org.kingcobra.cli.table.SourceFile;
@@ -155,7 +154,9 @@ public final class EquilibriumCommand implements Callable<Integer> {
         List<NamedMarket> markets = markets();
         PrintWriter out = spec.commandLine().getOut();
         if (json) {
-            List<CaseJson> cases = markets.stream().map(market -> caseJson(market, solve(market))).toList();
+            List<CaseJson> cases = markets.stream()
+                    .map(market -> caseJson(market, solve(market)))
+                    .toList();
             out.print(JsonOutput.of(new Json("kingcobra.equilibrium", 1, cases)) + "\n");
         } else {
             out.print(
@@ -213,16 +214,33 @@ public final class EquilibriumCommand implements Callable<Integer> {
 
     private record Json(String schema, int version, List<CaseJson> cases) {}
 
-    private record CaseJson(String name, @Nullable List<String> good_names, @Nullable List<String> buyer_names, List<?> prices, List<?> utilities, double objective, double residual, CertificateJson certificate, List<List<?>> allocation_sparse) {}
+    private record CaseJson(
+            String name,
+            @Nullable List<String> good_names,
+            @Nullable List<String> buyer_names,
+            List<?> prices,
+            List<?> utilities,
+            double objective,
+            double residual,
+            CertificateJson certificate,
+            List<List<?>> allocation_sparse) {}
 
     private record CertificateJson(double budget, double clearing, double optimality) {}
 
     private static CaseJson caseJson(NamedMarket market, Equilibrium<?> result) {
         boolean hasNames = !market.goods().isEmpty();
         var residuals = result.certificate();
-        return new CaseJson(market.name(), hasNames ? market.goods() : null, hasNames ? market.buyers() : null, numbers(result.prices()), numbers(result.utilities()), result.objective(), residuals.max(),
-            new CertificateJson(residuals.budget(), residuals.clearing(), residuals.optimality()),
-            Lists.transform(result.allocation(), each -> numbers(List.of(each.buyer(), each.good(), each.quantity()))));
+        return new CaseJson(
+                market.name(),
+                hasNames ? market.goods() : null,
+                hasNames ? market.buyers() : null,
+                numbers(result.prices()),
+                numbers(result.utilities()),
+                result.objective(),
+                residuals.max(),
+                new CertificateJson(residuals.budget(), residuals.clearing(), residuals.optimality()),
+                Lists.transform(
+                        result.allocation(), each -> numbers(List.of(each.buyer(), each.good(), each.quantity()))));
     }
 
     /** An exact fraction is written as text. */

@@ -1,7 +1,5 @@
 package org.kingcobra.cli.flow;
 
-import org.kingcobra.cli.JsonOutput;
-
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.CaseFormat;
@@ -30,6 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Rational;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.mac.economy.flow.ColoredMoney;
 import org.kingcobra.mac.economy.flow.Components;
 import org.kingcobra.mac.economy.flow.Cores;
@@ -345,7 +344,8 @@ final class FlowReport {
     String json() {
         Map<String, Object> json = new LinkedHashMap<>(ImmutableMap.of("schema", "kingcobra.flow", "version", 1));
         for (Section section : sections) {
-            Map<String, Object> fields = fields(section.figures().keySet(), section.figures().values());
+            Map<String, Object> fields =
+                    fields(section.figures().keySet(), section.figures().values());
             fields.put("rows", Lists.transform(section.rows(), row -> fields(section.columns(), row)));
             json.put(key(section.title()), fields);
         }
@@ -353,8 +353,11 @@ final class FlowReport {
     }
 
     private static Map<String, Object> fields(Collection<String> labels, Collection<?> values) {
-        return JsonOutput.row(labels.stream().map(FlowReport::key).toList(),
-            values.stream().map(value -> value instanceof List<?> names ? Lists.transform(names, Object::toString) : value).toList());
+        return JsonOutput.row(
+                labels.stream().map(FlowReport::key).toList(),
+                values.stream()
+                        .map(value -> value instanceof List<?> names ? Lists.transform(names, Object::toString) : value)
+                        .toList());
     }
 
     private static String key(String label) {

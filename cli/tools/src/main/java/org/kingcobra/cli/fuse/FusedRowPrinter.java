@@ -1,14 +1,13 @@
 package org.kingcobra.cli.fuse;
 
-import org.kingcobra.cli.JsonOutput;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.util.Optional;
-
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.fusion.FusionResult.Fused;
 
 /**
@@ -75,11 +74,30 @@ final class FusedRowPrinter implements FusedRow.Sink {
         return below.max(new BigDecimal(hi(fused)).subtract(estimate)).toPlainString();
     }
 
-    private record Json(String schema, int version, String round, String outcome, @Nullable String lo, @Nullable String hi, @Nullable String estimate, @Nullable String estimator, @Nullable String error_max, List<String> accused) {}
+    private record Json(
+            String schema,
+            int version,
+            String round,
+            String outcome,
+            @Nullable String lo,
+            @Nullable String hi,
+            @Nullable String estimate,
+            @Nullable String estimator,
+            @Nullable String error_max,
+            List<String> accused) {}
 
     private String json(FusedRow row) {
         Optional<Fused> fused = row.fused();
-        return JsonOutput.of(new Json(SCHEMA, SCHEMA_VERSION, row.round(), row.outcome(), fused.map(this::lo).orElse(null), fused.map(this::hi).orElse(null), fused.map(this::estimate).orElse(null),
-            fused.map(each -> each.estimate().estimator().name()).orElse(null), fused.map(this::errorMax).orElse(null), row.accused()));
+        return JsonOutput.of(new Json(
+                SCHEMA,
+                SCHEMA_VERSION,
+                row.round(),
+                row.outcome(),
+                fused.map(this::lo).orElse(null),
+                fused.map(this::hi).orElse(null),
+                fused.map(this::estimate).orElse(null),
+                fused.map(each -> each.estimate().estimator().name()).orElse(null),
+                fused.map(this::errorMax).orElse(null),
+                row.accused()));
     }
 }

@@ -1,11 +1,9 @@
 package org.kingcobra.cli.legacy;
 
-import com.google.common.collect.ImmutableMap;
-import org.kingcobra.cli.JsonOutput;
-import com.google.common.collect.Lists;
-
 import com.google.common.base.Joiner;
 import com.google.common.base.Strings;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,6 +25,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.time.EventNetText.Lines;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -178,8 +177,10 @@ final class Conversion {
     }
 
     private void printJson(PrintWriter out) {
-        Map<String, Object> report = new LinkedHashMap<>(ImmutableMap.of("schema", "kingcobra." + spec.name(), "version", SCHEMA_VERSION, "summary", summary));
-        tables.forEach((name, table) -> report.put(name, Lists.transform(table.rows, row -> JsonOutput.row(table.columns, row))));
+        Map<String, Object> report = new LinkedHashMap<>(
+                ImmutableMap.of("schema", "kingcobra." + spec.name(), "version", SCHEMA_VERSION, "summary", summary));
+        tables.forEach((name, table) ->
+                report.put(name, Lists.transform(table.rows, row -> JsonOutput.row(table.columns, row))));
         out.print(JsonOutput.of(report) + "\n");
     }
 }

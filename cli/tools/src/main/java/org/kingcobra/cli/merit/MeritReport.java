@@ -1,20 +1,19 @@
 package org.kingcobra.cli.merit;
 
-import org.kingcobra.cli.JsonOutput;
-import org.jspecify.annotations.Nullable;
 import com.google.common.collect.Lists;
-
 import java.io.PrintWriter;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.advice.Merit.Bottleneck;
 import org.kingcobra.advice.Merit.Citation;
 import org.kingcobra.advice.Merit.Explanation;
 import org.kingcobra.advice.Merit.Score;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.cli.JsonOutput;
 
 /**
  * Prints a ranking, or one member with its cuts, as text or JSON.
@@ -100,11 +99,30 @@ record MeritReport(
         out.print(String.format(Locale.ROOT, format, values) + "\n");
     }
 
-    private record Json(String schema, int version, List<String> seeds, @Nullable Instant at, List<MemberJson> members) {}
+    private record Json(
+            String schema,
+            int version,
+            List<String> seeds,
+            @Nullable Instant at,
+            List<MemberJson> members) {}
 
-    private record MemberJson(String id, double merit, double trust, double blame, double praise, boolean seed, boolean ring, @Nullable List<CutJson> trust_cut, @Nullable List<CutJson> blame_cut) {}
+    private record MemberJson(
+            String id,
+            double merit,
+            double trust,
+            double blame,
+            double praise,
+            boolean seed,
+            boolean ring,
+            @Nullable List<CutJson> trust_cut,
+            @Nullable List<CutJson> blame_cut) {}
 
-    private record CutJson(String from, String to, JsonOutput.Raw rating, @Nullable Instant time, double capacity) {}
+    private record CutJson(
+            String from,
+            String to,
+            JsonOutput.Raw rating,
+            @Nullable Instant time,
+            double capacity) {}
 
     void printJson(PrintWriter out) {
         Json json = new Json("kingcobra.merit", 1, seeds, at.orElse(null), Lists.transform(scores, this::memberJson));
@@ -112,12 +130,29 @@ record MeritReport(
     }
 
     private MemberJson memberJson(Score<String> score) {
-        return new MemberJson(score.member(), score.merit(), score.trust(), score.blame(), score.praise(), score.isSeed(), score.isRingSuspect(),
-            explained.map(cuts -> Lists.transform(cuts.trustCut(), this::cutJson)).orElse(null), explained.map(cuts -> Lists.transform(cuts.blameCut(), this::cutJson)).orElse(null));
+        return new MemberJson(
+                score.member(),
+                score.merit(),
+                score.trust(),
+                score.blame(),
+                score.praise(),
+                score.isSeed(),
+                score.isRingSuspect(),
+                explained
+                        .map(cuts -> Lists.transform(cuts.trustCut(), this::cutJson))
+                        .orElse(null),
+                explained
+                        .map(cuts -> Lists.transform(cuts.blameCut(), this::cutJson))
+                        .orElse(null));
     }
 
     private CutJson cutJson(Bottleneck<String> bottleneck) {
         Citation<String> citation = bottleneck.citation();
-        return new CutJson(citation.from(), citation.to(), new JsonOutput.Raw(rating(citation)), at.isPresent() ? Instant.ofEpochMilli(citation.timeMillis()) : null, bottleneck.capacity());
+        return new CutJson(
+                citation.from(),
+                citation.to(),
+                new JsonOutput.Raw(rating(citation)),
+                at.isPresent() ? Instant.ofEpochMilli(citation.timeMillis()) : null,
+                bottleneck.capacity());
     }
 }

@@ -157,7 +157,8 @@ final class LeaderTimeoutCheck implements Check {
         Waiting waiting = replicas.get(event.replicaId());
         waiting.changeSince = isToChange ? Math.min(waiting.changeSince, now) : Long.MAX_VALUE;
         long interval = context.settings().checkpointInterval();
-        if (event.sequence() / interval * interval < event.executor().membership().configuredAt()) {
+        if (event.sequence() / interval * interval
+                < event.executor().membership().configuredAt()) {
             waiting.changeSince = Math.min(waiting.changeSince, now);
         }
         if (waiting.changeSince != Long.MAX_VALUE) {

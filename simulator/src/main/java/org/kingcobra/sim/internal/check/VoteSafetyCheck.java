@@ -241,15 +241,17 @@ final class VoteSafetyCheck implements Check {
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
             standing.executor()
-                    .ifPresent(executor -> context.view().log(standing.replicaId()).ifPresent(log -> {
-                        LogContents contents = new LogContents(standing.replicaId());
-                        log.records().forEach(contents::add);
-                        expectLogged(
-                                event.atMicros(),
-                                contents,
-                                executor.membership().id(),
-                                log.cut().sequence());
-                    }));
+                    .ifPresent(executor -> context.view()
+                            .log(standing.replicaId())
+                            .ifPresent(log -> {
+                                LogContents contents = new LogContents(standing.replicaId());
+                                log.records().forEach(contents::add);
+                                expectLogged(
+                                        event.atMicros(),
+                                        contents,
+                                        executor.membership().id(),
+                                        log.cut().sequence());
+                            }));
         }
     }
 

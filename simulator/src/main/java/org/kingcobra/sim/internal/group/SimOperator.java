@@ -351,7 +351,8 @@ final class SimOperator implements Observer, OperatorScript {
         });
         steps.add(new Step(
                 "the new key of replica " + replicaId + " to vote",
-                executor -> group.isByzantine(replicaId) || group.replica(replicaId).takesPart()));
+                executor ->
+                        group.isByzantine(replicaId) || group.replica(replicaId).takesPart()));
         then(() -> group.setReplacing(replicaId, false));
         return true;
     }

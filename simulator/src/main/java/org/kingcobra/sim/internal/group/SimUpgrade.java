@@ -85,8 +85,9 @@ final class SimUpgrade implements Observer, OperatorScript {
             }
         }
         order.forEach(replicaId -> install(replicaId, true));
-        steps.add(
-                new Step("the new versions to be in force", executor -> isComplete(executor) || (isHeldUp() && !order(executor))));
+        steps.add(new Step(
+                "the new versions to be in force",
+                executor -> isComplete(executor) || (isHeldUp() && !order(executor))));
         pollLater();
     }
 
@@ -206,8 +207,8 @@ final class SimUpgrade implements Observer, OperatorScript {
                 .toList();
         Identity key = group.identities().replica(replicaId);
         long number = executor.firstFreeOperation(key.id());
-        RequestedOperation announcement =
-                new RequestedOperation(CoreCommands.TAG, group.newExecutor(claimed).announcement());
+        RequestedOperation announcement = new RequestedOperation(
+                CoreCommands.TAG, group.newExecutor(claimed).announcement());
         group.broadcast(
                 replicaId,
                 new SimMessage.Request(new EnvelopeSigner(group.identities().groupId(), key)

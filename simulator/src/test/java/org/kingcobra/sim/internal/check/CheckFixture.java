@@ -167,7 +167,9 @@ final class CheckFixture {
     }
 
     Execution apply(int replicaId, ByteString... batch) {
-        return executors.get(replicaId).apply(new DecidedBatch(executors.get(replicaId).sequence() + 1, List.of(batch)));
+        return executors
+                .get(replicaId)
+                .apply(new DecidedBatch(executors.get(replicaId).sequence() + 1, List.of(batch)));
     }
 
     void publish(int replicaId, List<ByteString> batch, Execution execution) {

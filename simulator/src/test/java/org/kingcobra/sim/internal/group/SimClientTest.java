@@ -128,7 +128,8 @@ class SimClientTest {
                 group.violations().stream()
                         .noneMatch(found -> List.of("I10", "I24").contains(found.invariant())),
                 () -> group.violations().toString());
-        assertEquals(faulty, group.replica(0).executor().orElseThrow().faultRecord().convictedVoters());
+        assertEquals(
+                faulty, group.replica(0).executor().orElseThrow().faultRecord().convictedVoters());
         assertTrue(blamed.stream().allMatch(fault -> !fault.isProof() || faulty.contains(fault.replica())));
     }
 
