@@ -43,7 +43,7 @@
         <!-- This is the oldest version that common platforms bring. Code that is generated for it runs on 4.x, but not the reverse. -->
         <protobuf.version>3.25.9</protobuf.version>
         <guava.version>33.8.0-jre</guava.version>
-        <netty.version>4.2.16.Final</netty.version>
+        <netty.version>4.2.21.Final</netty.version>
         <bouncycastle.version>1.87</bouncycastle.version>
         <accp.version>2.5.0</accp.version>
         <bftsmart.version>0.0.8.RELEASE</bftsmart.version>
@@ -62,6 +62,7 @@
         <fabric8.version>7.9.0</fabric8.version>
         <jackson.version>2.22.4</jackson.version>
         <slf4j.version>2.0.20</slf4j.version>
+        <logback.version>1.6.10</logback.version>
         <picocli.version>4.7.7</picocli.version>
         <jspecify.version>1.0.1</jspecify.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -350,12 +351,17 @@
             <dependency>
                 <groupId>org.snakeyaml</groupId>
                 <artifactId>snakeyaml-engine</artifactId>
-                <version>2.10</version>
+                <version>3.2</version>
             </dependency>
             <dependency>
                 <groupId>org.slf4j</groupId>
                 <artifactId>slf4j-nop</artifactId>
                 <version>${slf4j.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>ch.qos.logback</groupId>
+                <artifactId>logback-classic</artifactId>
+                <version>${logback.version}</version>
             </dependency>
             <dependency>
                 <groupId>info.picocli</groupId>

@@ -1,5 +1,7 @@
 package org.kingcobra.bft;
 
+import java.time.Duration;
+
 import com.google.common.collect.ImmutableSortedMap;
 import java.time.Instant;
 import java.util.Collections;
@@ -62,6 +64,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param envelopes how many it has executed since its start
      * @param services its mounts and their versions, by ascending tag; empty until it has started
      * @param storage see {@link ReplicaMetrics#storage}
+     * @param roundTrips to each peer that answers it, by replica id: the least of the last eight samples
      */
     public record SelfReport(
             long sequence,
@@ -75,11 +78,12 @@ public record GroupStatus(List<MemberStatus> replicas) {
             long damagedFiles,
             long envelopes,
             List<ServiceStatus> services,
-            SortedMap<String, Usage> storage) {
+            SortedMap<String, Usage> storage, SortedMap<Integer, Duration> roundTrips) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             services = List.copyOf(services);
             storage = ImmutableSortedMap.copyOf(storage);
+roundTrips = ImmutableSortedMap.copyOf(roundTrips);
         }
     }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
@@ -42,6 +43,21 @@ import picocli.CommandLine.TypeConversionException;
             "4:an approval was recorded, and other key holders must approve the proposal"
         })
 public final class CommandRunner {
+    /** The commands that the server's archive lacks. */
+    private static final List<String> CHECKOUT_COMMANDS = List.of(
+            "demo",
+            "history",
+            "fuse",
+            "flow",
+            "export",
+            "merit",
+            "equilibrium",
+            "eventnet",
+            "import-queue",
+            "import-ledger",
+            "sim",
+            "bench");
+
     private final List<CommandGroup> groups;
 
     /** @param groups in the order of the help */
@@ -62,13 +78,32 @@ public final class CommandRunner {
         }
         PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-        int status = run(out, err, arguments);
+        int status = startLog(err, arguments) ? run(out, err, arguments) : ExitCode.USAGE;
         if (out.checkError()) {
             err.println("kingcobra: standard output could not be written");
             status = Math.max(status, ExitCode.GROUP_FAILED);
         }
         err.flush();
         System.exit(status);
+    }
+
+    /** Must run before the first logger is made. Returns false after it has reported an invalid setting. */
+    private static boolean startLog(PrintWriter err, String... arguments) {
+        System.getProperties().putIfAbsent("slf4j.internal.verbosity", "WARN");
+        String setting =
+                System.getProperty("logback.configurationFile", Strings.nullToEmpty(System.getenv(LogSetup.VARIABLE)));
+        if (setting.isEmpty() && !keepsRunning(List.of(arguments))) {
+            // So a short command loads no class of Logback.
+            System.getProperties().putIfAbsent("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+            return true;
+        }
+        try {
+            LogSetup.start(setting.isEmpty() ? "info" : setting);
+            return true;
+        } catch (UsageException e) {
+            err.println("kingcobra: " + e.getMessage());
+            return false;
+        }
     }
 
     /** These commands work in the background, so only the log can report their failures. */
@@ -80,7 +115,6 @@ public final class CommandRunner {
 
     /** By default Java remembers a host's address for 30 s and its absence for 10 s. A replica may move sooner. */
     private static void prepareServer() {
-        ServerLog.install();
         Security.setProperty("networkaddress.cache.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
     }
@@ -146,6 +180,14 @@ public final class CommandRunner {
 
     private static int explainUsage(ParameterException wrong, String[] arguments) {
         CommandLine line = wrong.getCommandLine();
+        String name = Stream.of(arguments).dropWhile("help"::equals).findFirst().orElse("");
+        if (CHECKOUT_COMMANDS.contains(name)
+                && !line.getCommandSpec().root().subcommands().containsKey(name)) {
+            line.getErr()
+                    .println("kingcobra: the server's archive has no command '" + name + "': run './kingcobra " + name
+                            + "' in a checkout of KingCobra's sources");
+            return ExitCode.USAGE;
+        }
         line.getErr().println("kingcobra: " + wrong.getMessage());
         line.getErr().println("try: " + helpFor(line));
         return ExitCode.USAGE;

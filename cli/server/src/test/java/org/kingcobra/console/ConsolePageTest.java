@@ -217,7 +217,7 @@ class ConsolePageTest {
                                 0,
                                 envelopes[id],
                                 List.of(),
-                                new TreeMap<>())),
+                                new TreeMap<>(), new TreeMap<>())),
                         ""))
                 .toList());
     }

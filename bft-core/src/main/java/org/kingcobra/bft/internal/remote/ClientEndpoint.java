@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.remote;
 
+import com.google.common.base.Stopwatch;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Comparators;
@@ -55,6 +56,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     /** The time that the slowest replicas get after n-f have answered. */
     private static final Duration GRACE = Duration.ofMillis(250);
+
+    private static final Duration GRACE_MAX = Duration.ofSeconds(1);
 
     /** While no quorum answers, the delay between two probes doubles up to this. */
     private static final Duration PROBE_DELAY_MAX = Duration.ofMillis(250);
@@ -260,8 +263,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     private GroupStatus pollStatus() {
-        long first = probe();
-        await(
+        Stopwatch asking = Stopwatch.createStarted();
+ long first = probe(); await(
                 timeout,
                 () -> isSettled(first)
                         && (!reports.isEmpty()
@@ -278,7 +281,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 .findFirst()
                 .orElse(0L);
         BooleanSupplier areLevel = () -> reports.values().stream().allMatch(report -> report.getSequence() >= reached);
-        for (long tries = GRACE.dividedBy(POLL); tries > 0 && !areLevel.getAsBoolean(); tries--) {
+        // A far replica lags by its distance, which the first answers have shown.
+Duration grace = Comparators.min(Comparators.max(GRACE, asking.elapsed()), GRACE_MAX);
+for (long tries = grace.dividedBy(POLL); tries > 0 && !areLevel.getAsBoolean(); tries--) {
             var unused = probe();
             await(POLL, areLevel);
         }
@@ -321,7 +326,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 report.getDamagedFiles(),
                 report.getEnvelopes(),
                 report.getServicesList().stream().map(LinkCodec::service).toList(),
-                LinkCodec.storage(report));
+                LinkCodec.storage(report), LinkCodec.roundTrips(report));
         return new MemberStatus(
                 replicaId,
                 holder.key(),

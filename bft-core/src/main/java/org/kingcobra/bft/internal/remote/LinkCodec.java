@@ -1,5 +1,8 @@
 package org.kingcobra.bft.internal.remote;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -217,5 +220,11 @@ public final class LinkCodec {
                 .forEach(store ->
                         storage.put(store.getName(), new Usage(store.getUsedBytes(), store.getCapacityBytes())));
         return storage;
+    }
+
+    static SortedMap<Integer, Duration> roundTrips(LinkReport report) {
+        SortedMap<Integer, Duration> byPeer = new TreeMap<>();
+        report.getRoundTripsList().forEach(each -> byPeer.put(each.getPeer(), Duration.of(each.getMicros(), ChronoUnit.MICROS)));
+        return byPeer;
     }
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
+import org.kingcobra.bft.internal.message.Body;
+
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
@@ -165,9 +167,11 @@ public final class Relay {
 
         Optional<List<ByteString>> run() throws DeclinedException, InterruptedException {
             long left = options.timeoutMillis();
+long copiesBytes = (long) io.configuration().size().n() * envelope.bytes().size();
+long roundMillis = options.retryMillis() + TimeUnit.MICROSECONDS.toMillis(Body.transitMicros(copiesBytes));
             while (left > 0 && state.receipt().isEmpty() && state.refusal().isEmpty()) {
-                round(Math.min(left, options.retryMillis()));
-                left -= options.retryMillis();
+                round(Math.min(left, roundMillis));
+left -= roundMillis;
             }
             if (!isCounted && state.receipt().isEmpty()) {
                 throw new NotSentException("no quorum of replicas has judged the envelope alike and in time");

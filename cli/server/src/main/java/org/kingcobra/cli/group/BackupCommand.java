@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class BackupCommand implements Callable<Integer> {
-    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     @Spec
     private CommandSpec spec;

@@ -240,7 +240,7 @@ public final class RecoverCommand implements Callable<Integer> {
     }
 
     private static boolean isRunning(GroupConfig group) {
-        return Clients.status(group, Duration.ofSeconds(2)).replicas().stream()
+        return Clients.status(group, Duration.ofSeconds(5)).replicas().stream()
                 .anyMatch(replicaId -> replicaId.report().isPresent());
     }
 

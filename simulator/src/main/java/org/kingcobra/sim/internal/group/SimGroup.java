@@ -448,7 +448,7 @@ final class SimGroup {
         return shape.workload().isUpgraded();
     }
 
-    BatchExecutor newHost(List<Mount> mounts) {
+    BatchExecutor newExecutor(List<Mount> mounts) {
         return isUpgraded()
                 ? BatchExecutor.upgradable(
                         identities.genesis(),
@@ -515,8 +515,8 @@ final class SimGroup {
                 fresh = Math.max(
                         fresh,
                         replicas.get(replicaId)
-                                .host()
-                                .map(host -> host.firstFreeOperation(client))
+                                .executor()
+                                .map(executor -> executor.firstFreeOperation(client))
                                 .orElse(1L));
             }
         }
