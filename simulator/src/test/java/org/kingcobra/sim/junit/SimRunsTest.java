@@ -66,6 +66,17 @@ class SimRunsTest {
         assertDoesNotThrow(runs(sim, 1)::run);
     }
 
+    @Test
+    void aFailureIsReplayedInTheGeographyOfItsTest() {
+        Sim sim = new Sim().stateMachine(Counting::new, random -> {
+            throw new IllegalStateException("no command");
+        });
+        SimRuns runs = new SimRuns(sim, List.of(), new Settings(1, "", "thin"), new ReportPage("thin"), 0);
+
+        String failure = String.valueOf(assertThrows(AssertionError.class, runs::run).getMessage());
+        assertTrue(failure.contains(".@rtt=80,mbit=20:"), failure);
+    }
+
     private record Timed(Workload plain) implements Workload {
         @Override
         public String name() {
