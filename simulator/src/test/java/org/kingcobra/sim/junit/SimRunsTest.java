@@ -68,7 +68,7 @@ class SimRunsTest {
 
     @Test
     void aFailureIsReplayedInTheGeographyOfItsTest() {
-        Sim sim = new Sim().stateMachine(Counting::new, random -> {
+        Sim sim = new Sim().stateMachine(Counting::new, (client, number, random) -> {
             throw new IllegalStateException("no command");
         });
         SimRuns runs = new SimRuns(sim, List.of(), new Settings(1, "", "thin"), new ReportPage("thin"), 0);

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import java.util.stream.LongStream;
+
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.sim.check.Check;
@@ -47,7 +49,7 @@ public final class FullTerms implements Check {
     }
 
     private void judge(long atMicros, int replicaId, Slot next) {
-        long termsMicros = (next.regency() - regency) * context.settings().termMicros();
+        long termsMicros = LongStream.range(regency, next.regency()).filter(turn -> !mayBePassedOver(new Slot(next.membership(), turn, 0))).count() * context.settings().termMicros();
         if (atMicros - sinceMicros < termsMicros
                 && calm.hasTimeFor(batchStepsMax, context.settings(), context.replicas())) {
             findings.add(new Violation(
@@ -58,5 +60,12 @@ public final class FullTerms implements Check {
                     "regency " + next.regency() + " starts " + (atMicros - sinceMicros) + " us after regency " + regency
                             + ", and a term is " + context.settings().termMicros() + " us"));
         }
+    }
+
+    /** A leader that f+1 replicas take for far may lose its turn, even after it has sent its SYNC. */
+    private boolean mayBePassedOver(Slot turn) {
+        int leader = context.leader(turn);
+        return turn.regency() > 0
+                && context.voters(turn).stream().filter(voter -> context.view().maySeemFar(voter, leader)).count() > context.faultyMax(turn);
     }
 }

@@ -41,7 +41,7 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
  * the leader, have asked before.
  *
  * <p>A closed link or a PING is a reason too. So are a term that has ended, and a regency that is carried into a new
- * membership. A STOP of its own accord needs the suspicions of a quorum.
+ * membership. So is the turn of a far leader. A STOP of its own accord needs the suspicions of a quorum.
  */
 final class LeaderTimeoutCheck implements Check {
     /** The things that one replica waits for, each with its start by the replica's clock. */
@@ -52,6 +52,9 @@ final class LeaderTimeoutCheck implements Check {
         private long pingedAt = Long.MIN_VALUE / 2;
         private long executed;
         private long runSince;
+
+        /** The regency of its latest vote, as slot 0. */
+        private @Nullable Slot votedIn;
 
         /** The latest membership in which this run has suspected a leader. A restarted leader carries another regency. */
         private long suspectedIn;
@@ -228,6 +231,7 @@ final class LeaderTimeoutCheck implements Check {
             return;
         }
         boolean hasHint = waiting.unlinked.contains(leaderBefore(wanted))
+                || mayPassOver(replicaId, wanted)
                 || now(replicaId) - waiting.pingedAt < context.settings().leaderTimeoutMicros();
         if (!hasHint && !wasLate(replicaId) && otherSuspicions(replicaId, wanted) <= context.faultyMax(wanted)) {
             findings.add(new Violation(
@@ -237,6 +241,12 @@ final class LeaderTimeoutCheck implements Check {
                     0,
                     "replica " + replicaId + " suspects the leader before " + wanted + " without a reason"));
         }
+    }
+
+    /** A far leader loses its turn, but not a term that has begun. */
+    private boolean mayPassOver(int replicaId, Slot wanted) {
+        Slot left = new Slot(wanted.membership(), wanted.regency() - 1, 0);
+        return !left.equals(replicas.get(replicaId).votedIn) && context.view().maySeemFar(replicaId, leaderBefore(wanted));
     }
 
     /** The first term of a later membership may have begun in an earlier one. */
@@ -273,6 +283,9 @@ final class LeaderTimeoutCheck implements Check {
     private void votes(int replicaId, Vote vote) {
         Waiting waiting = replicas.get(replicaId);
         long sequence = vote.slot().sequence();
+        if (vote.replica() == replicaId) {
+            waiting.votedIn = vote.slot().at(0);
+        }
         if (vote.replica() != replicaId || sequence <= waiting.executed || waiting.voted.containsKey(sequence)) {
             return; // It may be a repetition.
         }

@@ -154,6 +154,11 @@ public record RunContext(
             return 0;
         }
 
+        /** Whether the replica's recent ECHOs allow it to take a peer for far. */
+        default boolean maySeemFar(int replicaId, int peer) {
+            return false;
+        }
+
         /** The voters that do not lead in a membership. */
         default List<Integer> skipped(long membership) {
             return List.of();

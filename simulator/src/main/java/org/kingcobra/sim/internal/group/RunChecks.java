@@ -204,6 +204,11 @@ final class RunChecks implements Observer {
         }
 
         @Override
+        public boolean maySeemFar(int replicaId, int peer) {
+            return group.echoes(replicaId).maySeemFar(peer, group.settings().leaderTimeoutMicros());
+        }
+
+        @Override
         public List<Integer> skipped(long membership) {
             return group.identities().skipped(membership);
         }

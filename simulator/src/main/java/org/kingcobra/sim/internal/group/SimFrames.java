@@ -24,25 +24,28 @@ final class SimFrames {
     /** A broadcast is encoded once. */
     private @Nullable SimMessage latest;
 
-    private int latestBytes;
+    private ByteString latestBytes = ByteString.EMPTY;
 
     /** The connection between two replicas that carries a message. A client has only one to each replica. */
     Lane lane(SimMessage message) {
         boolean isBulk = message instanceof SimMessage.Transfer
-                || (message instanceof SimMessage.Ordering && MessageCodec.isBulk(message.bytes()));
+                || (message instanceof SimMessage.Ordering && MessageCodec.isBulk(encoded(message)));
         return isBulk ? Lane.BULK_LANE : Lane.ORDER_LANE;
     }
 
     /** The size of the frame's payload. */
     int encodedBytes(SimMessage message) {
+        int bytes = encoded(message).size();
+        if (message instanceof SimMessage.ReadAnswer read) {
+            return bytes + READ_FIELDS_BYTES + read.answer().result().map(ByteString::size).orElse(0);
+        }
+        return message instanceof SimMessage.Read ? bytes + READ_FIELDS_BYTES : bytes;
+    }
+
+    private ByteString encoded(SimMessage message) {
         if (message != latest) {
             latest = message;
-            latestBytes = message.bytes().size();
-            if (message instanceof SimMessage.ReadAnswer read) {
-                latestBytes += READ_FIELDS_BYTES + read.answer().result().map(ByteString::size).orElse(0);
-            } else if (message instanceof SimMessage.Read) {
-                latestBytes += READ_FIELDS_BYTES;
-            }
+            latestBytes = message.bytes();
         }
         return latestBytes;
     }

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.group;
 
+import org.kingcobra.bft.internal.message.Message;
 import com.google.common.base.Throwables;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,7 @@ final class SimGroup {
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<SimClock> clocks = new ArrayList<>();
     private final List<RandomStream> chances = new ArrayList<>();
+    private final List<EchoLog> echoes = new ArrayList<>();
     private final List<SimDisk> disks = new ArrayList<>();
     private final SimClients clients = new SimClients();
     private final FaultBudget faulty =
@@ -97,6 +99,7 @@ final class SimGroup {
 
     private void addReplica(int replicaId) {
         clocks.add(new SimClock(queue));
+        echoes.add(new EchoLog());
         disks.add(boots.isPresent() ? new SimDisk(queue, random("disk " + replicaId)) : newDisk("disk " + replicaId));
         replicas.add(new SimReplica(this, replicaId, disks.get(replicaId)));
         chances.add(RandomStream.named(seed, "replica " + replicaId));
@@ -121,6 +124,9 @@ final class SimGroup {
         }
         if (isFaulty(from)) {
             publish(new ReceivedFromFaulty(nowMicros(), replicaId, from, message));
+        }
+        if (message instanceof SimMessage.Ordering ordering && ordering.message() instanceof Message.Echo echo) {
+            echoes.get(replicaId).received(from, clock(replicaId).nowMicros() - echo.sentMicros());
         }
         replicas.get(replicaId).receive(from, message);
     }
@@ -242,6 +248,10 @@ final class SimGroup {
 
     SimNetwork<SimMessage> network() {
         return network;
+    }
+
+    EchoLog echoes(int replicaId) {
+        return echoes.get(replicaId);
     }
 
     SimConnections connections() {

@@ -1,0 +1,31 @@
+package org.kingcobra.sim.internal.group;
+
+import java.util.Collections;
+import java.util.TreeMap;
+import java.util.Map;
+
+import com.google.common.collect.EvictingQueue;
+
+/** The ages of the ECHOs that one replica has received. By them I19 and I25 judge a turn that was passed over. */
+final class EchoLog {
+    private static final int KEPT = 8;
+    private static final int FAR_FACTOR = 3;
+    private static final int MARGINS_PER_TIMEOUT = 32;
+
+    private final Map<Integer, EvictingQueue<Long>> latest = new TreeMap<>();
+    private long leastMicros = Long.MAX_VALUE;
+
+    void received(int peer, long ageMicros) {
+        if (ageMicros >= 0) {
+            latest.computeIfAbsent(peer, unused -> EvictingQueue.create(KEPT)).add(ageMicros);
+            leastMicros = Math.min(leastMicros, ageMicros);
+        }
+    }
+
+    /** Whether a recent ECHO of the peer was much slower than the fastest of all. No quorum is nearer than that one. */
+    boolean maySeemFar(int peer, long leaderTimeoutMicros) {
+        EvictingQueue<Long> ages = latest.get(peer);
+        return ages != null
+                && (Collections.max(ages) - leaderTimeoutMicros / MARGINS_PER_TIMEOUT) / FAR_FACTOR >= leastMicros;
+    }
+}
