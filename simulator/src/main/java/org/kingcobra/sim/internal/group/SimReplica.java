@@ -125,9 +125,9 @@ final class SimReplica {
                 replica,
                 group.settings(),
                 group.deployment().geography().isNone() ? TRANSFER : DISTANT_TRANSFER,
-                () -> group.newHost(mounts),
-                host -> new ObservedValidation(
-                        new BatchValidation(group.identities().envelopes(), host)));
+                () -> group.newExecutor(mounts),
+                executor -> new ObservedValidation(
+                        new BatchValidation(group.identities().envelopes(), executor)));
     }
 
     private ReplicaNode node() {
