@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
@@ -93,7 +94,16 @@ public interface Context {
         return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
     }
 
+<<<<<<< ours
     /** Notifies services mounted above, in mount order, before the command ends. This is <b>low-level</b>. */
+=======
+    /** The group's configurations, as far as they are ordered. Empty where the service runs without a group. */
+    default Optional<ConfigurationChain> configurations() {
+        return Optional.empty();
+    }
+
+    /** Notifies services mounted above, in mount order, before the command ends. */
+>>>>>>> theirs
     void emit(DomainEvent event);
 
     /** Passes an event to the listeners of all typed services, before the command ends. */

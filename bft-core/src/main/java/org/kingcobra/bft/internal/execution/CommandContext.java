@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
@@ -415,6 +416,11 @@ final class CommandContext {
             return services.stakesBelow(position)
                     .map(registry -> registry.stake(client))
                     .orElse(0L);
+        }
+
+        @Override
+        public Optional<ConfigurationChain> configurations() {
+            return Optional.of(configurations.chain());
         }
 
         @Override
