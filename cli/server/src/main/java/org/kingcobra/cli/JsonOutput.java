@@ -2,6 +2,7 @@ package org.kingcobra.cli;
 
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.jr.ob.JSON;
 import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
 import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
@@ -11,8 +12,11 @@ import com.fasterxml.jackson.jr.ob.impl.JSONWriter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,13 +47,14 @@ public final class JsonOutput {
             new Form<>(OptionalDouble.class, value -> value.isPresent() ? value.getAsDouble() : null),
             new Form<>(ClientId.class, id -> HexFormat.of().formatHex(id.key().toByteArray())),
             new Form<>(Digest.class, Digest::toString),
-            new Form<>(ByteString.class, ByteString::toByteArray),
+            new Form<>(ByteString.class, bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray())),
             new Form<>(Instant.class, Instant::toString),
-            new Form<>(Path.class, Path::toString));
+            new Form<>(Path.class, Path::toString),
+            new Form<>(Record.class, JsonOutput::components));
 
-    private static final JSON WRITER = JSON.builder(
-                    new JsonFactoryBuilder().highestNonEscapedChar('~').build())
-            .enable(JSON.Feature.WRITE_RECORD_FIELDS_IN_DECLARATION_ORDER)
+    private static final JSON WRITER = JSON.builder(new JsonFactoryBuilder()
+                    .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+                    .build())
             .register(new JacksonJrExtension() {
                 @Override
                 protected void register(ExtensionContext context) {
@@ -74,6 +79,21 @@ public final class JsonOutput {
         Map<String, Object> object = new LinkedHashMap<>();
         for (int i = 0; i < cells.size(); i++) {
             object.put(columns.get(i), cells.get(i));
+        }
+        return object;
+    }
+
+    /** The library would write {@code isFinal} as {@code final} (findings/jackson-jr-renames-record-components.sh). */
+    private static Map<String, Object> components(Record value) {
+        Map<String, Object> object = new LinkedHashMap<>();
+        for (RecordComponent component : value.getClass().getRecordComponents()) {
+            Method accessor = component.getAccessor();
+            accessor.setAccessible(true);
+            try {
+                object.put(component.getName(), accessor.invoke(value));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot read " + component, e);
+            }
         }
         return object;
     }

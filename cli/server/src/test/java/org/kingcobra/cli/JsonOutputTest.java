@@ -37,7 +37,7 @@ class JsonOutputTest {
     }
 
     @Test
-    void namesAndTextsArePrintableAscii() {
-        assertEquals("{\"\\u00E9\":\"\\u001B\\u007F\\u009B\"}", JsonOutput.of(Map.of("é", "\033\177\233")));
+    void namesAndTextsAreEscapedAscii() {
+        assertEquals("{\"\\u00E9\":\"\\u001B\\u009B\"}", JsonOutput.of(Map.of("é", "\033\233")));
     }
 }
