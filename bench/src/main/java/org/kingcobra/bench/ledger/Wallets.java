@@ -1,6 +1,5 @@
 package org.kingcobra.bench.ledger;
 
-import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.kingcobra.bench.measure.Pipeline;
 import org.kingcobra.bft.Client;
@@ -15,7 +14,6 @@ public final class Wallets {
     private static final int PEOPLE = RandomTransfers.PEOPLE;
 
     private final CoinHolders holders;
-    private final SplittableRandom random = new SplittableRandom(SEED);
     private final RandomTransfers source;
 
     public Wallets(Function<Identity, Client> connect, int coins) {

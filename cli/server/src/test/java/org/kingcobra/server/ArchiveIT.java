@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.FreeHosts;
 
 /** Unpacks the server's archive and runs a group with nothing else. */
@@ -128,6 +129,9 @@ class ArchiveIT {
             String scraped = get("http://" + hosts.get(1) + "/metrics");
             assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
             checkConsole();
+            String status = CommandRun.of("status", "--json", "--wait=120", "--config=" + folder.resolve("group.yaml"))
+                    .out();
+            assertTrue(status.startsWith("{\"schema\":\"kingcobra.status\",\"version\":1,\"ready\":1,"), status);
             String log = Files.readString(folder.resolve("replica.log"));
             assertTrue(log.contains("Z DEBUG replica 0 follows leader 0 in regency "), log);
         } finally {
