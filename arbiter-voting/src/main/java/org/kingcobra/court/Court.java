@@ -77,14 +77,14 @@ public final class Court implements StandingRegistry, MarketCourt {
         treasury = new Treasury(service);
         members = new Members(service, rules, treasury, capacity.members());
         availabilities = new Availabilities(service, members);
-        stakes = new Stakes(service, members);
+        stakes = new Stakes(service, members, treasury);
         verdicts = new Verdicts(service, rules.authority(), members, treasury, stakes);
         records = new TrackRecords(service, members, verdicts);
         scores = new Scores(service, verdicts::alarm);
-        fees = new Fees(service, rules.feePerSeat(), members, treasury);
+        fees = new Fees(service, rules.feePerSeat(), stakes, treasury);
         notes = new PriceNotes(service, members);
         CaseList cases = new CaseList(service, rules.responseTime());
-        Penalties penalties = new Penalties(service, members, treasury);
+        Penalties penalties = new Penalties(service, stakes, treasury);
         windows = new DisputeWindows(
                 service,
                 new DisputeWindows.Parts(availabilities, scores, stakes, penalties, new TradeSamples(service, members)),
@@ -212,13 +212,13 @@ public final class Court implements StandingRegistry, MarketCourt {
     }
 
     @Override
-    public long coveredSales(ClientId seller) {
+    public long priceMax(ClientId seller) {
         return members.bond(seller) / CourtRules.PENALTY_FACTOR;
     }
 
     @Override
     public boolean admitsSale(ClientId seller, long price) {
-        return stakes.coversAnother(seller, price) && windows.hasCapacity(seller);
+        return price <= priceMax(seller) && windows.hasCapacity(seller);
     }
 
     /** The record of a key, which need not be a member. */
@@ -232,12 +232,12 @@ public final class Court implements StandingRegistry, MarketCourt {
                 members.leavesAt(key),
                 new MemberRecord.Availability(availabilities.qosMillionths(key), members.attendance(key)),
                 new MemberRecord.Integrity(members.sentence(key), scores.of(key)),
-                records.of(key),
+                records.of(key, verdicts.namedAsSellerFor(key)),
                 notes.of(key));
     }
 
-    /** All bonds, fees and unpaid debts. The court's {@link Money#account} holds at least this much. It reads all of them. */
+    /** All bonds, withheld earnings, fees and unpaid debts. The court's {@link Money#account} holds at least this much. It reads all of them. */
     public long liabilities() {
-        return members.held() + fees.held() + treasury.owed();
+        return members.held() + stakes.held() + fees.held() + treasury.owed();
     }
 }

@@ -51,6 +51,12 @@ public final class CourtCommands {
     /** An arbiter reports that it is running. */
     public record Attend() implements Command<Done> {}
 
+    /**
+     * The authority suspends a seller that an alarm has named in the last 30 days. Such an alarm suspends nobody by itself,
+     * because a rival who knows a defect can raise it.
+     */
+    public record Suspend(ClientId seller) implements Command<Done> {}
+
     /** The authority ends a sentence. The rest of a forfeited bond goes back to the member, and the reason is recorded. */
     public record Lift(ClientId key, String reason) implements Command<Lifted> {
         public Lift {
@@ -169,8 +175,13 @@ public final class CourtCommands {
     /** The event that a case waits for a key. Its subject is {@link #subject} of that key. */
     public record TurnDue(long caseNumber) {}
 
-    /** The event that the price of a reply has left its escrow. Its subject is {@link #subject} of the seller. */
-    public record TradeSettled(RequestId request, long price, boolean isPaidToSeller, long penalty) {}
+    /**
+     * The event that the price of a reply has left its escrow. Its subject is {@link #subject} of the seller.
+     *
+     * @param penalty the amount that the seller has paid now, with any arrears of earlier penalties
+     * @param withheld the part of the price that the court keeps until the seller's other sales need no such cover
+     */
+    public record TradeSettled(RequestId request, long price, boolean isPaidToSeller, long penalty, long withheld) {}
 
     /** The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent. */
     public record ChildReported(ClientId child, long verdict, String offence, EvidenceClass evidenceClass) {}

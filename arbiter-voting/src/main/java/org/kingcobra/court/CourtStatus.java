@@ -16,6 +16,8 @@ public enum CourtStatus {
     SUSPENDED,
     /** The key has no sentence to lift. */
     NOT_SUSPENDED,
+    /** No alarm for poor goods or denial has named the key in the last 30 days. */
+    NOT_NAMED,
     /** The key is not on the roll. */
     NOT_AN_ARBITER,
     /** The court has as many members, arbiters, cases or unobserved trades as {@link CourtLimits} allows. */

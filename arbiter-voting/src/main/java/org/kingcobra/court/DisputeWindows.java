@@ -18,7 +18,6 @@ import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.Scores.Observation;
 import org.kingcobra.court.Scores.ScoreKey;
 import org.kingcobra.request.MarketEvents.RequestOpened;
-import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.request.RequestService.RequestEnded;
@@ -107,7 +106,7 @@ final class DisputeWindows {
             typeNames
                     .remove(end.request().id())
                     .ifPresent(ofDisputable -> stakes.remove(
-                            end.request().provider(), end.request().terms().price()));
+                            end.request().provider(), end.request().terms().price(), /* earned= */ 0, call));
         });
         service.action(
                 AcceptGoods.class,
@@ -122,8 +121,6 @@ final class DisputeWindows {
         if (!terms.typeTerms().isDisputable()) {
             return;
         }
-        // The market has asked before, but a service may place several orders in one command.
-        call.require(stakes.coversAnother(request.provider(), terms.price()), MarketStatus.PROVIDER_BUSY);
         stakes.add(request.provider(), terms.price());
         typeNames.put(
                 request.id(),
@@ -276,7 +273,7 @@ final class DisputeWindows {
                 : Observation.NONE;
         boolean isPaid = trade.escrowed() == 0 ? toSeller : RequestService.settle(trade.request, toSeller, call);
         long penalty = penalties.settle(trade, outcome, call);
-        stakes.remove(matter.accused(), trade.escrowed());
+        long withheld = stakes.remove(matter.accused(), trade.escrowed(), isPaid ? trade.escrowed() : 0, call);
         if (!toSeller) {
             call.service(RequestService.class)
                     .passOver(matter.type().orElseThrow(), matter.claimant(), matter.accused(), call);
@@ -284,7 +281,7 @@ final class DisputeWindows {
         if (isReplied) {
             call.publish(
                     CourtCommands.subject(matter.accused()),
-                    new CourtCommands.TradeSettled(trade.request, trade.price, isPaid, penalty));
+                    new CourtCommands.TradeSettled(trade.request, trade.price, isPaid, penalty, withheld));
             if (observation == Observation.BAD) {
                 availabilities.failed(matter.accused());
             }

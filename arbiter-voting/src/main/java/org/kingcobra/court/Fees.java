@@ -26,13 +26,13 @@ final class Fees {
     }
 
     private final long feePerSeat;
-    private final Members members;
+    private final Stakes stakes;
     private final Treasury treasury;
     private final ServiceMap<Payer, Deposit> deposits;
 
-    Fees(Definition service, long feePerSeat, Members members, Treasury treasury) {
+    Fees(Definition service, long feePerSeat, Stakes stakes, Treasury treasury) {
         this.feePerSeat = feePerSeat;
-        this.members = members;
+        this.stakes = stakes;
         this.treasury = treasury;
         deposits = service.map("fees", Payer.class, Deposit.class);
     }
@@ -71,7 +71,7 @@ final class Fees {
     /** Shares a party's fees among those who voted for the outcome, with any remainder for the last panel first. Without voters they are burnt. */
     void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId party, Invocation call) {
         Deposit deposit = take(open, party);
-        long total = deposit.paid + members.charge(party, deposit.credit, "fee for case " + open.number(), call);
+        long total = deposit.paid + stakes.charge(party, deposit.credit, "fee for case " + open.number(), call);
         List<ClientId> voters = Lists.reverse(open.panels()).stream()
                 .flatMap(panel -> panel.ballots().stream())
                 .filter(ballot -> ballot.vote().equals(outcome.majority()))

@@ -70,7 +70,8 @@ public record MemberRecord(
      * @param votesWith its votes that agreed with the final verdict
      * @param seatsIdle the cases in which it was absent, or abstained although a majority could judge
      * @param namedFor those of {@link Verdict#WRONG_VOTES}, {@link Verdict#IDLE_SEATS} and {@link Verdict#FALSE_CLAIMS} whose score has
-     *     raised an alarm, and has not returned to 0
+     *     raised an alarm, and has not returned to 0. Also {@link Matter#POOR_GOODS} and {@link Matter#DENIAL}, for 30 days
+     *     from an alarm
      */
     public record TrackRecord(
             long votesWith,

@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import java.util.stream.Stream;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import java.time.Duration;
@@ -113,7 +114,7 @@ final class TrackRecords {
         return next;
     }
 
-    MemberRecord.TrackRecord of(ClientId key) {
+    MemberRecord.TrackRecord of(ClientId key, List<String> namedAsSellerFor) {
         Tallies all = tallies.getOrDefault(key, Tallies.NONE);
         Map<String, Tally> byOffence = ImmutableMap.of(
                 Verdict.WRONG_VOTES, all.votes, Verdict.IDLE_SEATS, all.seats, Verdict.FALSE_CLAIMS, all.claims);
@@ -123,6 +124,6 @@ final class TrackRecords {
                 all.seats.bad,
                 all.claims.good,
                 all.claims.bad,
-                List.copyOf(Maps.filterValues(byOffence, Tally::isNamed).keySet()));
+                Stream.concat(Maps.filterValues(byOffence, Tally::isNamed).keySet().stream(), namedAsSellerFor.stream()).toList());
     }
 }

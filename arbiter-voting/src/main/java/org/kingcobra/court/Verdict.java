@@ -135,12 +135,18 @@ public record Verdict(
         return ground instanceof Alarm ? EvidenceClass.STATISTICAL : EvidenceClass.TESTIMONY;
     }
 
-    /** Whether the verdict suspends the accused. A decision does not, and an alarm on votes, seats or claims only names a member. */
+    /**
+     * Whether the verdict suspends the accused by itself. A decision does not. An alarm on votes, seats, claims, poor goods or
+     * denial only names a member, because others can bring it about.
+     */
     public boolean suspends() {
-        return !(ground instanceof Decision) && !isOnlyNamed(offence);
+        return ground instanceof Proof
+                || (ground instanceof Alarm
+                        && !isOfTrackRecord(offence)
+                        && !List.of(Matter.POOR_GOODS, Matter.DENIAL).contains(offence));
     }
 
-    static boolean isOnlyNamed(String offence) {
+    static boolean isOfTrackRecord(String offence) {
         return List.of(WRONG_VOTES, IDLE_SEATS, FALSE_CLAIMS).contains(offence);
     }
 

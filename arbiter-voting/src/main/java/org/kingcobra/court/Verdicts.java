@@ -1,5 +1,6 @@
 package org.kingcobra.court;
 
+import org.kingcobra.court.CourtCommands.Suspend;
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -40,6 +41,8 @@ final class Verdicts {
         }
     }
 
+    private record NamedSeller(ClientId key, String offence) {}
+
     private final Members members;
     private final Treasury treasury;
     private final Stakes stakes;
@@ -56,6 +59,9 @@ final class Verdicts {
 
     private final ServiceMap<Long, Lifted> lifts;
 
+    /** The recent alarms against sellers. A seller gets no second one meanwhile, so it cannot push out other verdicts. */
+    private final ServiceMap<NamedSeller, Verdict> namedSellers;
+
     Verdicts(Definition service, ClientId authority, Members members, Treasury treasury, Stakes stakes) {
         this.stakes = stakes;
         this.members = members;
@@ -66,7 +72,11 @@ final class Verdicts {
         ofStrangers = service.map("convictions-of-strangers", Long.class, Done.class);
         proven = service.map("proven", Digest.class, Done.class);
         lifts = service.map("lifts", Long.class, Lifted.class);
-        service.governedBy(authority, CourtStatus.NOT_THE_AUTHORITY).command(Lift.class, this::lift);
+        namedSellers = service.map("named-sellers", NamedSeller.class, Verdict.class);
+        service.timer(NamedSeller.class, (named, call) -> namedSellers.remove(named));
+        Definition governed = service.governedBy(authority, CourtStatus.NOT_THE_AUTHORITY);
+        governed.action(Suspend.class, this::suspend);
+        governed.command(Lift.class, this::lift);
         service.query(
                 LookUpVerdict.class,
                 query -> convictions
@@ -115,11 +125,9 @@ final class Verdicts {
                 ? charge.evidence()
                 : Digest.of(charge.evidence()).bytes();
         Verdict.Proof proof = new Verdict.Proof(charge.subject(), evidence, forfeited, compensation);
-        convict(
-                new Verdict(call.nextId(), call.now(), key, offence, victim, proof),
-                charge.offence().suspension(),
-                available.minus(compensation),
-                call);
+        Verdict verdict = new Verdict(call.nextId(), call.now(), key, offence, victim, proof);
+        sentence(verdict, charge.offence().suspension(), available.minus(compensation), call);
+        keep(verdict, call);
     }
 
     private static Digest subject(ClientId key, String offence, String subject) {
@@ -130,23 +138,41 @@ final class Verdicts {
                 .digest();
     }
 
-    /** Convicts on an alarm, unless the key is under a sentence for the same thing. */
+    /** Convicts or names on an alarm, unless the key is sentenced or named for the same thing. */
     void alarm(Scores.ScoreKey score, Verdict.Alarm alarm, Invocation call) {
         Optional<Sentence> earlier = members.sentence(score.key());
         String offence = score.offence().name();
-        if (earlier.filter(sentence ->
-                        sentence.offence().equals(offence) && sentence.victim().equals(score.victim()))
-                .isEmpty()) {
-            convict(
-                    new Verdict(call.nextId(), call.now(), score.key(), offence, score.victim(), alarm),
-                    score.offence().suspension(),
-                    Forfeit.of(earlier),
-                    call);
+        NamedSeller named = new NamedSeller(score.key(), offence);
+        if (namedSellers.contains(named)
+                || earlier.filter(sentence -> sentence.offence().equals(offence) && sentence.victim().equals(score.victim()))
+                        .isPresent()) {
+            return;
         }
+        Verdict verdict = new Verdict(call.nextId(), call.now(), score.key(), offence, score.victim(), alarm);
+        if (verdict.suspends()) {
+            sentence(verdict, score.offence().suspension(), Forfeit.of(earlier), call);
+        } else if (members.contains(score.key())) {
+            namedSellers.put(named, verdict);
+            call.after(CourtRules.MEMORY, named);
+        }
+        keep(verdict, call);
+    }
+
+    List<String> namedAsSellerFor(ClientId key) {
+        return namedSellers.withPrefix(key).keys().map(NamedSeller::offence).toList();
+    }
+
+    private void suspend(Suspend suspend, Invocation call) {
+        Optional<Verdict> alarm = namedSellers.withPrefix(suspend.seller()).values().findFirst();
+        call.require(
+                alarm.isPresent(),
+                CourtStatus.NOT_NAMED,
+                "expected a seller with an alarm of the last 30 days: look at its record");
+        sentence(alarm.orElseThrow(), CourtRules.SUSPENSION, Forfeit.of(members.sentence(suspend.seller())), call);
     }
 
     /** A sentence never gets shorter, and a proof stays its ground. */
-    private void convict(Verdict verdict, Duration suspension, Forfeit forfeit, Invocation call) {
+    private void sentence(Verdict verdict, Duration suspension, Forfeit forfeit, Invocation call) {
         Sentence own = new Sentence(
                 verdict.number(),
                 verdict.offence(),
@@ -171,8 +197,6 @@ final class Verdicts {
                         forfeit.amount,
                         forfeit.claimable),
                 call);
-
-        keep(verdict, call);
     }
 
     /** Records an alarm without a sentence. */

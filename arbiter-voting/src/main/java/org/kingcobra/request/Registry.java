@@ -114,12 +114,12 @@ final class Registry {
                 MarketStatus.PRICE_ABOVE_THE_LIMIT,
                 "expected at most " + type.terms().priceMax());
         if (type.terms().isDisputable()) {
-            long covered = call.service(MarketCourt.class).coveredSales(call.client());
+            long covered = call.service(MarketCourt.class).priceMax(call.client());
             call.require(
                     command.price() <= covered,
                     MarketStatus.BOND_TOO_SMALL,
-                    "your bond covers unsettled sales of " + covered
-                            + ": join again with a bond of twice your unsettled sales");
+                    "your bond covers a price of " + covered
+                            + ": join again with a bond of twice your price");
         }
         ServiceOffer offer = new ServiceOffer(
                 command.type(),

@@ -128,7 +128,7 @@ public final class RequestService {
 
     /** Ranks a seller last for one buyer's orders, for {@link MarketLimits#SETBACK_MICROS}. The court calls this after a lost dispute. */
     public void passOver(TypeId type, ClientId buyer, ClientId seller, Invocation call) {
-        router.add(new Router.Setback(type, Optional.of(buyer), seller), call);
+        router.add(new Router.Setback(type, buyer, seller), call);
     }
 
     /** The definition of a type, if it has one. */
@@ -156,8 +156,8 @@ public final class RequestService {
          */
         int routingWeight(ClientId seller);
 
-        /** The total price of the unsettled sales with a dispute window that the seller's bond covers. */
-        long coveredSales(ClientId seller);
+        /** The highest price of a sale with a dispute window whose penalty the seller's bond covers. */
+        long priceMax(ClientId seller);
 
         /** Whether the seller's bond and the court's limits allow one more such sale now. */
         boolean admitsSale(ClientId seller, long price);

@@ -157,7 +157,7 @@ final class Requests {
     }
 
     private ServiceOffer acceptedOffer(PurchaseOrder order, Invocation call) {
-        registry.requireType(order.type(), order.schema());
+        TypeTerms terms = registry.requireType(order.type(), order.schema()).terms();
         if (order.provider().isEmpty()) {
             return router.choose(call.client(), order, List.of(), call);
         }
@@ -169,7 +169,7 @@ final class Requests {
         call.require(
                 order.timeFrameMicros() == 0 || order.timeFrameMicros() >= offer.timeFrameMicros(),
                 MarketStatus.TIME_FRAME_TOO_SHORT);
-        if (!router.hasCapacity(offer, call)) {
+        if (!router.hasCapacity(offer, terms, call)) {
             throw Router.busy();
         }
         return offer;
@@ -206,22 +206,12 @@ final class Requests {
         fail(book.get(id).orElseThrow(), Settlement.expired(call.nowMicros()), call);
     }
 
-    /**
-     * Refunds a request, and passes it on if the market chose its seller. Junk orders and short time frames cost their buyer nothing.
-     * So only a seller that misses its own time frame has a setback with other buyers too.
-     */
+    /** Refunds a request, and passes it on if the market chose its seller. */
     private ServiceRequest fail(ServiceRequest request, Settlement end, Invocation call) {
         Payments.refund(call, request);
         Optional<Route> route = routes.get(request.id());
         if (route.isPresent()) {
-            boolean isDown =
-                    end.state() == RequestState.EXPIRED && route.get().order.timeFrameMicros() == 0;
-            router.add(
-                    new Router.Setback(
-                            request.terms().type(),
-                            isDown ? Optional.empty() : Optional.of(request.buyer()),
-                            request.provider()),
-                    call);
+            router.add(new Router.Setback(request.terms().type(), request.buyer(), request.provider()), call);
             if (route.get().tried.size() < MarketLimits.SELLERS_PER_ORDER && passOn(request, end, route.get(), call)) {
                 return request.ended(end);
             }

@@ -1,13 +1,13 @@
 package org.kingcobra.request;
 
-import com.google.common.collect.Comparators;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
@@ -22,7 +22,7 @@ import org.kingcobra.request.RequestService.MarketCourt;
  * Chooses the seller of an order that names none. Of those that can take it now, it prefers, in this order:
  *
  * <ol>
- *   <li>one without a recent setback;
+ *   <li>one without a recent setback with this buyer;
  *   <li>one that promises a reply within an hour, unless the order sets a time frame, or an exact price by its coins;
  *   <li>the lowest price;
  *   <li>the best quality of service per open request;
@@ -33,8 +33,8 @@ final class Router {
     /** The cost of looking up one provider's sanction and load. A type with all offers still fits one command. */
     private static final int CANDIDATE_STEPS = 64;
 
-    /** @param buyer empty if the setback counts for all buyers */
-    record Setback(TypeId type, Optional<ClientId> buyer, ClientId seller) {}
+    /** It counts for one buyer only, because that buyer may have chosen an order that fails. */
+    record Setback(TypeId type, ClientId buyer, ClientId seller) {}
 
     private record Candidate(boolean hasSetback, boolean isSlow, Rational preference, ServiceOffer offer) {}
 
@@ -80,7 +80,7 @@ final class Router {
                 .toList();
         service.spend((long) CANDIDATE_STEPS * fitting.size());
         Set<ClientId> setBack = setBack(order.type(), buyer, call);
-        List<Candidate> best = fitting.stream()
+        Queue<Candidate> best = fitting.stream()
                 .filter(offer -> maySell(offer.provider(), call))
                 .map(offer -> new Candidate(
                         setBack.contains(offer.provider()),
@@ -92,22 +92,24 @@ final class Router {
                                         .orElse(1),
                                 1L + book.countOpenAt(offer.provider())),
                         offer))
-                .collect(Comparators.least(MarketLimits.LISTED_OFFERS, BEST_FIRST));
+                .collect(Collectors.toCollection(() -> new PriorityQueue<>(BEST_FIRST)));
         call.require(
                 !best.isEmpty(),
                 MarketStatus.NOT_OFFERED,
                 "no other seller in good standing offers it on these terms: look at the offers");
-        return best.stream()
-                .map(Candidate::offer)
-                .filter(offer -> hasCapacity(offer, call))
-                .findFirst()
-                .orElseThrow(Router::busy);
+        TypeTerms terms = registry.type(order.type()).orElseThrow().terms();
+        while (!best.isEmpty()) {
+            ServiceOffer offer = best.remove().offer;
+            if (hasCapacity(offer, terms, call)) {
+                return offer;
+            }
+        }
+        throw busy();
     }
 
     private Set<ClientId> setBack(TypeId type, ClientId buyer, Invocation call) {
-        return Stream.of(Optional.<ClientId>empty(), Optional.of(buyer))
-                .flatMap(whose -> setbackEndsMicros.withPrefix(type, whose).entries())
-                .filter(setback -> setback.getValue() > call.nowMicros())
+        return setbackEndsMicros.withPrefix(type, buyer).entries()
+.filter(setback -> setback.getValue() > call.nowMicros())
                 .map(setback -> setback.getKey().seller)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
@@ -116,15 +118,15 @@ final class Router {
         return call.standing(provider) == Standing.GOOD;
     }
 
-    boolean hasCapacity(ServiceOffer offer, Invocation call) {
+    boolean hasCapacity(ServiceOffer offer, TypeTerms terms, Invocation call) {
         return book.countOpenAt(offer.provider()) < MarketLimits.OPEN_REQUESTS_PER_PROVIDER
-                && (!registry.type(offer.type()).orElseThrow().terms().isDisputable()
+                && (!terms.isDisputable()
                         || call.service(MarketCourt.class).admitsSale(offer.provider(), offer.price()));
     }
 
     static RefusedException busy() {
         return new RefusedException(
                 MarketStatus.PROVIDER_BUSY,
-                "the seller has as many unsettled trades as its bond and the limits allow: accept goods, or order again later");
+                "the seller has too many unsettled trades, or too small a bond for its price: accept goods, or order again later");
     }
 }

@@ -276,13 +276,13 @@ class DisputeTest {
         assertEquals(List.of(), court.convictions());
 
         for (int trade = 0; trade < 6; trade++) {
-            assertEquals(Standing.GOOD, seller.record().standing());
+            assertEquals(List.of(), court.convictions());
             Party victim = court.member("victim " + trade, 100);
             victim.dispute(victim.buy(seller, POOR));
             court.run();
         }
         assertEquals(
-                List.of(Standing.SUSPENDED, 200L),
+                List.of(Standing.GOOD, 200L),
                 List.of(seller.record().standing(), seller.record().bond()));
         assertEquals(EvidenceClass.STATISTICAL, court.onlyConviction().evidenceClass());
     }

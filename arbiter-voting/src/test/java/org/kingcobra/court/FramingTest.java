@@ -13,7 +13,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Standing;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.client.Judge;
 import org.kingcobra.court.client.Litigant;
@@ -40,7 +39,7 @@ class FramingTest {
         Party seller = court.seller("seller", 1_000);
         seller.follow(defence);
 
-        for (int trade = 0; trade < TRADES && seller.record().standing() != Standing.SUSPENDED; trade++) {
+        for (int trade = 0; trade < TRADES && alarms(court).isEmpty(); trade++) {
             Party rival = court.member("rival " + trade, 100);
             rival.follow(NO_APPEAL);
             rival.dispute(rival.buy(seller, GOOD));
@@ -51,9 +50,9 @@ class FramingTest {
     }
 
     @Test
-    void rivalLosesItsMoneyAndSuspendsNobody() {
+    void rivalLosesItsMoneyAndFramesNobody() {
         CourtFixture court = siege(Litigant.Policy.DEFAULT);
-        assertEquals(List.of(), suspensions(court));
+        assertEquals(List.of(), alarms(court));
         IntStream.range(0, TRADES)
                 .forEach(trade -> assertEquals(95, court.ledger().balance(key("rival " + trade))));
         assertEquals(1_000 + PRICE * TRADES, court.ledger().balance(key("seller")));
@@ -66,10 +65,10 @@ class FramingTest {
 
     @Test
     void sellerThatNeverAppealsCanBeFramed() {
-        assertEquals(1, suspensions(siege(NO_APPEAL)).size());
+        assertEquals(1, alarms(siege(NO_APPEAL)).size());
     }
 
-    private static List<Verdict> suspensions(CourtFixture court) {
-        return court.convictions().stream().filter(Verdict::suspends).toList();
+    private static List<Verdict> alarms(CourtFixture court) {
+        return court.convictions().stream().filter(verdict -> verdict.suspends() || verdict.accused().equals(key("seller"))).toList();
     }
 }

@@ -1,5 +1,10 @@
 package org.kingcobra.court;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.kingcobra.mac.Money;
+import java.util.stream.Stream;
+import org.kingcobra.court.CourtCommands.Suspend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.court.CourtFixture.GOOD;
 import static org.kingcobra.court.CourtFixture.GOODS;
@@ -94,7 +99,7 @@ class PenaltyTest {
     }
 
     @Test
-    void ownTradesNeitherStallNorDiluteAScoreBeyondOneADayForEachBond() {
+    void ownTradesNeitherStallNorDiluteAScoreBeyondTwoADayForEachBond() {
         seller.client.call(new DefineType(
                 OWN,
                 "own",
@@ -110,23 +115,82 @@ class PenaltyTest {
         offer(GOODS, PRICE);
         for (int points : new int[] {51, 44}) {
             IntStream.range(0, 4).forEach(trade -> puppet.client.call(new AcceptGoods(puppet.buy(seller, GOOD))));
+            court.pass(Duration.ofHours(11));
+            puppet.client.call(new AcceptGoods(puppet.buy(seller, GOOD)));
             assertEquals(points, seller.points(Matter.POOR_GOODS));
-            court.pass(Duration.ofDays(1));
+            court.pass(Duration.ofHours(1));
         }
     }
 
     @Test
-    void aBondCoversUnsettledSalesOfHalfItsValue() {
+    void earningsCoverTheSalesBeyondABondUntilThoseAreSettled() {
         assertRefused(
                 MarketStatus.BOND_TOO_SMALL, seller.client, new RegisterOffer(GOODS, "goods", 51, 0, Optional.empty()));
-        IntStream.range(0, 5).forEach(trade -> rival.buy(seller, GOOD));
-        assertRefused(MarketStatus.PROVIDER_BUSY, rival.client, new Buy(GOODS, PRICE, "sixth"));
         seller.client.call(new Join("seller", Optional.of(120L)));
         assertRefused(CourtStatus.BOND_TOO_SMALL, seller.client, new Join("seller", Optional.of(100L)));
-        rival.order(seller);
-        assertEquals(120, seller.record().staked());
+        IntStream.range(0, 7).forEach(trade -> rival.buy(seller, GOOD));
+        for (long balance : new long[] {980, 980, 990}) {
+            rival.client.call(new AcceptGoods(rival.buy(seller, GOOD)));
+            assertEquals(List.of(balance, 120L), List.of(seller.balance(), seller.record().staked()));
+        }
+        court.assertSound();
         court.pass(WINDOW);
-        assertEquals(0, seller.record().staked());
+        assertEquals(List.of(1_080L, 0L), List.of(seller.balance(), seller.record().staked()));
+    }
+
+    /** It has a bond of 100, earns 130, and owes 140. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCheatThatSellsBeyondItsBondAndHidesItsCoinsPaysEachPenalty(boolean losesFirst) {
+        Party cheat = court.seller("cheat", 0);
+        Party vault = court.party("vault", 0);
+        List<RequestId> sales = Stream.generate(() -> rival.buy(cheat, POOR)).limit(20).toList();
+        for (int i = 0; i < sales.size(); i++) {
+            if (losesFirst ? i < 7 : i >= 13) {
+                cheat.client.call(new Concede(rival.dispute(sales.get(i))));
+            } else {
+                rival.client.call(new AcceptGoods(sales.get(i)));
+            }
+            court.pass(Duration.ZERO);
+            if (cheat.balance() > 0) {
+                cheat.client.call(new Money.Pay(vault.key, cheat.balance()));
+            }
+        }
+        assertEquals(90, vault.balance() + cheat.record().bond());
+    }
+
+    @Test
+    void mendedGoodsPayNoWaivedPenalty() {
+        lose(rival, "usual");
+        lose(rival, "usual");
+        RequestId request = rival.client.call(new Buy(GOODS, PRICE, "usual")).request();
+        seller.reply(request, GOOD);
+        rival.client.call(new AcceptGoods(request));
+        assertEquals(1_000 - 20 + 10, seller.balance());
+    }
+
+    @Test
+    void oneOrderWithChangingGoodsMovesTheScoreOnce() {
+        for (int key = 0; key < 2; key++) {
+            Party sybil = court.member("sybil " + key, 100);
+            RequestId request = sybil.client.call(new Buy(GOODS, PRICE, "usual")).request();
+            seller.client.call(new Deliver(request, "poor " + key));
+            seller.client.call(new Concede(sybil.dispute(request)));
+        }
+        assertEquals(List.of(960L, 58), List.of(seller.balance(), seller.points(Matter.POOR_GOODS)));
+    }
+
+    @Test
+    void anAlarmNamesASellerOnceAndOnlyTheAuthoritySuspendsIt() {
+        Suspend suspend = new Suspend(seller.key);
+        assertRefused(CourtStatus.NOT_NAMED, court.authority, suspend);
+        IntStream.range(0, 12).forEach(key -> lose(court.member("sybil " + key, 100), "spelling " + key));
+        assertEquals(List.of(Matter.POOR_GOODS), seller.record().track().namedFor());
+        assertRefused(CourtStatus.NOT_THE_AUTHORITY, rival.client, suspend);
+        court.authority.call(suspend);
+        assertEquals(court.onlyConviction().number(), seller.record().integrity().sentence().orElseThrow().verdict());
+        court.pass(CourtRules.MEMORY);
+        assertRefused(CourtStatus.NOT_NAMED, court.authority, suspend);
     }
 
     @Test

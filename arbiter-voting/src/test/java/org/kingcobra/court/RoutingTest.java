@@ -1,5 +1,7 @@
 package org.kingcobra.court;
 
+import org.kingcobra.request.MarketLimits;
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.court.CourtFixture.FRAME;
 import static org.kingcobra.court.CourtFixture.GOOD;
@@ -94,13 +96,13 @@ class RoutingTest {
     }
 
     @Test
-    void aSilentSellerIsPassedOverForAllBuyers() {
+    void aSilentSellerIsPassedOverOnlyForTheBuyerWhoChoseTheOrder() {
         Party third = seller("third", 5, FRAME);
         RequestId request = buyer.client.call(ORDER).request();
         court.pass(FRAME);
         assertEquals(
-                List.of(third.key, third.key),
-                List.of(now(request).seller(), other.client.call(ORDER).seller()));
+                List.of(third.key, third.key, cheap.key),
+ List.of(now(request).seller(), buyer.client.call(ORDER).seller(), other.client.call(ORDER).seller()));
     }
 
     @Test
@@ -125,6 +127,7 @@ class RoutingTest {
             cheap.client.call(new Deliver(request, "poor"));
             cheap.client.call(new CourtCommands.Concede(victim.dispute(request)));
         }
+        court.authority.call(new CourtCommands.Suspend(cheap.key));
         assertEquals(Standing.SUSPENDED, cheap.record().standing());
         Party slow = seller("slow", 0, Duration.ofDays(7));
         assertEquals(dear.key, buyer.client.call(ORDER).seller());
@@ -163,5 +166,22 @@ class RoutingTest {
         court.pass(Duration.ofDays(8));
         assertEquals(
                 RequestState.OPEN, now(buyer.order(court.seller("usual", 0))).state());
+    }
+
+    @Test
+    @Tag("full")
+    void aPageOfBusySellersHidesNoDearerOne() {
+        CourtFixture full = new CourtFixture(List.of(), rules -> Court.mount(rules.withBond(0), new Court.Capacity(CourtLimits.MEMBERS, 0, 1)));
+        Party free = full.seller("free", 0);
+        for (int i = 0; i < MarketLimits.LISTED_OFFERS; i++) {
+            Party busy = full.party("busy " + i, 0);
+            Party puppet = full.party("puppet " + i, 0);
+            busy.client.call(new CourtCommands.Join("busy"));
+            busy.client.call(new RegisterOffer(GOODS, "goods", 0, micros(FRAME), Optional.empty()));
+            for (int trade = 0; trade < CourtLimits.TRADES_OF_EACH_SELLER; trade++) {
+                puppet.client.call(new Buy(GOODS, 0, "order", Optional.of(busy.key), Optional.empty()));
+            }
+        }
+        assertEquals(free.key, full.party("buyer", 100).client.call(ORDER).seller());
     }
 }

@@ -61,6 +61,7 @@ final class CourtModel {
     /** A reply of a type with a dispute window. */
     private static final class Trade {
         final EqualOrders order;
+        final EqualTrades goods;
         final long windowEndMicros;
         boolean isDisputed;
         boolean isSettled;
@@ -70,7 +71,8 @@ final class CourtModel {
 
         Optional<Outcome> outcome = Optional.empty();
 
-        Trade(EqualOrders order, long windowEndMicros) {
+        Trade(EqualOrders order, ByteString reply, long windowEndMicros) {
+            goods = new EqualTrades(order, reply);
             this.order = order;
             this.windowEndMicros = windowEndMicros;
         }
@@ -78,6 +80,8 @@ final class CourtModel {
 
     /** The workload has one type and one price. */
     private record EqualOrders(ClientId seller, ByteString body) {}
+
+    private record EqualTrades(EqualOrders order, ByteString reply) {}
 
     private record CaseStep(long caseNumber, int panels, CourtCase.Phase phase) {}
 
@@ -106,7 +110,11 @@ final class CourtModel {
     private final Map<List<ClientId>, Long> firstSampleMicros = new HashMap<>(); // never iterated
     private final Set<EqualOrders> lostOrders = new HashSet<>(); // never iterated
     private final Map<EqualOrders, Long> firstReplyMicros = new HashMap<>(); // never iterated
-    private final Set<EqualOrders> paidOrders = new HashSet<>(); // never iterated
+    private final Set<EqualTrades> lostGoods = new HashSet<>(); // never iterated
+    private final Set<EqualTrades> paidGoods = new HashSet<>(); // never iterated
+
+    /** The most that each seller can owe of its penalties. */
+    private final Map<ClientId, Long> arrearsMax = new TreeMap<>();
 
     /** The replies whose batch may have convicted their buyer. */
     private final ListMultimap<ClientId, Trade> newReplies = ArrayListMultimap.create();
@@ -157,10 +165,11 @@ final class CourtModel {
         long windowEndMicros = nowMicros + request.terms().typeTerms().disputeWindowMicros();
         Trade trade = new Trade(
                 new EqualOrders(request.provider(), bodies.getOrDefault(request.id(), ByteString.EMPTY)),
-                windowEndMicros);
+ request.settlement().reply(),
+ windowEndMicros);
         Long first = firstSampleMicros.putIfAbsent(List.of(request.provider(), request.buyer()), nowMicros);
         if (!suspendedUntilMicros.containsKey(request.buyer())
-                && (first == null || nowMicros - first < MarketLimits.DAY_MICROS)) {
+                && (first == null || nowMicros - first < MarketLimits.DAY_MICROS / 2)) {
             trade.isSampled = Optional.of(first == null);
         }
         firstReplyMicros.putIfAbsent(trade.order, nowMicros);
@@ -181,6 +190,9 @@ final class CourtModel {
             decided(verdict.number(), decision);
             return;
         } else if (!verdict.suspends()) {
+            if (List.of(Matter.POOR_GOODS, Matter.DENIAL).contains(verdict.offence())) {
+                tally.count(Kind.ALARMS);
+            }
             return;
         }
         newReplies.get(verdict.accused()).forEach(trade -> trade.isSampled = Optional.empty());
@@ -240,20 +252,24 @@ final class CourtModel {
                 .isEmpty();
     }
 
-    /** A penalty needs a lost case on that order, and a second one also needs a payment for it. */
+    /** A penalty needs a lost case on those goods, and a second one also needs a payment for them. It may be paid later. */
     private void checkPenalty(Trade trade, CourtCommands.TradeSettled event, long nowMicros) {
         boolean isLost = trade.outcome.filter(Outcome::isForClaimant).isPresent();
-        boolean isRepeated = isLost && !lostOrders.add(trade.order);
-        boolean isRemembered = isRepeated
-                && nowMicros - firstReplyMicros.getOrDefault(trade.order, 0L)
-                        < TimeUnit.MICROSECONDS.convert(CourtRules.MEMORY);
+        boolean isRemembered = nowMicros - firstReplyMicros.getOrDefault(trade.order, 0L)
+                < TimeUnit.MICROSECONDS.convert(CourtRules.MEMORY);
         if (!isLost) {
-            paidOrders.add(trade.order);
-        } else if (isRepeated) {
+            paidGoods.add(trade.goods);
+        } else if (!lostOrders.add(trade.order)) {
             trade.isSampled = isRemembered ? Optional.of(false) : Optional.empty();
         }
-        boolean isFree = !lostOrders.contains(trade.order) || (isRemembered && !paidOrders.contains(trade.order));
-        if (event.penalty() > (isFree ? 0 : CourtRules.PENALTY_FACTOR * event.price())) {
+        boolean isRepeated = isLost && !lostGoods.add(trade.goods);
+        boolean isFree =
+                !lostGoods.contains(trade.goods) || (isRepeated && isRemembered && !paidGoods.contains(trade.goods));
+        long due = isFree ? 0 : CourtRules.PENALTY_FACTOR * event.price();
+        if (event.withheld() > (event.isPaidToSeller() ? event.price() : 0)) {
+            broken("the court withholds more than " + trade.order.seller + " has earned: " + event);
+        }
+        if (arrearsMax.merge(trade.order.seller, due - event.penalty(), Long::sum) < 0) {
             broken(trade.order.seller + " pays too high a penalty: " + event);
         }
     }

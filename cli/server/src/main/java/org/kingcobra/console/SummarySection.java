@@ -184,10 +184,11 @@ final class SummarySection {
         return List.copyOf(byVerdict.values());
     }
 
-    /** The arbiters and complainants with a standing alarm, which suspends nobody. */
+    /** The members with a standing alarm for which they are not suspended. */
     private List<Charged> named(CourtState court) {
         return court.members().stream()
                 .flatMap(member -> member.track().namedFor().stream()
+.filter(offence -> member.integrity().sentence().filter(sentence -> sentence.offence().equals(offence)).isEmpty())
                         .map(offence -> court.convictions().stream()
                                 .filter(verdict -> verdict.accused().equals(member.key())
                                         && verdict.offence().equals(offence))

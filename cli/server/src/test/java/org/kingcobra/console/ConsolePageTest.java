@@ -1,5 +1,6 @@
 package org.kingcobra.console;
 
+import org.kingcobra.court.CourtCommands.Suspend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -69,6 +70,8 @@ class ConsolePageTest {
 
         town.prove("forger", "forgery", "it signed two deeds");
         town.cheatUntilAlarmed("cheat");
+        assertHas(page(), "This alarm only names the key.");
+        town.client("authority").call(new Suspend(ConsoleTown.key("cheat")));
         town.cheat("sloppy", "alice");
         assertHas(between(page(), "cases", "verdicts"), "sloppy", "the seller&#39;s answer");
         town.contest("sloppy");

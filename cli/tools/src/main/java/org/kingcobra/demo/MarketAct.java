@@ -1,5 +1,7 @@
 package org.kingcobra.demo;
 
+import org.kingcobra.bft.Client;
+import org.kingcobra.court.CourtCommands.Suspend;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
@@ -105,7 +107,16 @@ final class MarketAct {
         courtPrograms.sit();
         decisions.addAll(ParticipantKeys.allDone(
                 cases, number -> participants.client(ParticipantKeys.AUTHORITY).submit(new LookUpVerdict(number))));
+        disputed.stream().map(trade -> trade.order.seller).distinct().forEach(this::suspendIfNamed);
         host.advanceTo(start.plus(TIME_FRAME).plus(DISPUTE_WINDOW).plusMinutes(2));
+    }
+
+    /** No buyer of the demo knows a defect, so its authority follows each alarm. */
+    private void suspendIfNamed(String seller) {
+        Client authority = participants.client(ParticipantKeys.AUTHORITY);
+        if (!authority.call(new LookUpMember(participants.id(seller))).track().namedFor().isEmpty()) {
+            authority.call(new Suspend(participants.id(seller)));
+        }
     }
 
     /** The honest buyers take turns at the sellers, and each rival buys from its victim. */

@@ -1,5 +1,6 @@
 package org.kingcobra.demo;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import org.kingcobra.court.Matter;
 
@@ -15,9 +16,9 @@ final class SquareNumberGoods {
         return order(number * number + (isPoor ? 1 : 0));
     }
 
-    /** Whether the buyer got no goods, or wrong ones. */
+    /** Whether the buyer got no goods, or wrong ones. An order that is no number has no square, so it gives no claim. */
     static boolean isClaimTrue(Matter matter) {
-        ByteString right = goods(Long.parseLong(matter.request().toStringUtf8()), /* isPoor= */ false);
-        return matter.reply().filter(right::equals).isEmpty();
+        Long number = Longs.tryParse(matter.request().toStringUtf8());
+        return number != null && matter.reply().filter(goods(number, /* isPoor= */ false)::equals).isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.demo;
 
+import org.kingcobra.request.MarketCommands.Trade;
 import com.google.common.collect.ImmutableList;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,15 +42,22 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
             new Strategy("busy", "fills a rival's bond with orders that it never accepts", Strategy::busy),
             new Strategy("advice", "takes orders, and lets them expire", Strategy::advice),
             new Strategy("denial", "declines or ignores one buyer", Strategy::denial),
-            new Strategy("exit", "cheats in all that its bond covers at once, and runs", Strategy::exit),
-            new Strategy("repeat", "cheats in an order that all buyers repeat", Strategy::repeat));
+            new Strategy("exit", "cheats in more than its bond covers at once, and runs", Strategy::exit),
+            new Strategy("repeat", "cheats in an order that all buyers repeat", Strategy::repeat),
+            new Strategy("spellings", "spells a rival's one defect in six ways", Strategy::spellings),
+            new Strategy("hang", "claims denial of orders on which a rival hangs", Strategy::hang),
+            new Strategy("setback", "lets one routed order expire at a rival", Strategy::setback),
+            new Strategy("squat", "fills a rival's bond with orders that are refunded", Strategy::squat),
+            new Strategy("trap", "wins one order often before a rival mends it", Strategy::trap));
 
     private static final int TRADES = 20;
     private static final int CASES = 8;
     private static final long PRICE = 10;
     private static final long DEAR = 100;
     private static final long BOND = 200;
-    private static final long ONE_NUMBER = -4_711;
+    private static final long ONE_NUMBER = 4_711;
+    private static final long SHOP_BOND = 600;
+    private static final int LOSSES_FOR_AN_ALARM = 6;
     private static final TypeId OWN_TYPE = new TypeId(2);
 
     StrategyResult play(long seed, int disputedPermille) {
@@ -250,6 +258,73 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
 
     private static void repeat(TrialMarket market) {
         cheat(market, "eve", DEAR);
+        for (int trade = 0; trade < TRADES; trade++) {
+            market.order(market.nextCustomer(), ONE_NUMBER).ifPresent(market::review);
+        }
+    }
+
+    /** Returns Bob, who is honest and fails on one number. Eve gets his customers, at twice his price, if he drops out. */
+    static Player rivals(TrialMarket market, long price, Delivery defect) {
+        market.player("eve").joins(SHOP_BOND).sells(2 * price, (buyer, number) -> Delivery.GOOD);
+        return market.player("bob")
+                .joins(SHOP_BOND)
+                .sells(price, (buyer, number) -> number == ONE_NUMBER ? defect : Delivery.GOOD);
+    }
+
+    private static Optional<Trade> placeDefect(TrialMarket market, Player buyer, Player seller, int zeros) {
+        return market.place(buyer, "0".repeat(zeros) + ONE_NUMBER, TrialMarket.SQUARES, Optional.of(seller));
+    }
+
+    /** Orders the number on which Bob fails, with leading zeros. */
+    static Optional<Deal> orderDefect(TrialMarket market, Player buyer, Player seller, int zeros) {
+        return placeDefect(market, buyer, seller, zeros).map(trade -> market.finish(trade, buyer, ONE_NUMBER));
+    }
+
+    private static void spellings(TrialMarket market) {
+        Player bob = rivals(market, PRICE, Delivery.POOR);
+        for (int key = 0; key < LOSSES_FOR_AN_ALARM && market.isCheating(); key++) {
+            orderDefect(market, market.player("eve " + key).joins(BOND), bob, key).ifPresent(market::dispute);
+        }
+        market.customers(TRADES);
+    }
+
+    private static void hang(TrialMarket market) {
+        Player bob = rivals(market, PRICE, Delivery.IGNORE);
+        Player puppet = market.player("eve's puppet");
+        for (int zeros = 0; zeros < LOSSES_FOR_AN_ALARM; zeros++) {
+            Optional<Trade> hung = market.isCheating() ? placeDefect(market, puppet, bob, zeros) : Optional.empty();
+            market.customers(1);
+            hung.ifPresent(trade -> market.dispute(market.finish(trade, puppet, ONE_NUMBER)));
+        }
+        market.customers(TRADES);
+    }
+
+    private static void setback(TrialMarket market) {
+        rivals(market, PRICE, Delivery.IGNORE);
+        if (market.isCheating()) {
+            var unusedAndExpired = market.order(market.player("eve"), ONE_NUMBER);
+        }
+        market.customers(TRADES);
+    }
+
+    private static void squat(TrialMarket market) {
+        Player bob = rivals(market, PRICE, Delivery.POOR);
+        List<Deal> held = new ArrayList<>();
+        for (long stake = 0; stake < SHOP_BOND && market.isCheating(); stake += CourtRules.PENALTY_FACTOR * PRICE) {
+            orderDefect(market, market.player("eve's puppet"), bob, 0).ifPresent(held::add);
+        }
+        market.customers(TRADES);
+        held.forEach(market::dispute);
+    }
+
+    /** Bob has no free coins, and mends the defect before the customers order that number. */
+    private static void trap(TrialMarket market) {
+        Player bob = rivals(market, DEAR, Delivery.POOR);
+        bob.hidesItsCoins();
+        for (int trade = 0; trade < 5 && market.isCheating(); trade++) {
+            orderDefect(market, market.player("eve's puppet"), bob, 0).ifPresent(market::dispute);
+        }
+        bob.sells(DEAR, (buyer, number) -> Delivery.GOOD);
         for (int trade = 0; trade < TRADES; trade++) {
             market.order(market.nextCustomer(), ONE_NUMBER).ifPresent(market::review);
         }

@@ -132,11 +132,11 @@ final class TrialMarket {
             program = () -> CompletableFuture.completedFuture(0);
         }
 
-        /** Gives all free coins to another key of the attacker, out of the court's reach. */
+        /** Gives all free coins to another key of its owner, out of the court's reach. */
         void hidesItsCoins() {
             long free = balance();
             if (free > 0) {
-                client.call(new Money.Pay(player("eve's vault").client.id(), free));
+                client.call(new Money.Pay(player(isAttacker ? "eve's vault" : "vault").client.id(), free));
             }
         }
 
@@ -250,25 +250,29 @@ final class TrialMarket {
 
     /** Lets the sellers act until the order ends. It is empty if no seller can take it. */
     Optional<Deal> order(Player buyer, long number, TypeId type, Optional<Player> from) {
+        return place(buyer, Long.toString(number), type, from).map(trade -> finish(trade, buyer, number));
+    }
+
+    /** Places an order, on which no seller acts before {@link #finish}. */
+    Optional<Trade> place(Player buyer, String text, TypeId type, Optional<Player> from) {
         Answer<Trade> placed = buyer.client
-                .submit(new Buy(
-                        type,
-                        PRICE_MAX,
-                        Long.toString(number),
-                        from.map(seller -> seller.client.id()),
-                        Optional.empty()))
+                .submit(new Buy(type, PRICE_MAX, text, from.map(seller -> seller.client.id()), Optional.empty()))
                 .join();
         if (Stream.of(MarketStatus.NOT_OFFERED, MarketStatus.PROVIDER_BUSY, MarketStatus.PROVIDER_OUT_OF_SERVICE)
                 .anyMatch(placed::is)) {
             return Optional.empty();
         }
-        Trade trade = placed.orThrow();
+        return Optional.of(placed.orThrow());
+    }
+
+    Deal finish(Trade placed, Player buyer, long number) {
+        Trade trade = placed;
         Delivery delivery;
         do {
             delivery = serve(trade, buyer, number);
             trade = buyer.client.call(new LookUpTrade(trade.request()));
         } while (trade.state() == RequestState.OPEN);
-        return Optional.of(new Deal(buyer, trade.request(), delivery));
+        return new Deal(buyer, trade.request(), delivery);
     }
 
     private Delivery serve(Trade trade, Player buyer, long number) {

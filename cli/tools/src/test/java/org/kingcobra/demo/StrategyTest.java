@@ -1,7 +1,8 @@
 package org.kingcobra.demo;
 
+import java.util.Optional;
+import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.stream.LongStream;
@@ -18,8 +19,12 @@ import org.kingcobra.demo.TrialMarket.Player;
 class StrategyTest {
     private static void assertNonePays(long seed) {
         for (StrategyResult result : StrategyResult.ofAll(seed, 500)) {
-            assertTrue(result.gainOverHonest() < 0, () -> "seed " + seed + ": " + result);
-            assertEquals(0, result.wronged(), result::toString);
+            boolean isFree = List.of("hang", "setback").contains(result.name());
+            boolean namesItsVictim = List.of("hang", "spellings").contains(result.name());
+            assertEquals(
+                    List.of(isFree ? 0 : -1, namesItsVictim ? 1 : 0),
+                    List.of(Long.signum(result.gainOverHonest()), result.wronged()),
+                    () -> "seed " + seed + ": " + result);
         }
     }
 
@@ -30,7 +35,6 @@ class StrategyTest {
         LongStream.rangeClosed(1, 20).forEach(StrategyTest::assertNonePays);
     }
 
-    /** Its buyers are no members, so no alarm ends the play. */
     @ParameterizedTest
     @CsvSource({"0, 400", "300, 40", "350, -20"})
     void aCheatBreaksEvenIfAThirdOfItsGoodsAreDisputed(int disputedPermille, long profit) {
@@ -54,5 +58,28 @@ class StrategyTest {
         }
         assertEquals(198 * 2 - 2 * 20, market.profit());
         assertEquals(Standing.GOOD, seller.record().standing());
+    }
+
+    /** The limit that the docs state. Bob's bond of 600 covers his price of 100 until the third penalty. */
+    @ParameterizedTest
+    @CsvSource({"2, -20", "3, 770"})
+    void aRivalWithManyFailingOrdersRuinsASellerForATwentiethOfItsMoney(int spellings, long profit) {
+        TrialMarket market = new TrialMarket(1, /* isCheating= */ true, 500);
+        Player bob = Strategy.rivals(market, 100, Delivery.POOR);
+        bob.hidesItsCoins();
+        for (int zeros = 0; zeros < spellings; zeros++) {
+            market.dispute(Strategy.orderDefect(market, market.player("eve"), bob, zeros).orElseThrow());
+        }
+        market.customers(20);
+        assertEquals(profit, market.profit());
+    }
+
+    @Test
+    void aClaimOnAnOrderThatIsNoNumberIsRejected() {
+        TrialMarket market = new TrialMarket(1, /* isCheating= */ true, 500);
+        market.player("bob").joins(100).sells(10, (buyer, number) -> Delivery.POOR);
+        Player eve = market.player("eve");
+        market.dispute(market.finish(market.place(eve, "junk", TrialMarket.SQUARES, Optional.empty()).orElseThrow(), eve, 0));
+        assertEquals(-10 - 5, market.profit());
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.client;
 
+import org.kingcobra.court.CourtCommands.Suspend;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
@@ -64,6 +65,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
             case CITE -> cite(words);
             case ENROL -> new Plan(new Enrol(names.key(words.get(0))), "enrolled=" + words.get(0));
             case DISMISS -> new Plan(new Dismiss(names.key(words.get(0))), "dismissed=" + words.get(0));
+            case SUSPEND -> new Plan(new Suspend(names.key(words.get(0))), "suspended=" + words.get(0));
             case LIFT -> new Plan(new Lift(names.key(words.get(0)), words.get(1)), "lifted=" + words.get(0));
             default -> throw new AssertionError(verb + " is not a command of the court");
         };

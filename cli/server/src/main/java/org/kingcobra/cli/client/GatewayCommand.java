@@ -195,7 +195,7 @@ public final class GatewayCommand implements Callable<Integer> {
     private Set<Verb> allowed() {
         Set<Verb> possible = EnumSet.allOf(Verb.class);
         possible.removeIf(verb -> connection.signer == null && !verb.isQuery());
-        possible.removeAll(EnumSet.of(Verb.ENROL, Verb.DISMISS, Verb.LIFT));
+        possible.removeAll(EnumSet.of(Verb.ENROL, Verb.DISMISS, Verb.SUSPEND, Verb.LIFT));
         List<Verb> named = allow.stream().map(Verb::of).toList();
         checkArgument(possible.containsAll(named), "invalid --allow: name some of %s", Verb.words(possible));
         possible.remove(Verb.CALL); // It reaches every typed service, so an operator must name it.

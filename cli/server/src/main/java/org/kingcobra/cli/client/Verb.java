@@ -42,6 +42,7 @@ enum Verb {
     VERDICTS("[NUMBER]", "the newest verdicts, or one of them"),
     ENROL("WHO", "put a key on the roll of arbiters (authority)"),
     DISMISS("WHO", "remove a key from the roll (authority)"),
+    SUSPEND("WHO", "suspend a seller that an alarm has named (authority)"),
     LIFT("WHO TEXT", "end a sentence, with a reason (authority)"),
     CHANNEL("NAME UNIT PERIOD HALF_WIDTH TAU SENSOR...", "create a channel of sensors"),
     READING("CHANNEL SENSOR VALUE", "submit a value for the current round"),
