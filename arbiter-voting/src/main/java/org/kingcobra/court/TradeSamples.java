@@ -11,12 +11,11 @@ import org.kingcobra.request.ServiceRequest;
 
 /**
  * Chooses the trades that the test for poor goods observes. Keys and free trades cost nothing, so it takes only paid trades of
- * members, one of each buyer and seller at a time. The next comes 12 hours later, or 30 days after a bad one.
+ * members, one of each buyer and seller at a time. The next comes a day later, or 30 days after a bad one.
  * The choice never depends on the goods, so the test keeps its bound.
  */
 final class TradeSamples {
-    /** It begins at the settlement, so a whole day would skip every second trade of a daily buyer. */
-    private static final Duration PAUSE = Duration.ofHours(12);
+    private static final Duration PAUSE = Duration.ofDays(1);
 
     private record SampledPair(ClientId seller, ClientId buyer) {}
 

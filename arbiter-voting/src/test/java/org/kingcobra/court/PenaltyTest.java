@@ -99,7 +99,7 @@ class PenaltyTest {
     }
 
     @Test
-    void ownTradesNeitherStallNorDiluteAScoreBeyondTwoADayForEachBond() {
+    void ownTradesNeitherStallNorDiluteAScoreBeyondOneADayForEachBond() {
         seller.client.call(new DefineType(
                 OWN,
                 "own",
@@ -115,7 +115,7 @@ class PenaltyTest {
         offer(GOODS, PRICE);
         for (int points : new int[] {51, 44}) {
             IntStream.range(0, 4).forEach(trade -> puppet.client.call(new AcceptGoods(puppet.buy(seller, GOOD))));
-            court.pass(Duration.ofHours(11));
+            court.pass(Duration.ofHours(23));
             puppet.client.call(new AcceptGoods(puppet.buy(seller, GOOD)));
             assertEquals(points, seller.points(Matter.POOR_GOODS));
             court.pass(Duration.ofHours(1));

@@ -169,7 +169,7 @@ final class CourtModel {
  windowEndMicros);
         Long first = firstSampleMicros.putIfAbsent(List.of(request.provider(), request.buyer()), nowMicros);
         if (!suspendedUntilMicros.containsKey(request.buyer())
-                && (first == null || nowMicros - first < MarketLimits.DAY_MICROS / 2)) {
+                && (first == null || nowMicros - first < MarketLimits.DAY_MICROS)) {
             trade.isSampled = Optional.of(first == null);
         }
         firstReplyMicros.putIfAbsent(trade.order, nowMicros);

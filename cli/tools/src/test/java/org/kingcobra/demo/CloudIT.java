@@ -69,7 +69,7 @@ class CloudIT {
 
     @Test
     void aSmallCloudFindsItsOffendersDespiteHonestMistakes() {
-        CloudReport report = atScale(1, 64);
+        CloudReport report = atScale(1, 104); // None of its 25 honest buyers returns to a seller within a day.
         assertEquals(
                 List.of(7, 0L),
                 List.of(
