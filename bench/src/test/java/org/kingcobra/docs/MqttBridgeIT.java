@@ -1,5 +1,6 @@
 package org.kingcobra.docs;
 
+import java.util.HashMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -79,6 +80,7 @@ public final class MqttBridgeIT {
 
     private final Path folder;
     private final Closer closer = Closer.create();
+    private final Map<String, String> environment = new HashMap<>();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
 
     /** A group, its clock, a way to reach a moment, and the two ends of an outage. */
@@ -133,7 +135,7 @@ public final class MqttBridgeIT {
     private MqttBridge bridge(Site site, String... options) throws UsageException {
         MqttBridge bridge = CommandLine.populateCommand(
                         new MqttOptions(), ObjectArrays.concat("--mqtt-channel=lab", options))
-                .check(Map.of())
+                .check(environment)
                 .orElseThrow()
                 .start(site.client(), site.clock(), log::add);
         closer.register(bridge::close);
@@ -236,6 +238,54 @@ public final class MqttBridgeIT {
                 CompletionException.class,
                 bridge(site, "--mqtt=mqtts://localhost:" + port, trusted).started()::join);
         bridge(site, "--mqtt=mqtts://127.0.0.1:" + port, trusted).started().join();
+    }
+
+    /** The only user is "gateway", with the password "pässword". */
+    private Mosquitto brokerWithLogin(String rights) throws IOException {
+        Path users = Files.writeString(
+                folder.resolve("users"),
+                "gateway:$7$101$gXGumg6xztOkOChP$"
+                        + "XKrs3XIM5g6zmAR2sftmgNKYSMwpi+FgJMBkA4kagWc1BkpHJkhZ+AjsNgPYvXKX9MVxBdffBGxVafOF41FAfQ==\n");
+        environment.putAll(Map.of("KINGCOBRA_MQTT_USER", "gateway", "KINGCOBRA_MQTT_PASSWORD", "pässword"));
+        return broker(
+                "allow_anonymous true",
+                "password_file " + users,
+                "acl_file " + Files.writeString(folder.resolve("rights"), rights));
+    }
+
+    @Test
+    void onlyTheRightPasswordLogsIn() throws IOException, UsageException {
+        String url = "--mqtt=mqtt://127.0.0.1:" + brokerWithLogin("user gateway\n").port;
+        Site site = embedded();
+        create(site, 0, List.of(new Sensor(BRIDGE.id(), "door")));
+        bridge(site, url).started().join();
+        environment.put("KINGCOBRA_MQTT_PASSWORD", "password");
+        assertThrows(CompletionException.class, bridge(site, url).started()::join);
+    }
+
+    @Test
+    void missingRightsAreLoggedAndThoseOfThePageSuffice() throws IOException, UsageException {
+        Mosquitto broker = brokerWithLogin("user gateway\ntopic read kingcobra/#\n");
+        Site site = embedded();
+        create(site, 0, List.of(new Sensor(BRIDGE.id(), "door")));
+        bridge(site, "--mqtt=mqtt://127.0.0.1:" + broker.port).started().join();
+        List<String> filters = List.of("sensors/lab/+", "kingcobra/lab/counts");
+        for (String filter : filters) {
+            await(() -> log.stream().anyMatch(line -> line.startsWith("no message arrives on " + filter)));
+        }
+
+        Stream<String> ofThePage = Files.readAllLines(Path.of("../docs/how-to/bridge-mqtt.md")).stream()
+                .filter(line -> line.matches(" {4}(user|topic) .*"))
+                .map(String::strip);
+        Files.write(
+                folder.resolve("rights"),
+                Stream.concat(Stream.of("topic write sensors/#"), ofThePage).toList());
+        broker.stop();
+        broker.start();
+        await(() -> {
+            shell(broker, "mosquitto_pub -t sensors/lab/door -m 20");
+            return filters.stream().allMatch(filter -> log.contains("messages arrive on " + filter + " again"));
+        });
     }
 
     @Test

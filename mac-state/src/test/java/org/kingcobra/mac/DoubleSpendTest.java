@@ -67,6 +67,16 @@ class DoubleSpendTest {
     }
 
     @Test
+    void aPaymentByAmountConvictsUnlessItBreaksThePromisedCoin() {
+        cast.done(ALICE, new Money.Pay(BOB.id(), 20));
+        assertEquals("", Evidence.reasonAgainst(convicted(Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL)))));
+
+        cast.done(BOB, new Money.Pay(ALICE.id(), 30));
+        cast.refused(
+                LedgerStatus.HOP_GONE_BY, CAROL, new Redeem(Evidence.slip(BOB, DEADLINE_MICROS, spend(3, 0, CAROL))));
+    }
+
+    @Test
     void takingTheCoinBackIsNoWayOut() {
         PaymentSlip slip = Evidence.slip(ALICE, DEADLINE_MICROS, spend(1, 0, CAROL));
         cast.transfers(ALICE, spend(1, 0, ALICE));

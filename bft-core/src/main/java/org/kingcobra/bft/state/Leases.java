@@ -242,7 +242,8 @@ public final class Leases<K extends Comparable<K>> {
     /** Records that a lease was used. An unknown key is ignored. */
     public void use(K key, long nowMicros) {
         leases.get(key)
-                .filter(lease -> nowMicros - lease.usedMicros > terms.idleMicros / USES_WRITTEN_PER_PERIOD)
+                .filter(lease -> nowMicros - lease.usedMicros
+                        > (lease.usedMicros == 0 ? 0 : terms.idleMicros / USES_WRITTEN_PER_PERIOD))
                 .ifPresent(lease -> put(key, lease.usedAt(nowMicros)));
     }
 

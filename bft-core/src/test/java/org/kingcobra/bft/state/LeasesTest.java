@@ -168,6 +168,14 @@ class LeasesTest {
     }
 
     @Test
+    void aLeaseFromBeforeTheFirstAgreedTimeIsNoLongerDueAfterAnyTime() {
+        open("alice", ALICE, 0);
+
+        assertEquals(List.of(), leases.lapsed(1, 10));
+        assertEquals(1_001, leases.nextLapseMicros());
+    }
+
+    @Test
     void aKeyWithALeaseCannotOpenAnother() {
         open("alice", ALICE, 0);
 

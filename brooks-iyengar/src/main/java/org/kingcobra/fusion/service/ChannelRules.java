@@ -102,7 +102,7 @@ public record ChannelRules(
                 "expected a first round from 0 to 2^62, got %s",
                 firstRound);
         if (closeRule.hasPeriod()) {
-            long open = closeRule.grace().plus(FusionLimits.CLOCK_LEAD).dividedBy(closeRule.period()) + 2;
+            long open = closeRule.roundsAtOnce();
             checkArgument(
                     open <= FusionLimits.openPeriodsMax(count),
                     "%s rounds would be open at a time, and %s sensors allow %s: choose a longer period or a shorter grace",
@@ -216,6 +216,11 @@ public record ChannelRules(
         /** Whether rounds follow the time. The methods that convert rounds and times need that. */
         public boolean hasPeriod() {
             return !period.isZero();
+        }
+
+        /** The most rounds that take readings at one moment. */
+        public long roundsAtOnce() {
+            return grace.plus(FusionLimits.CLOCK_LEAD).dividedBy(period) + 2;
         }
 
         /** The round that holds a moment. */

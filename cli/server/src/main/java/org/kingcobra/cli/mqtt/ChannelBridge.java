@@ -1,6 +1,8 @@
 package org.kingcobra.cli.mqtt;
 
+import com.hivemq.client.mqtt.mqtt3.message.publish.Mqtt3Publish;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +27,9 @@ import org.kingcobra.fusion.service.SensorValue;
 final class ChannelBridge {
     /** Their checks take a third of the work that one command may have. */
     private static final int SIGNATURES_PER_COMMAND = 64;
+
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+    private static final int SILENT_ROUNDS_MAX = 3;
 
     /** A message to publish. The broker keeps the last one of its topic. */
     record Output(String topic, String json) {}
@@ -72,8 +77,29 @@ final class ChannelBridge {
         return route;
     }
 
-    void receive(String topic, ByteBuffer payload, boolean isRetained) {
-        intake.receive(topic, payload, isRetained, clock.instant());
+    /** The sensors' topics, and the bridge's own counts, whose return shows that it may publish. */
+    List<WatchedFilter> filters() {
+        return List.of(
+                new WatchedFilter(
+                        route.filter(),
+                        SILENCE_MAX.plus(intake.config().rules().closeRule().period().multipliedBy(SILENT_ROUNDS_MAX)),
+                        "check the devices' topics, and that the broker lets this user read them",
+                        this::receive,
+                        log),
+                new WatchedFilter(
+                        route.output("counts"),
+                        SILENCE_MAX,
+                        "the broker may be dropping the results, so let this user write and read " + route.output("#"),
+                        unused -> {},
+                        log));
+    }
+
+    private void receive(Mqtt3Publish message) {
+        intake.receive(
+                message.getTopic().toString(),
+                message.getPayload().orElseGet(() -> ByteBuffer.allocate(0)),
+                message.isRetain(),
+                clock.instant());
     }
 
     /** Submits all waiting values. Those without an answer wait again: they have times, so a repetition does no harm. */

@@ -92,7 +92,7 @@ final class Intake {
             count(FusionStatus.OTHER_UNIT.name(), value, now);
         } else if (rounds.putIfAbsent(rules.closeRule().roundAt(value.time().orElseThrow()), value) != null) {
             count(FusionStatus.FIRST_READING_STANDS.name(), value, now);
-        } else if (rounds.size() > rules.openRoundsMax()) {
+        } else if (rounds.size() > rules.closeRule().roundsAtOnce()) {
             count(Dropped.OVERFLOW.name(), rounds.pollFirstEntry().getValue(), now);
         }
     }

@@ -9,7 +9,6 @@ import com.hivemq.client.mqtt.mqtt3.Mqtt3ClientBuilder;
 import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3ConnAckException;
 import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3SubAckException;
 import com.hivemq.client.mqtt.mqtt3.message.connect.connack.Mqtt3ConnAckReturnCode;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -49,6 +48,7 @@ public final class MqttBridge implements AutoCloseable {
 
     private final Mqtt3AsyncClient broker;
     private final List<ChannelBridge> channels;
+    private final List<WatchedFilter> filters;
     private final Consumer<String> log;
     private final ExecutorService threads = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
             .setDaemon(true)
@@ -57,12 +57,13 @@ public final class MqttBridge implements AutoCloseable {
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
 
-    /** How many channels this session has subscribed to. For the connecting thread only. */
+    /** How many filters this session has subscribed to. For the connecting thread only. */
     private int subscribed;
 
     private MqttBridge(Mqtt3AsyncClient broker, List<ChannelBridge> channels, Consumer<String> log) {
         this.broker = broker;
         this.channels = channels;
+        this.filters = channels.stream().flatMap(channel -> channel.filters().stream()).toList();
         this.log = log;
     }
 
@@ -152,15 +153,12 @@ public final class MqttBridge implements AutoCloseable {
                     .keepAlive(KEEP_ALIVE_SECONDS)
                     .send());
         }
-        for (; subscribed < channels.size(); subscribed++) {
-            ChannelBridge channel = channels.get(subscribed);
+        for (; subscribed < filters.size(); subscribed++) {
+            WatchedFilter watched = filters.get(subscribed);
             await(broker.subscribeWith()
-                    .topicFilter(channel.route().filter())
+                    .topicFilter(watched.filter())
                     .qos(MqttQos.AT_MOST_ONCE) // A clean session never repeats a message, whatever its QoS.
-                    .callback(message -> channel.receive(
-                            message.getTopic().toString(),
-                            message.getPayload().orElseGet(() -> ByteBuffer.allocate(0)),
-                            message.isRetain()))
+                    .callback(watched::receive)
                     .executor(MoreExecutors.directExecutor()) // So TCP slows the broker, and no queue grows here.
                     .send());
         }
@@ -170,6 +168,7 @@ public final class MqttBridge implements AutoCloseable {
     private void sendCounts() {
         if (broker.getState().isConnected()) {
             send(channels.stream().map(ChannelBridge::counts).toList());
+            filters.forEach(watched -> watched.advance(COUNTS_PERIOD));
         }
     }
 

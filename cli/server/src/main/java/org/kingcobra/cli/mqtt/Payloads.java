@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -41,6 +42,8 @@ final class Payloads {
 
     /** A smaller SenML time is relative to now. */
     private static final BigDecimal ABSOLUTE_SECONDS_MIN = BigDecimal.valueOf(1L << 28);
+
+    private static final CharMatcher SEPARATORS = CharMatcher.anyOf(":/.");
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -137,7 +140,7 @@ final class Payloads {
                     "expected SenML up to version 10");
             bases.putAll(Maps.filterKeys(record, label -> label.startsWith("b")));
             String name = bases.getOrDefault("bn", "") + record.getOrDefault("n", "");
-            if (record.containsKey("v") && name.endsWith(field.orElse(""))) {
+            if (record.containsKey("v") && isSelected(name, record.getOrDefault("n", ""))) {
                 names.add(name);
                 BigDecimal seconds = resolve("t", bases, record);
                 Instant time = after(seconds.compareTo(ABSOLUTE_SECONDS_MIN) < 0 ? arrival : Instant.EPOCH, seconds);
@@ -152,6 +155,15 @@ final class Payloads {
                 "expected numbers under one SenML name, got %s names: choose one with #FIELD in --mqtt-channel",
                 names.size());
         return values;
+    }
+
+    /** Only whole parts of a name match, so "temp" does not select "cpu_temp". */
+    private boolean isSelected(String name, String withoutBase) {
+        String wanted = field.orElse(name);
+        int start = name.length() - wanted.length();
+        return wanted.equals(withoutBase)
+                || (name.endsWith(wanted)
+                        && (start == 0 || SEPARATORS.matchesAnyOf(name.substring(start - 1, start + 1))));
     }
 
     private static BigDecimal resolve(String label, Map<String, String> bases, Map<String, String> record) {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * The topics that feed one channel.
  *
  * @param filter a topic filter whose only wildcard is one {@code +}, which stands for the sensor's name
- * @param field the path of a JSON field, with dots; or the end of the name of a SenML record
+ * @param field the path of a JSON field, with dots; or the last parts of the name of a SenML record
  */
 record Route(String channel, String filter, Optional<String> field) {
     private static final Pattern SYNTAX =

@@ -68,6 +68,9 @@ class IntakeTest {
             ''      | [{"bn":"a","bv":48,"bt":1.8e9,"v":0.25},{"t":-2,"v":1}]                | 49@-2000 48.25@0
             ''      | [{"bt":-3,"bv":5},{"n":"a","v":1},{"bv":0,"n":"a","t":1,"v":2}]        | 6@-3000 2@-2000
             '#:t'   | [{"bn":"a:","bu":"%RH","n":"h","v":50},{"n":"t","u":"Cel","v":21.5}]   | 21.5@0
+            '#temp' | [{"bn":"dev7","n":"cpu_temp","v":70},{"n":"temp","v":21.5}]            | 21.5@0
+            '#1'    | [{"n":"probe/11","v":70},{"n":"probe/1","v":21.5}]                     | 21.5@0
+            '#a:t'  | [{"bn":"sauna:","n":"t","v":70},{"bn":"a:","n":"t","v":21.5}]          | 21.5@0
             """)
     void aPayloadGivesItsValuesAndTheirTimes(String field, String payload, String expected) {
         Intake intake = intake("hall=tele/+/SENSOR" + field);
@@ -112,7 +115,7 @@ class IntakeTest {
         receive(intake, "sensors/hall/b", "20");
         IntStream.range(0, 300)
                 .forEach(second -> receive(intake, "sensors/hall/a", "[{\"v\":1,\"t\":" + second + "}]"));
-        assertTrue(intake.report(NOW).endsWith("\"waiting\":257,\"OVERFLOW\":44}"), intake.report(NOW));
+        assertTrue(intake.report(NOW).endsWith("\"waiting\":13,\"OVERFLOW\":288}"), intake.report(NOW));
         assertEquals("b", intake.take().get(0).sensor());
     }
 

@@ -71,7 +71,11 @@ class DemoCommandIT {
         }
         assertEquals(pages.get(0), pages.get(1));
         for (String part : List.of(
-                "<td data-label='Recall'>100 %</td>", "<section id='verdicts'>", " payments · volume ", "seller-0")) {
+                "<td data-label='Recall'>100 %</td>",
+                "<section id='verdicts'>",
+                "46 payments · volume 610",
+                "<title>buyer-3 → seller-2: 140<",
+                "seller-0")) {
             assertTrue(pages.get(0).contains(part), part);
         }
     }
