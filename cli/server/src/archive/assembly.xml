@@ -41,6 +41,11 @@
             <fileMode>0755</fileMode>
         </file>
         <file>
+            <source>src/archive/bin/class-data.sh</source>
+            <outputDirectory>bin</outputDirectory>
+            <fileMode>0644</fileMode>
+        </file>
+        <file>
             <source>../../LICENSE</source>
             <fileMode>0644</fileMode>
         </file>

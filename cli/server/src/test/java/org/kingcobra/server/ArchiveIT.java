@@ -122,9 +122,21 @@ class ArchiveIT {
             String scraped = get("http://" + hosts.get(1) + "/metrics");
             assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);
             checkConsole();
+            checkClassData();
         } finally {
             replica.destroy();
             replica.waitFor();
+        }
+    }
+
+    /** Java shares no classes if its modules are limited, so this command has them all. */
+    private void checkClassData() throws IOException, InterruptedException {
+        ProcessBuilder call = kingcobra("client --config group.yaml --timeout 120 --as alice call mac.Reap {}");
+        call.environment().put("KINGCOBRA_JAVA_OPTIONS", "-Xlog:class+load:file=loaded");
+        assertEquals("0\n", output(call));
+        String loaded = Files.readString(folder.resolve("loaded"));
+        for (String name : List.of("ClientCommand", "SslHandler", "BouncyCastleProvider")) {
+            assertTrue(loaded.contains("." + name + " source: shared objects file"), name);
         }
     }
 

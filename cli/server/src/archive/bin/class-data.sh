@@ -1,0 +1,79 @@
+# shellcheck shell=sh disable=SC2086 # the options are words
+# Starts short commands from a class-data archive: docs/how-to/deploy.md. Both scripts named kingcobra read this file.
+# They set $java, $class_path (only jars, without a wildcard) and $class_data, a folder inside the installation.
+# The archive is code. There, nobody can replace it who could not also replace the jars.
+
+# These commands end before optimized code would pay. An archive fits only one size of pointers, whatever the memory.
+short_options="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseCompressedOops -Dio.netty.jfr.enabled=false"
+
+# Java archives no class of a signed jar on the class path, so Bouncy Castle goes to the boot class path.
+# The optional native libraries take longer to unpack than they save in a short command.
+divide_jars() {
+    boot_jars='' other_jars=''
+    set -f
+    IFS=:
+    for jar in $class_path; do
+        case ${jar##*/} in
+            *AmazonCorrettoCryptoProvider-* | *netty-tcnative-*) ;;
+            *bcprov-* | *bcpkix-* | *bcutil-*) boot_jars=${boot_jars:+$boot_jars:}$jar ;;
+            *) other_jars=${other_jars:+$other_jars:}$jar ;;
+        esac
+    done
+    # All releases may have the same time of modification, so the time of the last change of status counts.
+    jars_key=$({ stat -L -c '%n %s %z' $class_path || stat -L -f '%N %z %Fc' $class_path; } 2>/dev/null | cksum) || jars_key=0
+    jars_key=${jars_key%% *}
+    unset IFS
+    set +f
+}
+
+# Whether the path belongs to the owner of the installation, is no link, and cannot be written by others.
+is_protected() {
+    [ -n "$(find "$1" -prune -user "$owner" ! -type l ! -perm -020 ! -perm -002 2>/dev/null)" ]
+}
+
+# The rehearsal lists the classes. It also shows that this Java accepts Bouncy Castle on the boot class path.
+# Only a whole archive that Java accepts gets the final name.
+dump_classes() (
+    unset KINGCOBRA_CONFIG KINGCOBRA_KEY_PASSWORD
+    set -- "$java" $short_options "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "-XX:ErrorFile=$work/error"
+    "$@" "-XX:DumpLoadedClassList=$work/loaded" org.kingcobra.server.Rehearsal "$work/group" &&
+        grep -E '^([^@]|@lambda-form-invoker)' "$work/loaded" >"$work/classes" &&
+        "$@" -Xshare:dump "-XX:SharedClassListFile=$work/classes" "-XX:SharedArchiveFile=$work/archive" &&
+        "$@" -Xshare:on "-XX:SharedArchiveFile=$work/archive" -version &&
+        chmod 444 "$work/archive" && sync "$work/archive" && mv -f "$work/archive" "$archive"
+)
+
+# The folder $work is the lock, for which nobody waits. After a failure it stays, and delays the next attempt by a day.
+make_archive() {
+    work=$archive.work
+    mkdir -m 755 "$class_data" 2>/dev/null || :
+    is_protected "$class_data" || return 0
+    find "$class_data" -mindepth 1 -maxdepth 1 \( ! -name "$jars_key-*" -o -name '*.work' -mmin +1440 \) \
+        -exec rm -rf {} + 2>/dev/null || :
+    mkdir -m 700 "$work" 2>/dev/null || return 0
+    [ ! -t 2 ] || echo "kingcobra: preparing faster starts, once; about 15 seconds" >&2
+    if dump_classes </dev/null >"$work/log" 2>&1; then
+        rm -rf "$work"
+    else
+        echo "kingcobra: no class-data archive could be made, so commands start more slowly; log: $work/log" >&2
+    fi
+}
+
+# Replaces this shell with Java. The arguments are the name of the command, and all arguments of Java but the class path.
+exec_short_command() {
+    name=$1
+    shift
+    divide_jars
+    java_key=$("$java" -Xinternalversion </dev/null 2>&1 | cksum) || java_key=0
+    archive=$class_data/$jars_key-${java_key%% *}.jsa
+    owner=$(stat -c %u "${class_data%/*}" 2>/dev/null || stat -f %u "${class_data%/*}") || owner=0
+    if [ "$name" = client ] && [ ! -e "$archive" ] && [ "$(id -u)" = "$owner" ]; then
+        make_archive
+    fi
+    if is_protected "$class_data" && is_protected "$archive"; then
+        # Java does without an archive that is damaged or does not fit. Its warning must not reach standard output.
+        exec "$java" $short_options "-XX:SharedArchiveFile=$archive" -XX:+VerifySharedSpaces \
+            -Xlog:disable -Xlog:all=warning:stderr "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "$@"
+    fi
+    exec "$java" $short_options -cp "$other_jars${boot_jars:+:$boot_jars}" "$@"
+}

@@ -1,0 +1,140 @@
+package org.kingcobra.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Iterables;
+import com.google.common.io.MoreFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When the script makes and uses a class-data archive. A script stands in for Java; {@link ArchiveIT} has the real one. */
+@DisabledOnOs(OS.WINDOWS)
+class ClassDataTest {
+    private static final String JAVA = """
+            #!/bin/sh
+            for option; do
+                case $option in
+                    -XX:DumpLoadedClassList=*) echo java/lang/Object >"${option#*=}"; exit ;;
+                    -XX:SharedArchiveFile=*) archive=${option#*=} ;;
+                esac
+            done
+            case "$*" in
+                -Xinternalversion) cat version ;;
+                *-Xshare:dump*) echo >>dumps; echo "archive" $(wc -l <dumps) >"$archive"; . ./during-dump ;;
+                *SharedArchiveFile*) cat "$archive" ;;
+                *) echo plain ;;
+            esac
+            """;
+
+    private final Path home;
+
+    ClassDataTest(@TempDir Path folder) {
+        home = folder.resolve("with space");
+    }
+
+    @BeforeEach
+    void install() throws IOException {
+        for (String script : List.of("bin/kingcobra", "bin/class-data.sh")) {
+            write(script, Files.readString(Path.of("src/archive", script)));
+        }
+        write("bin/java", JAVA);
+        write("lib/a.jar", "old");
+        write("version", "17");
+        write("during-dump", "");
+    }
+
+    private void write(String name, String text) throws IOException {
+        Path file = home.resolve(name);
+        MoreFiles.createParentDirectories(file);
+        assertTrue(Files.writeString(file, text).toFile().setExecutable(true));
+    }
+
+    private String run(String name) throws IOException {
+        ProcessBuilder command = new ProcessBuilder(home + "/bin/kingcobra", name).directory(home.toFile());
+        command.environment().put("JAVA_HOME", home.toString());
+        Process process = command.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.onExit().join().exitValue(), output);
+        return output.strip();
+    }
+
+    private Path onlyEntry() throws IOException {
+        return Iterables.getOnlyElement(MoreFiles.listFiles(home.resolve("class-data")));
+    }
+
+    @Test
+    void theFirstClientMakesTheArchiveAndOnlyShortCommandsUseIt() throws IOException {
+        assertEquals("plain", run("status"));
+        assertEquals("archive 1", run("client"));
+        assertEquals("archive 1", run("client"));
+        assertEquals("archive 1", run("status"));
+        assertEquals("plain", run("replica"));
+    }
+
+    @Test
+    void aNewJarOfTheSameSizeAndDateReplacesTheArchive() throws IOException {
+        assertEquals("archive 1", run("client"));
+        FileTime date = Files.getLastModifiedTime(home.resolve("lib/a.jar"));
+        write("lib/a.jar", "new");
+        Files.setLastModifiedTime(home.resolve("lib/a.jar"), date);
+        assertEquals("archive 2", run("client"));
+        assertEquals("archive 2\n", Files.readString(onlyEntry()));
+    }
+
+    @Test
+    void eachJavaKeepsItsOwnArchive() throws IOException {
+        assertEquals("archive 1", run("client"));
+        write("version", "25");
+        assertEquals("archive 2", run("client"));
+        write("version", "17");
+        assertEquals("archive 1", run("client"));
+    }
+
+    @Test
+    void aStartDuringTheDumpNeitherWaitsNorSeesHalfAnArchive() throws IOException {
+        write("during-dump", "rm during-dump; bin/kingcobra client >second 2>&1");
+        assertEquals("archive 1", run("client"));
+        assertEquals("plain\n", Files.readString(home.resolve("second")));
+    }
+
+    @Test
+    void aFailureIsReportedOnceAndTriedAgainLater() throws IOException {
+        write("during-dump", "exit 1");
+        String first = run("client");
+        assertTrue(first.matches("kingcobra: no class-data archive .*/log\nplain"), first);
+        write("during-dump", "");
+        assertEquals("plain", run("client"));
+        Files.setLastModifiedTime(onlyEntry(), FileTime.fromMillis(0));
+        assertEquals("archive 2", run("client"));
+    }
+
+    @Test
+    void anArchiveThatOthersCanReplaceIsNotUsed() throws IOException {
+        assertEquals("archive 1", run("client"));
+        for (Path path : List.of(onlyEntry(), home.resolve("class-data"))) {
+            for (String mode : List.of("rwxrwxr-x", "rwxr-xrwx")) {
+                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));
+                assertEquals("plain", run("client"));
+            }
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+            assertEquals("archive 1", run("client"));
+        }
+    }
+
+    @Test
+    void aCommandRunsWhereTheFolderCannotBeMade() throws IOException {
+        write("class-data", "a file is in the way");
+        assertEquals("plain", run("client"));
+    }
+}
