@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bench.compare.ClassPaths;
 import org.kingcobra.bench.compare.MeasuredService;
+import org.kingcobra.bench.hosts.CheckCallsCommand;
+import org.kingcobra.bench.hosts.RecordCallsCommand;
 import org.kingcobra.bench.jmh.Microbenchmarks;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
@@ -34,7 +36,7 @@ import picocli.CommandLine.Spec;
         name = "bench",
         description = "Measures rate, latency and the cost of a faulty leader, also compared with Raft or for "
                 + "your own service.",
-        subcommands = FaultsCommand.class,
+        subcommands = {FaultsCommand.class, RecordCallsCommand.class, CheckCallsCommand.class},
         mixinStandardHelpOptions = true,
         footer = {
             "",
