@@ -94,7 +94,7 @@ connect() {
 link set lo up
 link set wan gso_max_segs 1 up
 address add $(address "$host")/24 dev wan
-route add 10.77.0.0/16 via 10.77.$host.1
+route add 10.77.0.0/16 via 10.77.$host.1 congctl cubic
 END
         tc -batch - <<<"qdisc add dev host$host $limit"
         tc -n "host$host" -batch - <<<"qdisc add dev wan $limit"
@@ -245,9 +245,10 @@ run_measure() {
 }
 
 connect
-"$kingcobra" init --dir group --hosts "$(for id in $replicas; do address "$id"; done | paste -sd,)" >init.log
+"$kingcobra" init --dir group --hosts "$(for id in $replicas; do address "$id"; done | paste -sd,)" &>init.log ||
+    quit 1 "$(<init.log)"
 recover
 for id in $replicas; do get 4 -o /dev/null -w '%{time_connect}\n' "$(address "$id"):7500/livez"; done | sort -n |
     awk 'NR == 1 { printf "measured round trip %.0f ms, ", 1000 * $1 }'
-echo "${option[mbit]} Mbit/s for each host, TCP $(</proc/sys/net/ipv4/tcp_congestion_control), load average $(cut -d' ' -f1 /proc/loadavg)"
+echo "${option[mbit]} Mbit/s for each host, load average $(cut -d' ' -f1 /proc/loadavg)"
 "run_$mode"
