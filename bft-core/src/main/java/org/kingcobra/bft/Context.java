@@ -94,16 +94,12 @@ public interface Context {
         return Reply.refused(CoreStatus.NOT_THE_AUTHORITY);
     }
 
-<<<<<<< ours
-    /** Notifies services mounted above, in mount order, before the command ends. This is <b>low-level</b>. */
-=======
     /** The group's configurations, as far as they are ordered. Empty where the service runs without a group. */
     default Optional<ConfigurationChain> configurations() {
         return Optional.empty();
     }
 
-    /** Notifies services mounted above, in mount order, before the command ends. */
->>>>>>> theirs
+    /** Notifies services mounted above, in mount order, before the command ends. This is <b>low-level</b>. */
     void emit(DomainEvent event);
 
     /** Passes an event to the listeners of all typed services, before the command ends. */
