@@ -34,7 +34,7 @@ final class Rehearsal {
         ReplicaServer replica = Replicas.join(
                 config,
                 0,
-                ReplicaOptions.builder().listen(Address.parse(host)).build(),
+                ReplicaOptions.DEFAULT.withListen(Address.parse(host)),
                 StandardServices.mounts(config.services()).toArray(Mount[]::new));
         try (replica) {
             run("status", "--config=" + file, "--wait", WAIT_SECONDS);
