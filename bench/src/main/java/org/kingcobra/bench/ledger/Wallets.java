@@ -10,7 +10,6 @@ import org.kingcobra.bft.model.Identity;
  * receiver. It can move again when the ledger has answered, signed by its new holder.
  */
 public final class Wallets {
-    private static final int SEED = 1_007;
     private static final int PEOPLE = RandomTransfers.PEOPLE;
 
     private final CoinHolders holders;

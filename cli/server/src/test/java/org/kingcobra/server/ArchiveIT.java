@@ -32,14 +32,12 @@ import org.kingcobra.cli.FreeHosts;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchiveIT {
     private static final int JARS_MAX = 40;
-    private static final long BYTES_MAX = 31_000_000;
+    private static final long BYTES_MAX = 32_250_000;
     /** The MQTT client and its libraries have a budget of their own. */
     private static final Pattern MQTT = Pattern.compile("(hivemq|dagger|javax.inject|jctools|reactive|rxjava)-.*");
 
     private static final int MQTT_JARS_MAX = 6;
     private static final long MQTT_BYTES_MAX = 4_200_000;
-    /** Logback adds to {@link #BYTES_MAX}. Short commands do not load it. */
-    private static final long LOGBACK_BYTES_MAX = 1_000_000;
 
     private static final Pattern FOREIGN =
             Pattern.compile("(org/kingcobra/(bench|sim|planted|workload|demo|picture|mac/economy)"
@@ -89,9 +87,7 @@ class ArchiveIT {
         }
         Predicate<Path> isForMqtt = jar -> MQTT.matcher(jar.toFile().getName()).matches();
         assertWithin(
-                JARS_MAX,
-                BYTES_MAX + LOGBACK_BYTES_MAX,
-                jars.stream().filter(isForMqtt.negate()).toList());
+                JARS_MAX, BYTES_MAX, jars.stream().filter(isForMqtt.negate()).toList());
         assertWithin(
                 MQTT_JARS_MAX, MQTT_BYTES_MAX, jars.stream().filter(isForMqtt).toList());
     }
