@@ -12,7 +12,6 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -51,10 +50,6 @@ public final class CoinHolders {
                 throw new LoadFailedException("the ledger refused to mint with status " + reply.status());
             }
         }
-    }
-
-    public Digest groupId() {
-        return clients.get(0).groupId();
     }
 
     public static Mount ledger() {
