@@ -129,6 +129,7 @@ class TextClientTest {
                 bob enrol alice => REFUSED NOT_THE_AUTHORITY
                 authority enrol alice => OK enrolled=alice
                 authority dismiss alice => OK dismissed=alice
+                authority suspend bob => REFUSED NOT_NAMED.*
                 authority lift bob it was a mistake => REFUSED NOT_SUSPENDED
                 bob leave => OK bond-returns=2023-12-14T22:13:20Z
                 """);
