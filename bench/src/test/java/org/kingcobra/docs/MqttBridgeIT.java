@@ -264,6 +264,7 @@ public final class MqttBridgeIT {
     }
 
     @Test
+    @Tag("nightly")
     void missingRightsAreLoggedAndThoseOfThePageSuffice() throws IOException, UsageException {
         Mosquitto broker = brokerWithLogin("user gateway\ntopic read kingcobra/#\n");
         Site site = embedded();
