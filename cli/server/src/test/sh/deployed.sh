@@ -114,7 +114,7 @@ buildah build "${offline[@]}" -f base -t localhost/base .
 buildah build "${offline[@]}" "${@:2}" --from localhost/base -f "$1" -t localhost/kingcobra context
 buildah from "${offline[@]}" --name replica localhost/kingcobra
 entry=$(buildah inspect --format '{{index .OCIv1.Config.Entrypoint 0}}' replica)
-buildah run "${@:2}" --workingdir /tmp replica bash -euxc '
+buildah run "${@:2}" --workingdir /tmp replica /bin/bash -euxc '
     [ "$(id -u)" = 10001 ]
     "$0" init --dir group --replicas 1 --hosts 127.0.0.1
     "$0" replica --id 0 &
