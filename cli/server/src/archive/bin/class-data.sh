@@ -5,6 +5,8 @@
 
 # These commands end before optimized code would pay. An archive fits only one size of pointers, whatever the memory.
 short_options="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseCompressedOops -Dio.netty.jfr.enabled=false"
+# The lines of a class list that go into the archive: all classes, and the lambdas of the packages that have most.
+archived='^([^@]|@lambda-form-invoker|@lambda-proxy (java|jdk|sun|com/google|org/snakeyaml|org/kingcobra/bft)/)'
 
 # Java archives no class of a signed jar on the class path, so Bouncy Castle goes to the boot class path.
 # The optional native libraries take longer to unpack than they save in a short command.
@@ -37,7 +39,7 @@ dump_classes() (
     unset KINGCOBRA_CONFIG KINGCOBRA_KEY_PASSWORD
     set -- "$java" $short_options "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "-XX:ErrorFile=$work/error"
     "$@" "-XX:DumpLoadedClassList=$work/loaded" org.kingcobra.server.Rehearsal "$work/group" &&
-        grep -E '^([^@]|@lambda-form-invoker)' "$work/loaded" >"$work/classes" &&
+        grep -E "$archived" "$work/loaded" >"$work/classes" &&
         "$@" -Xshare:dump "-XX:SharedClassListFile=$work/classes" "-XX:SharedArchiveFile=$work/archive" &&
         "$@" -Xshare:on "-XX:SharedArchiveFile=$work/archive" -version &&
         chmod 444 "$work/archive" && sync "$work/archive" && mv -f "$work/archive" "$archive"

@@ -156,6 +156,7 @@ public final class TlsContexts {
 
     private SslContext build(SslContextBuilder builder) throws SSLException {
         return builder.sslProvider(provider)
+                .keyStoreType("JKS") // Netty's store stays in memory, and the default type derives keys at length.
                 .protocols("TLSv1.3")
                 .sessionCacheSize(SESSIONS_CACHED_MAX)
                 .trustManager(new GroupTrust())
