@@ -1,5 +1,8 @@
 package org.kingcobra.bft.schema;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
@@ -51,6 +54,9 @@ public final class RecordCodec<T> implements Codec<T> {
         }
     };
 
+    /** A class holds its class values. One that outlives this library, such as {@code Long}, would keep it loaded. */
+    private static final Map<Class<?>, RecordCodec<?>> BY_LASTING_CLASS = new ConcurrentHashMap<>();
+
     private final Shape shape;
     private final String name;
     private final int since;
@@ -75,7 +81,9 @@ public final class RecordCodec<T> implements Codec<T> {
      */
     @SuppressWarnings("unchecked") // The table holds each class's own codec.
     public static <T> RecordCodec<T> of(Class<T> type) {
-        return (RecordCodec<T>) BY_CLASS.get(type);
+        boolean isLasting = type.getClassLoader() == null || type == ByteString.class;
+        return (RecordCodec<T>)
+                (isLasting ? BY_LASTING_CLASS.computeIfAbsent(type, RecordCodec::new) : BY_CLASS.get(type));
     }
 
     /** As {@link #of(Class)}, for a type with arguments, such as {@code List<Hold>}. */
