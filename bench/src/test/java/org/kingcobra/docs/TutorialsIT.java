@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Three things differ from a reader's run. The ports are free ones. Maven cannot be nested cheaply, so {@code mvn} is
  * {@link StandInMaven}, and this test does not check the example project's POM. And the checkout is a stand-in: its
- * launcher and its archive, which has the real script, use this test's class path.
+ * launcher and its archive, which links to an {@link Installation}, use this test's class path.
  */
 class TutorialsIT {
     private static final List<String> PAGES =
@@ -38,10 +38,9 @@ class TutorialsIT {
 
     /** Makes the stand-ins. The tutorials' two builds of KingCobra then have nothing left to do. */
     private static final String SET_UP = """
-            mkdir -p docs/examples cli/server/target ~/bin ~/archive/kingcobra/{bin,lib}
+            mkdir -p docs/examples cli/server/target ~/bin ~/archive/kingcobra/bin
             cp -r "$ROOT"/docs/examples/{project,invoices} docs/examples
-            cp "$ROOT/cli/server/src/archive/bin/kingcobra" ~/archive/kingcobra/bin
-            cp ~/class-path.jar ~/archive/kingcobra/lib
+            ln -s "$INSTALLED" ~/archive/kingcobra/bin/kingcobra
             tar -czf cli/server/target/kingcobra-server-0.tar.gz -C ~/archive kingcobra
             java='exec "$JAVA_HOME/bin/java" $KINGCOBRA_JAVA_OPTIONS -cp ~/class-path.jar'
             cat >kingcobra <<END
@@ -78,6 +77,7 @@ class TutorialsIT {
         writeClassPathJar(home.resolve("class-path.jar"));
         Map<String, String> environment = Map.of(
                 "ROOT", ROOT.toString(),
+                "INSTALLED", Installation.script().toString(),
                 "HOME", home.toString(),
                 "PATH",
                         home.resolve("bin")
