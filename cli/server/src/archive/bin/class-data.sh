@@ -37,7 +37,8 @@ is_protected() {
 # Only a whole archive that Java accepts gets the final name.
 dump_classes() (
     unset KINGCOBRA_CONFIG KINGCOBRA_KEY_PASSWORD
-    set -- "$java" $short_options "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "-XX:ErrorFile=$work/error"
+    set -- "$java" --enable-native-access=ALL-UNNAMED $short_options \
+        "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "-XX:ErrorFile=$work/error"
     "$@" "-XX:DumpLoadedClassList=$work/loaded" org.kingcobra.server.Rehearsal "$work/group" &&
         grep -E "$archived" "$work/loaded" >"$work/classes" &&
         "$@" -Xshare:dump "-XX:SharedClassListFile=$work/classes" "-XX:SharedArchiveFile=$work/archive" &&
