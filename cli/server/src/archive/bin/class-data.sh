@@ -5,6 +5,9 @@
 
 # These commands end before optimized code would pay. An archive fits only one size of pointers, whatever the memory.
 short_options="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseCompressedOops -Dio.netty.jfr.enabled=false"
+# Compiling a method costs more than interpreting it a few hundred times.
+short_options="$short_options -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=500"
+short_options="$short_options -XX:Tier3CompileThreshold=5000 -XX:Tier3BackEdgeThreshold=20000"
 # The lines of a class list that go into the archive: all classes, and the lambdas of the packages that have most.
 archived='^([^@]|@lambda-form-invoker|@lambda-proxy (java|jdk|sun|com/google|org/snakeyaml|org/kingcobra/bft)/)'
 
@@ -54,7 +57,7 @@ make_archive() {
     find "$class_data" -mindepth 1 -maxdepth 1 \( ! -name "$jars_key-*" -o -name '*.work' -mmin +1440 \) \
         -exec rm -rf {} + 2>/dev/null || :
     mkdir -m 700 "$work" 2>/dev/null || return 0
-    [ ! -t 2 ] || echo "kingcobra: preparing faster starts, once; about 15 seconds" >&2
+    [ ! -t 2 ] || echo "kingcobra: preparing faster starts, once; about 20 seconds" >&2
     if dump_classes </dev/null >"$work/log" 2>&1; then
         rm -rf "$work"
     else
