@@ -3,7 +3,6 @@ package org.kingcobra.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Iterables;
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +69,9 @@ class ClassDataTest {
     }
 
     private Path onlyEntry() throws IOException {
-        return Iterables.getOnlyElement(MoreFiles.listFiles(home.resolve("class-data")));
+        List<Path> entries = MoreFiles.listFiles(home.resolve("class-data"));
+        assertEquals(1, entries.size(), entries::toString);
+        return entries.get(0);
     }
 
     @Test
