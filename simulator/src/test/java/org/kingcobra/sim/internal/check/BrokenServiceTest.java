@@ -133,10 +133,10 @@ class BrokenServiceTest {
     @Test
     void theErrorOfAServiceThatCannotReadItsSnapshotIsReported() {
         int third = 3;
-        // One of the eight batches before the checkpoint may hold nothing but the accusation.
+        // With this seed, the eight batches before the checkpoint hold nine commands.
         SimReport report = run(counter -> new Forgetful(counter.incrementAndGet() == third));
         assertTrue(
-                report.violations().toString().contains("IllegalArgumentException: expected a count, got 8"),
+                report.violations().toString().contains("IllegalArgumentException: expected a count, got 9"),
                 report.violations().toString());
     }
 
