@@ -1,6 +1,7 @@
 package org.kingcobra.bft.schema;
 
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Comparator;
 import java.util.Map;
 
 import static com.google.common.base.Preconditions.checkArgument;
@@ -55,7 +56,8 @@ public final class RecordCodec<T> implements Codec<T> {
     };
 
     /** A class holds its class values. One that outlives this library, such as {@code Long}, would keep it loaded. */
-    private static final Map<Class<?>, RecordCodec<?>> BY_LASTING_CLASS = new ConcurrentHashMap<>();
+    private static final Map<Class<?>, RecordCodec<?>> BY_LASTING_CLASS =
+            new ConcurrentSkipListMap<>(Comparator.comparing(Class::getName));
 
     private final Shape shape;
     private final String name;
