@@ -44,7 +44,8 @@ public record Offence(String name, Cusum test, Duration suspension) {
      */
     public Offence {
         CourtLimits.checkName("the name of an offence", name);
-        checkArgument(!Verdict.isOfTrackRecord(name), "the court's track records use the name %s: choose another", name);
+        checkArgument(
+                !Verdict.isOfTrackRecord(name), "the court's track records use the name %s: choose another", name);
         checkArgument(
                 suspension.toMillis() > 0 && suspension.compareTo(SUSPENSION_MAX) <= 0,
                 "expected a suspension from a millisecond to a year, got %s",

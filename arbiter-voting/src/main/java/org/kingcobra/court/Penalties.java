@@ -47,7 +47,9 @@ final class Penalties {
         this.treasury = treasury;
         trades = service.map("equal-trades", Digest.class, EqualTrades.class);
         disputedOrders = service.map("disputed-orders", Digest.class, Boolean.class);
-        service.timer(TradesForgotten.class, (end, call) -> store(end.trade, get(end.trade).used(-1)));
+        service.timer(
+                TradesForgotten.class,
+                (end, call) -> store(end.trade, get(end.trade).used(-1)));
         service.timer(OrderForgotten.class, (end, call) -> disputedOrders.remove(end.order));
     }
 
@@ -62,7 +64,9 @@ final class Penalties {
     }
 
     private static Digest key(DisputeWindows.Trade trade) {
-        return order(trade).addSized(trade.matter().reply().orElse(ByteString.EMPTY)).digest();
+        return order(trade)
+                .addSized(trade.matter().reply().orElse(ByteString.EMPTY))
+                .digest();
     }
 
     /** Each such trade must be {@linkplain #settle settled} once. */

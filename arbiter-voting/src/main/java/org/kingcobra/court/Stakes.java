@@ -1,9 +1,9 @@
 package org.kingcobra.court;
 
-import org.kingcobra.bft.service.Invocation;
 import com.google.common.math.LongMath;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 
 /**

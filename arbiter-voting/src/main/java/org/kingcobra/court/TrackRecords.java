@@ -1,6 +1,5 @@
 package org.kingcobra.court;
 
-import java.util.stream.Stream;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import java.time.Duration;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
@@ -124,6 +124,7 @@ final class TrackRecords {
                 all.seats.bad,
                 all.claims.good,
                 all.claims.bad,
-                Stream.concat(Maps.filterValues(byOffence, Tally::isNamed).keySet().stream(), namedAsSellerFor.stream()).toList());
+                Stream.concat(Maps.filterValues(byOffence, Tally::isNamed).keySet().stream(), namedAsSellerFor.stream())
+                        .toList());
     }
 }

@@ -1,6 +1,5 @@
 package org.kingcobra.court;
 
-import org.kingcobra.court.CourtCommands.Suspend;
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
@@ -20,6 +19,7 @@ import org.kingcobra.court.CourtCommands.ListConvictions;
 import org.kingcobra.court.CourtCommands.ListDecisions;
 import org.kingcobra.court.CourtCommands.ListLifts;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.MemberRecord.Sentence;
 
 /** Passes sentence on a proof or an alarm, and keeps the newest verdicts. */
@@ -144,7 +144,8 @@ final class Verdicts {
         String offence = score.offence().name();
         NamedSeller named = new NamedSeller(score.key(), offence);
         if (namedSellers.contains(named)
-                || earlier.filter(sentence -> sentence.offence().equals(offence) && sentence.victim().equals(score.victim()))
+                || earlier.filter(sentence -> sentence.offence().equals(offence)
+                                && sentence.victim().equals(score.victim()))
                         .isPresent()) {
             return;
         }
@@ -163,7 +164,8 @@ final class Verdicts {
     }
 
     private void suspend(Suspend suspend, Invocation call) {
-        Optional<Verdict> alarm = namedSellers.withPrefix(suspend.seller()).values().findFirst();
+        Optional<Verdict> alarm =
+                namedSellers.withPrefix(suspend.seller()).values().findFirst();
         call.require(
                 alarm.isPresent(),
                 CourtStatus.NOT_NAMED,

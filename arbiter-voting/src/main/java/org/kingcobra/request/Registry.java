@@ -118,8 +118,7 @@ final class Registry {
             call.require(
                     command.price() <= covered,
                     MarketStatus.BOND_TOO_SMALL,
-                    "your bond covers a price of " + covered
-                            + ": join again with a bond of twice your price");
+                    "your bond covers a price of " + covered + ": join again with a bond of twice your price");
         }
         ServiceOffer offer = new ServiceOffer(
                 command.type(),

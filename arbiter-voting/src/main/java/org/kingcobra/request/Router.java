@@ -1,10 +1,10 @@
 package org.kingcobra.request;
 
-import java.util.PriorityQueue;
-import java.util.Queue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -108,8 +108,10 @@ final class Router {
     }
 
     private Set<ClientId> setBack(TypeId type, ClientId buyer, Invocation call) {
-        return setbackEndsMicros.withPrefix(type, buyer).entries()
-.filter(setback -> setback.getValue() > call.nowMicros())
+        return setbackEndsMicros
+                .withPrefix(type, buyer)
+                .entries()
+                .filter(setback -> setback.getValue() > call.nowMicros())
                 .map(setback -> setback.getKey().seller)
                 .collect(Collectors.toCollection(TreeSet::new));
     }

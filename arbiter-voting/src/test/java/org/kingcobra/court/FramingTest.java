@@ -69,6 +69,8 @@ class FramingTest {
     }
 
     private static List<Verdict> alarms(CourtFixture court) {
-        return court.convictions().stream().filter(verdict -> verdict.suspends() || verdict.accused().equals(key("seller"))).toList();
+        return court.convictions().stream()
+                .filter(verdict -> verdict.suspends() || verdict.accused().equals(key("seller")))
+                .toList();
     }
 }

@@ -1,10 +1,5 @@
 package org.kingcobra.court;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.kingcobra.mac.Money;
-import java.util.stream.Stream;
-import org.kingcobra.court.CourtCommands.Suspend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.court.CourtFixture.GOOD;
 import static org.kingcobra.court.CourtFixture.GOODS;
@@ -19,14 +14,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.client.Litigant;
+import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.Deliver;
@@ -131,11 +131,14 @@ class PenaltyTest {
         IntStream.range(0, 7).forEach(trade -> rival.buy(seller, GOOD));
         for (long balance : new long[] {980, 980, 990}) {
             rival.client.call(new AcceptGoods(rival.buy(seller, GOOD)));
-            assertEquals(List.of(balance, 120L), List.of(seller.balance(), seller.record().staked()));
+            assertEquals(
+                    List.of(balance, 120L),
+                    List.of(seller.balance(), seller.record().staked()));
         }
         court.assertSound();
         court.pass(WINDOW);
-        assertEquals(List.of(1_080L, 0L), List.of(seller.balance(), seller.record().staked()));
+        assertEquals(
+                List.of(1_080L, 0L), List.of(seller.balance(), seller.record().staked()));
     }
 
     /** It has a bond of 100, earns 130, and owes 140. */
@@ -144,7 +147,8 @@ class PenaltyTest {
     void aCheatThatSellsBeyondItsBondAndHidesItsCoinsPaysEachPenalty(boolean losesFirst) {
         Party cheat = court.seller("cheat", 0);
         Party vault = court.party("vault", 0);
-        List<RequestId> sales = Stream.generate(() -> rival.buy(cheat, POOR)).limit(20).toList();
+        List<RequestId> sales =
+                Stream.generate(() -> rival.buy(cheat, POOR)).limit(20).toList();
         for (int i = 0; i < sales.size(); i++) {
             if (losesFirst ? i < 7 : i >= 13) {
                 cheat.client.call(new Concede(rival.dispute(sales.get(i))));
@@ -173,7 +177,8 @@ class PenaltyTest {
     void oneOrderWithChangingGoodsMovesTheScoreOnce() {
         for (int key = 0; key < 2; key++) {
             Party sybil = court.member("sybil " + key, 100);
-            RequestId request = sybil.client.call(new Buy(GOODS, PRICE, "usual")).request();
+            RequestId request =
+                    sybil.client.call(new Buy(GOODS, PRICE, "usual")).request();
             seller.client.call(new Deliver(request, "poor " + key));
             seller.client.call(new Concede(sybil.dispute(request)));
         }
@@ -188,7 +193,9 @@ class PenaltyTest {
         assertEquals(List.of(Matter.POOR_GOODS), seller.record().track().namedFor());
         assertRefused(CourtStatus.NOT_THE_AUTHORITY, rival.client, suspend);
         court.authority.call(suspend);
-        assertEquals(court.onlyConviction().number(), seller.record().integrity().sentence().orElseThrow().verdict());
+        assertEquals(
+                court.onlyConviction().number(),
+                seller.record().integrity().sentence().orElseThrow().verdict());
         court.pass(CourtRules.MEMORY);
         assertRefused(CourtStatus.NOT_NAMED, court.authority, suspend);
     }

@@ -1,7 +1,5 @@
 package org.kingcobra.court;
 
-import org.kingcobra.request.MarketLimits;
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.court.CourtFixture.FRAME;
 import static org.kingcobra.court.CourtFixture.GOOD;
@@ -19,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.court.CourtFixture.Party;
@@ -31,6 +30,7 @@ import org.kingcobra.request.MarketCommands.ListTypes;
 import org.kingcobra.request.MarketCommands.LookUpTrade;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.Trade;
+import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest;
@@ -102,7 +102,10 @@ class RoutingTest {
         court.pass(FRAME);
         assertEquals(
                 List.of(third.key, third.key, cheap.key),
- List.of(now(request).seller(), buyer.client.call(ORDER).seller(), other.client.call(ORDER).seller()));
+                List.of(
+                        now(request).seller(),
+                        buyer.client.call(ORDER).seller(),
+                        other.client.call(ORDER).seller()));
     }
 
     @Test
@@ -171,7 +174,8 @@ class RoutingTest {
     @Test
     @Tag("full")
     void aPageOfBusySellersHidesNoDearerOne() {
-        CourtFixture full = new CourtFixture(List.of(), rules -> Court.mount(rules.withBond(0), new Court.Capacity(CourtLimits.MEMBERS, 0, 1)));
+        CourtFixture full = new CourtFixture(
+                List.of(), rules -> Court.mount(rules.withBond(0), new Court.Capacity(CourtLimits.MEMBERS, 0, 1)));
         Party free = full.seller("free", 0);
         for (int i = 0; i < MarketLimits.LISTED_OFFERS; i++) {
             Party busy = full.party("busy " + i, 0);

@@ -1,7 +1,5 @@
 package org.kingcobra.formats;
 
-import org.kingcobra.bft.internal.message.Body;
-
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -23,6 +21,7 @@ import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.ReplicaLog;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.LogRecord;
@@ -116,7 +115,10 @@ final class FormatSamples {
                 new Message.StableCheckpoint(CHECKPOINT),
                 new Message.Ping(2),
                 new Message.Pong(),
- new Message.Probe(7), new Message.Echo(7), new Message.Have(Body.decisions(2, 3), 100), new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, BATCH.digest())),
+                new Message.Probe(7),
+                new Message.Echo(7),
+                new Message.Have(Body.decisions(2, 3), 100),
+                new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, BATCH.digest())),
                 new Message.Suspect(1, 2));
     }
 

@@ -1,8 +1,7 @@
 package org.kingcobra.bft;
 
-import java.time.Duration;
-
 import com.google.common.collect.ImmutableSortedMap;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -78,12 +77,13 @@ public record GroupStatus(List<MemberStatus> replicas) {
             long damagedFiles,
             long envelopes,
             List<ServiceStatus> services,
-            SortedMap<String, Usage> storage, SortedMap<Integer, Duration> roundTrips) {
+            SortedMap<String, Usage> storage,
+            SortedMap<Integer, Duration> roundTrips) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             services = List.copyOf(services);
             storage = ImmutableSortedMap.copyOf(storage);
-roundTrips = ImmutableSortedMap.copyOf(roundTrips);
+            roundTrips = ImmutableSortedMap.copyOf(roundTrips);
         }
     }
 

@@ -1,7 +1,5 @@
 package org.kingcobra.sim;
 
-import org.kingcobra.sim.scenario.Geography;
-
 import java.util.List;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.check.Observer;
@@ -15,6 +13,7 @@ import org.kingcobra.sim.internal.workload.MapWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.scenario.Shrinker;
@@ -90,7 +89,8 @@ public final class Simulation {
                         .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)))
                 .healAtMicros(swarm.healAtMicros())
                 .plan(plan)
-                .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload).in(geography))
+                .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload)
+                        .in(geography))
                 .build();
         if (drawn.deployment().hasEmptyFolders()) {
             drawn = drawn.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));

@@ -2,8 +2,8 @@ package org.kingcobra.bench.hosts;
 
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 
 /** Registers that begin at 0. A write returns the previous value, so a history shows each lost or repeated write. */

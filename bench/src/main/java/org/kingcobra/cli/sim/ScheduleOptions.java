@@ -1,8 +1,5 @@
 package org.kingcobra.cli.sim;
 
-import org.kingcobra.sim.scenario.Geography;
-import org.kingcobra.sim.internal.core.CoreRun;
-
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.internal.core.CoreRun;
+import org.kingcobra.sim.scenario.Geography;
 import picocli.CommandLine.Option;
 
 /** The options that choose the schedules and the number of threads. */

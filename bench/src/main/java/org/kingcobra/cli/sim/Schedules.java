@@ -1,7 +1,5 @@
 package org.kingcobra.cli.sim;
 
-import org.kingcobra.sim.scenario.Geography;
-
 import com.google.common.collect.ImmutableSortedSet;
 import java.util.EnumSet;
 import java.util.List;
@@ -16,6 +14,7 @@ import org.kingcobra.sim.internal.check.StateComparison.Determinism;
 import org.kingcobra.sim.internal.core.CoreRun;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
@@ -30,7 +29,13 @@ import org.kingcobra.sim.workload.Workloads;
  * @param geography a text for {@link Geography#of}. With one, the workload of the core is not drawn, as it has no network
  */
 record Schedules(
-        long seed, int replicas, Set<FaultKind> kinds, Optional<String> workload, int spareReplicas, int standbys, String geography) {
+        long seed,
+        int replicas,
+        Set<FaultKind> kinds,
+        Optional<String> workload,
+        int spareReplicas,
+        int standbys,
+        String geography) {
     /** One in this many schedules runs twice, and must produce the same trace (I14). */
     private static final int TWICE_EVERY = 256;
 
@@ -63,7 +68,10 @@ record Schedules(
             case 0 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0, geography);
             case 1 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
             case 2 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);
-            case 3, 4, 5, 6, 7, 8 -> geography.isEmpty() ? new Schedules(seed, replicas, kinds, Optional.of(CoreRun.WORKLOAD), 0, 0, "") : this;
+            case 3, 4, 5, 6, 7, 8 ->
+                geography.isEmpty()
+                        ? new Schedules(seed, replicas, kinds, Optional.of(CoreRun.WORKLOAD), 0, 0, "")
+                        : this;
             default -> this;
         };
     }

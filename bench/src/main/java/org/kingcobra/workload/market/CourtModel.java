@@ -165,8 +165,8 @@ final class CourtModel {
         long windowEndMicros = nowMicros + request.terms().typeTerms().disputeWindowMicros();
         Trade trade = new Trade(
                 new EqualOrders(request.provider(), bodies.getOrDefault(request.id(), ByteString.EMPTY)),
- request.settlement().reply(),
- windowEndMicros);
+                request.settlement().reply(),
+                windowEndMicros);
         Long first = firstSampleMicros.putIfAbsent(List.of(request.provider(), request.buyer()), nowMicros);
         if (!suspendedUntilMicros.containsKey(request.buyer())
                 && (first == null || nowMicros - first < MarketLimits.DAY_MICROS)) {

@@ -294,7 +294,9 @@ final class MarketModel implements Model {
         if (event.isPaidToSeller() && !isForSeller) {
             wrong.add("the court pays a seller that has lost: " + event);
         }
-        court.seller(event.request()).filter(seller -> event.penalty() + event.withheld() > 0).ifPresent(courtPayers::add);
+        court.seller(event.request())
+                .filter(seller -> event.penalty() + event.withheld() > 0)
+                .ifPresent(courtPayers::add);
         EscrowId id = RequestService.escrow(event.request());
         withTheCourt.remove(id);
         if (open.containsKey(id)) {

@@ -30,7 +30,8 @@ class HostsIT {
     @Test
     void aMeasurementCountsAtLeastThePayloadAsSent(@TempDir Path folder) throws IOException, InterruptedException {
         String output = run("measure --warmup-seconds 5 --seconds 15 --bytes 1000", folder);
-        assertTrue(Pattern.compile("by the client: \\S+ MB, [1-9]").matcher(output).find(), output);
+        assertTrue(
+                Pattern.compile("by the client: \\S+ MB, [1-9]").matcher(output).find(), output);
     }
 
     private static String run(String arguments, Path folder) throws IOException, InterruptedException {

@@ -1,19 +1,18 @@
 package org.kingcobra.bft.schema;
 
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.Comparator;
-import java.util.Map;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.util.Lazy;

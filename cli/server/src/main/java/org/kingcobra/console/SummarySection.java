@@ -188,7 +188,10 @@ final class SummarySection {
     private List<Charged> named(CourtState court) {
         return court.members().stream()
                 .flatMap(member -> member.track().namedFor().stream()
-.filter(offence -> member.integrity().sentence().filter(sentence -> sentence.offence().equals(offence)).isEmpty())
+                        .filter(offence -> member.integrity()
+                                .sentence()
+                                .filter(sentence -> sentence.offence().equals(offence))
+                                .isEmpty())
                         .map(offence -> court.convictions().stream()
                                 .filter(verdict -> verdict.accused().equals(member.key())
                                         && verdict.offence().equals(offence))

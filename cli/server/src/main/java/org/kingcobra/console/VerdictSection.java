@@ -273,7 +273,9 @@ final class VerdictSection {
         if (isLifted(verdict)) {
             return Html.of("The authority has <a href='{}#lifts'>lifted</a> it.", isLive ? "/" : "");
         } else if (!verdict.suspends()
- && Optional.ofNullable(sentences.get(verdict.accused())).filter(sentence -> sentence.verdict() == verdict.number()).isEmpty()) {
+                && Optional.ofNullable(sentences.get(verdict.accused()))
+                        .filter(sentence -> sentence.verdict() == verdict.number())
+                        .isEmpty()) {
             return Html.of("None. This alarm only names the key.");
         }
         return Optional.ofNullable(sentences.get(verdict.accused()))

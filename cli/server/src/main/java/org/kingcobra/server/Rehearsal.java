@@ -1,8 +1,5 @@
 package org.kingcobra.server;
 
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Address;
-
 import static com.google.common.base.Preconditions.checkState;
 
 import java.io.IOException;
@@ -11,7 +8,9 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;

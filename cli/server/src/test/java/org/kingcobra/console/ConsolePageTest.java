@@ -1,6 +1,5 @@
 package org.kingcobra.console;
 
-import org.kingcobra.court.CourtCommands.Suspend;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,6 +27,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Lift;
+import org.kingcobra.court.CourtCommands.Suspend;
 
 /** Snapshots of a harness, and their pages. */
 class ConsolePageTest {
@@ -220,7 +220,8 @@ class ConsolePageTest {
                                 0,
                                 envelopes[id],
                                 List.of(),
-                                new TreeMap<>(), new TreeMap<>())),
+                                new TreeMap<>(),
+                                new TreeMap<>())),
                         ""))
                 .toList());
     }

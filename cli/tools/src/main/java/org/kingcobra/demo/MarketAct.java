@@ -1,7 +1,5 @@
 package org.kingcobra.demo;
 
-import org.kingcobra.bft.Client;
-import org.kingcobra.court.CourtCommands.Suspend;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Multiset;
@@ -14,8 +12,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.CourtStatus;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
@@ -114,7 +114,11 @@ final class MarketAct {
     /** No buyer of the demo knows a defect, so its authority follows each alarm. */
     private void suspendIfNamed(String seller) {
         Client authority = participants.client(ParticipantKeys.AUTHORITY);
-        if (!authority.call(new LookUpMember(participants.id(seller))).track().namedFor().isEmpty()) {
+        if (!authority
+                .call(new LookUpMember(participants.id(seller)))
+                .track()
+                .namedFor()
+                .isEmpty()) {
             authority.call(new Suspend(participants.id(seller)));
         }
     }

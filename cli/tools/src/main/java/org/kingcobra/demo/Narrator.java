@@ -118,7 +118,10 @@ final class Narrator {
                 .findFirst()
                 .map(verdict -> line(
                         "%s is %s in round %d. %s",
-                        member, record(member).standing() == Standing.SUSPENDED ? "suspended" : "named", Cloud.roundOf(verdict), named(verdict)))
+                        member,
+                        record(member).standing() == Standing.SUSPENDED ? "suspended" : "named",
+                        Cloud.roundOf(verdict),
+                        named(verdict)))
                 .orElseGet(() -> line("%s is not convicted by round %d.", member, population.rounds())));
         return new Chapter(title, lines);
     }

@@ -19,6 +19,9 @@ final class SquareNumberGoods {
     /** Whether the buyer got no goods, or wrong ones. An order that is no number has no square, so it gives no claim. */
     static boolean isClaimTrue(Matter matter) {
         Long number = Longs.tryParse(matter.request().toStringUtf8());
-        return number != null && matter.reply().filter(goods(number, /* isPoor= */ false)::equals).isEmpty();
+        return number != null
+                && matter.reply()
+                        .filter(goods(number, /* isPoor= */ false)::equals)
+                        .isEmpty();
     }
 }

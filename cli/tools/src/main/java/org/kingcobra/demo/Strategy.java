@@ -1,6 +1,5 @@
 package org.kingcobra.demo;
 
-import org.kingcobra.request.MarketCommands.Trade;
 import com.google.common.collect.ImmutableList;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import org.kingcobra.court.Panel;
 import org.kingcobra.demo.TrialMarket.Deal;
 import org.kingcobra.demo.TrialMarket.Delivery;
 import org.kingcobra.demo.TrialMarket.Player;
+import org.kingcobra.request.MarketCommands.Trade;
 import org.kingcobra.request.TypeId;
 
 /**
@@ -283,7 +283,8 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
     private static void spellings(TrialMarket market) {
         Player bob = rivals(market, PRICE, Delivery.POOR);
         for (int key = 0; key < LOSSES_FOR_AN_ALARM && market.isCheating(); key++) {
-            orderDefect(market, market.player("eve " + key).joins(BOND), bob, key).ifPresent(market::dispute);
+            orderDefect(market, market.player("eve " + key).joins(BOND), bob, key)
+                    .ifPresent(market::dispute);
         }
         market.customers(TRADES);
     }

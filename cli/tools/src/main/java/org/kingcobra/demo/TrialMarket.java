@@ -136,7 +136,8 @@ final class TrialMarket {
         void hidesItsCoins() {
             long free = balance();
             if (free > 0) {
-                client.call(new Money.Pay(player(isAttacker ? "eve's vault" : "vault").client.id(), free));
+                client.call(new Money.Pay(
+                        player(isAttacker ? "eve's vault" : "vault").client.id(), free));
             }
         }
 

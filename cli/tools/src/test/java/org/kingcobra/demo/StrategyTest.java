@@ -1,10 +1,10 @@
 package org.kingcobra.demo;
 
-import java.util.Optional;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -68,7 +68,8 @@ class StrategyTest {
         Player bob = Strategy.rivals(market, 100, Delivery.POOR);
         bob.hidesItsCoins();
         for (int zeros = 0; zeros < spellings; zeros++) {
-            market.dispute(Strategy.orderDefect(market, market.player("eve"), bob, zeros).orElseThrow());
+            market.dispute(Strategy.orderDefect(market, market.player("eve"), bob, zeros)
+                    .orElseThrow());
         }
         market.customers(20);
         assertEquals(profit, market.profit());
@@ -79,7 +80,8 @@ class StrategyTest {
         TrialMarket market = new TrialMarket(1, /* isCheating= */ true, 500);
         market.player("bob").joins(100).sells(10, (buyer, number) -> Delivery.POOR);
         Player eve = market.player("eve");
-        market.dispute(market.finish(market.place(eve, "junk", TrialMarket.SQUARES, Optional.empty()).orElseThrow(), eve, 0));
+        market.dispute(market.finish(
+                market.place(eve, "junk", TrialMarket.SQUARES, Optional.empty()).orElseThrow(), eve, 0));
         assertEquals(-10 - 5, market.profit());
     }
 }

@@ -73,7 +73,9 @@ public record Violation(String invariant, long atMicros, int node, long sequence
             new Rule(
                     "core-rules",
                     "each core command has the answer and the effect that its sender's role and the group's state allow"),
-            new Rule("bounded-traffic", "with timely links and no faulty node, replicas send at most n - 1 bytes for each byte that they order"));
+            new Rule(
+                    "bounded-traffic",
+                    "with timely links and no faulty node, replicas send at most n - 1 bytes for each byte that they order"));
 
     /**
      * Checks the values.

@@ -1,7 +1,5 @@
 package org.kingcobra.sim.junit;
 
-import org.kingcobra.sim.scenario.Geography;
-
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
@@ -34,6 +32,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;
+import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Shrinker;
 import org.kingcobra.sim.workload.Actor;
@@ -91,7 +90,8 @@ final class SimRuns {
         for (int number = 0; number < test.schedules(); number++) {
             long seed = RandomStream.named(test.seed(), "schedule " + number).nextLong();
             Geography geography = Geography.of(test.geography(), seed, test.replicas());
-            SimReport report = run(sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload(), geography)), tally);
+            SimReport report =
+                    run(sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload(), geography)), tally);
             if (!report.isClean()) {
                 throw failure(smallest(report), "schedule " + (number + 1) + " of " + test.schedules());
             }

@@ -1,22 +1,22 @@
 package org.kingcobra.sim.scenario;
 
-import com.google.common.base.Splitter;
-import com.google.common.base.Strings;
-import java.util.function.Predicate;
-import com.google.common.collect.ImmutableList;
-import com.google.common.math.LongMath;
-import org.kingcobra.sim.random.RandomStream;
-import java.util.Optional;
-import java.util.List;
-import com.google.common.collect.ImmutableMap;
-import com.google.common.base.Joiner;
-import java.util.ArrayList;
-import java.math.RoundingMode;
-import org.jspecify.annotations.Nullable;
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.math.LongMath;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.sim.random.RandomStream;
 
 /**
  * Where the hosts of a run are: a round trip for each pair, and a rate up and down for each. It is immutable.
@@ -163,7 +163,10 @@ public final class Geography {
         String there = site(host(to, replicas));
         return here.equals(there)
                 ? 0
-                : 500L * last(rule -> rule.key().equals(ROUND_TRIP) && (rule.covers(here, there) || rule.covers(there, here))).orElse(0);
+                : 500L
+                        * last(rule -> rule.key().equals(ROUND_TRIP)
+                                        && (rule.covers(here, there) || rule.covers(there, here)))
+                                .orElse(0);
     }
 
     /** The rate at which a node can send; 0 if it has no limit. */
@@ -178,7 +181,12 @@ public final class Geography {
 
     /** A time that no round trip exceeds on idle links. */
     public long roundTripMicrosMax() {
-        return 1_000L * rules.stream().filter(rule -> rule.key().equals(ROUND_TRIP)).mapToInt(Rule::value).max().orElse(0);
+        return 1_000L
+                * rules.stream()
+                        .filter(rule -> rule.key().equals(ROUND_TRIP))
+                        .mapToInt(Rule::value)
+                        .max()
+                        .orElse(0);
     }
 
     /** A time in which every host can send or receive this many bytes. */
@@ -195,11 +203,15 @@ public final class Geography {
     }
 
     private String site(String host) {
-        return last(rule -> rule.key().equals(SITE) && rule.covers(host, "")).map(site -> "r" + site).orElse(host);
+        return last(rule -> rule.key().equals(SITE) && rule.covers(host, ""))
+                .map(site -> "r" + site)
+                .orElse(host);
     }
 
     private long rate(String direction, String host) {
-        return MILLION * last(rule -> List.of(direction, "mbit").contains(rule.key()) && rule.covers(host, "")).orElse(0);
+        return MILLION
+                * last(rule -> List.of(direction, "mbit").contains(rule.key()) && rule.covers(host, ""))
+                        .orElse(0);
     }
 
     private Optional<Integer> last(Predicate<Rule> applies) {

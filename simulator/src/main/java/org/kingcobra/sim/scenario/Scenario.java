@@ -542,12 +542,14 @@ public final class Scenario {
         }
 
         public Deployment with(Durability other) {
-            return new Deployment(other, clockMicros, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders, geography);
+            return new Deployment(
+                    other, clockMicros, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders, geography);
         }
 
         /** The same deployment with this period of clock readings: 0 for none, or at least 1,000 microseconds. */
         public Deployment withClockMicros(long other) {
-            return new Deployment(durability, other, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders, geography);
+            return new Deployment(
+                    durability, other, signsForReal, formats, spareReplicas, standbys, hasEmptyFolders, geography);
         }
 
         public Deployment with(Formats other) {
@@ -556,7 +558,8 @@ public final class Scenario {
         }
 
         public Deployment withSpareReplicas(int other) {
-            return new Deployment(durability, clockMicros, signsForReal, formats, other, standbys, hasEmptyFolders, geography);
+            return new Deployment(
+                    durability, clockMicros, signsForReal, formats, other, standbys, hasEmptyFolders, geography);
         }
 
         public Deployment withStandbys(int other) {
@@ -571,7 +574,8 @@ public final class Scenario {
         }
 
         public Deployment withEmptyFolders() {
-            return new Deployment(durability, clockMicros, signsForReal, formats, spareReplicas, standbys, true, geography);
+            return new Deployment(
+                    durability, clockMicros, signsForReal, formats, spareReplicas, standbys, true, geography);
         }
 
         /** Whether the replicas ask each other if a boot is the first: see {@link #hasEmptyFolders}. */
@@ -586,7 +590,8 @@ public final class Scenario {
 
         /** The same deployment with Ed25519 instead of simulated signatures. */
         public Deployment signingForReal() {
-            return new Deployment(durability, clockMicros, true, formats, spareReplicas, standbys, hasEmptyFolders, geography);
+            return new Deployment(
+                    durability, clockMicros, true, formats, spareReplicas, standbys, hasEmptyFolders, geography);
         }
 
         /** Whether a crash costs a replica its votes. */

@@ -73,7 +73,8 @@ class SimRunsTest {
         });
         SimRuns runs = new SimRuns(sim, List.of(), new Settings(1, "", "thin"), new ReportPage("thin"), 0);
 
-        String failure = String.valueOf(assertThrows(AssertionError.class, runs::run).getMessage());
+        String failure =
+                String.valueOf(assertThrows(AssertionError.class, runs::run).getMessage());
         assertTrue(failure.contains(".@rtt=80,mbit=20:"), failure);
     }
 

@@ -1,18 +1,19 @@
 package org.kingcobra.sim.scenario;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Set;
-import org.kingcobra.sim.Simulation;
-import java.util.TreeSet;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.api.Test;
-import org.kingcobra.sim.workload.Workloads;
-import java.util.List;
-import java.util.Collections;
-import org.kingcobra.sim.report.SimReport;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.workload.Workloads;
 
 class GeographyTest {
     @Test
@@ -53,7 +54,8 @@ class GeographyTest {
             Geography geography = Geography.of(Geography.DRAWN, seed, 7);
             Scenario scenario = Simulation.generate(seed, 7, Workloads.named("heavy"), geography);
 
-            assertEquals(geography, Scenario.parse(scenario.toString()).deployment().geography());
+            assertEquals(
+                    geography, Scenario.parse(scenario.toString()).deployment().geography());
             assertTrue(scenario.settings().leaderTimeoutMicros() >= 3 * geography.roundTripMicrosMax());
             roundTrips.add(geography.roundTripMicrosMax());
         }
@@ -69,6 +71,8 @@ class GeographyTest {
         assertEquals(List.of(), far.violations());
         assertTrue(far.virtualMicros() >= 5 * 40_000);
         assertTrue(Simulation.run(near).virtualMicros() < 5 * 40_000);
-        assertEquals(far.trace(), Simulation.run(Scenario.parse(far.scenario().toString())).trace());
+        assertEquals(
+                far.trace(),
+                Simulation.run(Scenario.parse(far.scenario().toString())).trace());
     }
 }

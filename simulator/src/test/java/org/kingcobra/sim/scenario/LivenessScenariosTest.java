@@ -141,7 +141,7 @@ class LivenessScenariosTest {
             assertEquals(
                     0, idle.survives().misbehaved(Behaviour.SLOW_LEADER).regency(1), () -> "it was in time: " + idle);
             TestCluster busy =
-                    new TestCluster(seed, new TestCluster.Size(4, 8, 10)).behaviours(0, Behaviour.SLOW_LEADER);
+                    new TestCluster(seed, new TestCluster.Size(4, 12, 10)).behaviours(0, Behaviour.SLOW_LEADER);
             assertEquals(1, busy.survives().regency(1), () -> "some waited for two of its batches: " + busy);
         }
     }

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.client;
 
-import org.kingcobra.bft.internal.message.Body;
-
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
@@ -26,6 +24,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
+import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
@@ -362,7 +361,9 @@ public final class ClientCore<C> {
     /** A repeat would only queue behind the first copies. So it waits until a slow link has carried all that is in flight. */
     private long firstRetryMicros(ByteString envelope) {
         long transitMicros = Body.transitMicros(configuration.size().n() * (sent.bytesInFlight() + envelope.size()));
-        return Math.max(settings.retryMicros(), Math.min(settings.timeoutMicros() / 2, choice.overdueMicros() + 2 * transitMicros));
+        return Math.max(
+                settings.retryMicros(),
+                Math.min(settings.timeoutMicros() / 2, choice.overdueMicros() + 2 * transitMicros));
     }
 
     /** After a large envelope, a few small ones go to all as well, so that their batches can be proposed by digests. */

@@ -1,12 +1,11 @@
 package org.kingcobra.bft.internal.client;
 
-import java.util.function.IntPredicate;
 import com.google.common.primitives.Longs;
-
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaFault;
@@ -36,14 +35,14 @@ final class UnorderedReads<C> {
     private final class Open {
         final long number;
         final Asked<C> asked;
- final long askedMicros;
+        final long askedMicros;
         final FastRead answers = new FastRead(configuration.voters(), membership);
         int triesLeft = TRIES;
         long sentMinimum;
         long wakeMicros;
 
         Open(long number, Asked<C> asked, long askedMicros) {
- this.askedMicros = askedMicros;
+            this.askedMicros = askedMicros;
             this.number = number;
             this.asked = asked;
         }
@@ -51,7 +50,7 @@ final class UnorderedReads<C> {
 
     private Configuration configuration;
     private final long leastTryMicros;
- private long tryMicros;
+    private long tryMicros;
     private final boolean needsSignatures;
     private final OperationQueue<C> ordered;
     private final Consumer<ClientEffect<C>> effects;
@@ -66,7 +65,7 @@ final class UnorderedReads<C> {
             Consumer<ClientEffect<C>> effects) {
         this.configuration = configuration;
         this.leastTryMicros = settings.readMicros();
- this.tryMicros = leastTryMicros;
+        this.tryMicros = leastTryMicros;
         this.needsSignatures = settings.verifiesAll();
         this.ordered = ordered;
         this.effects = effects;
@@ -105,16 +104,19 @@ final class UnorderedReads<C> {
         boolean hadQuorum = read.answers.hasQuorum();
         read.answers.add(replica, answer);
         if (!hadQuorum && read.answers.hasQuorum()) { // Faulty replicas cannot delay a quorum of answers.
-            tryMicros = Longs.constrainToRange(ROUND_TRIPS_PER_TRY * (nowMicros - read.askedMicros), leastTryMicros, STRETCH_MAX * leastTryMicros);
+            tryMicros = Longs.constrainToRange(
+                    ROUND_TRIPS_PER_TRY * (nowMicros - read.askedMicros), leastTryMicros, STRETCH_MAX * leastTryMicros);
         }
         membership = Math.max(membership, read.answers.membership());
         FastRead.Next next = read.answers.next();
         if (next == FastRead.Next.DONE || next == FastRead.Next.FALL_BACK) {
             finish(read);
         } else if (next == FastRead.Next.ASK_AGAIN && read.answers.minimum() != read.sentMinimum) {
- // A replica with too many pending reads drops its second answer. So an extra try follows after a round trip.
+            // A replica with too many pending reads drops its second answer. So an extra try follows after a round
+            // trip.
             read.triesLeft += read.sentMinimum == 0 ? 1 : 0;
-            read.wakeMicros = Math.min(read.wakeMicros, nowMicros + Math.max(nowMicros - read.askedMicros, tryMicros / GRACE_DIVISOR));
+            read.wakeMicros = Math.min(
+                    read.wakeMicros, nowMicros + Math.max(nowMicros - read.askedMicros, tryMicros / GRACE_DIVISOR));
             send(read, read.answers::willAnswerAgain);
         } else if (next == FastRead.Next.WAIT
                 && size.n() - read.answers.behind().size() >= size.quorum()) {
@@ -140,12 +142,12 @@ final class UnorderedReads<C> {
 
     private void tryAgain(Open read, long nowMicros) {
         if (read.triesLeft == 0) {
- tryMicros = read.answers.hasQuorum() ? tryMicros : Math.min(2 * tryMicros, STRETCH_MAX * leastTryMicros);
+            tryMicros = read.answers.hasQuorum() ? tryMicros : Math.min(2 * tryMicros, STRETCH_MAX * leastTryMicros);
             finish(read);
         } else {
             read.triesLeft--;
             read.wakeMicros = nowMicros + tryMicros;
- send(read, replica -> false);
+            send(read, replica -> false);
         }
     }
 
@@ -153,8 +155,9 @@ final class UnorderedReads<C> {
         read.sentMinimum = read.answers.minimum();
         for (int replica : read.answers.behind()) {
             if (!isSpared.test(replica)) {
-effects.accept(new ClientEffect.SendRead<>(replica, read.number, read.sentMinimum, read.asked.operation()));
-}
+                effects.accept(
+                        new ClientEffect.SendRead<>(replica, read.number, read.sentMinimum, read.asked.operation()));
+            }
         }
     }
 

@@ -1,15 +1,16 @@
 package org.kingcobra.bft.internal.message;
 
-import org.kingcobra.bft.internal.wire.BodyProto;
-import com.google.protobuf.WireFormat;
 import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.BodyProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.DecidedProto;
 import org.kingcobra.bft.internal.wire.EquivocationProto;
@@ -107,7 +108,9 @@ public final class MessageCodec {
     public static boolean isBulk(ByteString message) {
         return switch (message.isEmpty() ? 0 : WireFormat.getTagFieldNumber(message.byteAt(0))) {
             case OrderMessage.DECIDED_FIELD_NUMBER -> true;
-            case OrderMessage.PROPOSE_FIELD_NUMBER, OrderMessage.FOUND_BATCH_FIELD_NUMBER, OrderMessage.FORWARD_FIELD_NUMBER -> message.size() > URGENT_BYTES_MAX;
+            case OrderMessage.PROPOSE_FIELD_NUMBER,
+                    OrderMessage.FOUND_BATCH_FIELD_NUMBER,
+                    OrderMessage.FORWARD_FIELD_NUMBER -> message.size() > URGENT_BYTES_MAX;
             default -> false;
         };
     }
@@ -169,7 +172,8 @@ public final class MessageCodec {
             case PING -> new Message.Ping(message.getPing());
             case PROBE -> new Message.Probe(message.getProbe());
             case ECHO -> new Message.Echo(message.getEcho());
-            case HAVE -> new Message.Have(body(message.getHave()), message.getHave().getSize());
+            case HAVE ->
+                new Message.Have(body(message.getHave()), message.getHave().getSize());
             case WANT -> new Message.Want(body(message.getWant()));
             case PONG -> new Message.Pong();
             case SUSPECT ->

@@ -369,8 +369,8 @@ public final class Connection {
 
         @Override
         protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
- ticksWithoutBytes = 0;
- try {
+            ticksWithoutBytes = 0;
+            try {
                 if (isOpen()) {
                     Packet.read(in, frameBytesMax).ifPresent(out::add);
                 } else {

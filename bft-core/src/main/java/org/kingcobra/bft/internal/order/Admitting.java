@@ -1,9 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
-import org.kingcobra.bft.internal.message.Body;
-import com.google.common.math.LongMath;
-
 import com.google.common.collect.Lists;
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Batch;
-import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
@@ -226,7 +224,8 @@ public final class Admitting {
     long nextWakeMicros() {
         boolean mayForward = state.takesPart() && state.regencies.isSynced() && !state.leads();
         return mayForward
-                ? LongMath.saturatedAdd(pool.forwardAtMicros(timeout.timeoutMicros()), state.roundTrips.toQuorumMicros())
+                ? LongMath.saturatedAdd(
+                        pool.forwardAtMicros(timeout.timeoutMicros()), state.roundTrips.toQuorumMicros())
                 : Long.MAX_VALUE;
     }
 }

@@ -1,15 +1,14 @@
 package org.kingcobra.bft.internal.order;
 
-import org.kingcobra.bft.internal.message.Slot;
-import java.util.ArrayList;
-
 import com.google.common.math.LongMath;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Slot;
 
 /**
  * PING, PONG, SUSPECT and the leader timeout: they decide when the group leaves its leader (rule 7, docs/explanation/failover.md).
@@ -24,7 +23,6 @@ final class FailureDetector {
 
     /** A PONG may take this many round trips beside the ping timeout, so that TCP can repeat a lost packet. */
     private static final int ROUND_TRIPS_PER_PONG = 3;
-
 
     /** One doubling of a ping timeout lasts this many leader timeouts, and a round of terms: only the leader is pinged. */
     private static final int TIMEOUTS_PER_HALVING = 10;
@@ -88,7 +86,8 @@ final class FailureDetector {
         Slot current = state.slot(0);
         unstarted.removeIf(earlier -> earlier.equals(current)
                 || earlier.membership() != current.membership()
-                || earlier.regency() <= current.regency() - state.membership.size().n());
+                || earlier.regency()
+                        <= current.regency() - state.membership.size().n());
         if (!state.regencies.isSynced()) {
             unstarted.add(current);
         }
@@ -197,7 +196,9 @@ final class FailureDetector {
                 && !state.regencies.isSynced()
                 && (peer(state.regencies.leader()).isUnlinked || isIncomingLeaderFar());
         // A far leader cannot tell why its turn is passed over. Its followers count a replacement.
-        boolean isOwnUnusedTurn = state.leads() && state.regencies.installed() > 0 && state.instances.executed() <= state.regencies.lastChosen();
+        boolean isOwnUnusedTurn = state.leads()
+                && state.regencies.installed() > 0
+                && state.instances.executed() <= state.regencies.lastChosen();
         if (!isAbsent && !isOwnUnusedTurn && !state.regencies.isPassingOver()) {
             term.blame();
         }
@@ -354,7 +355,9 @@ final class FailureDetector {
 
     /** A far leader would slow the near replicas, which are a quorum without it. At most f of n turns are passed over. */
     private boolean isIncomingLeaderFar() {
-        return !state.regencies.isSynced() && unstarted.size() <= state.membership.size().f() && state.roundTrips.isFar(state.regencies.leader());
+        return !state.regencies.isSynced()
+                && unstarted.size() <= state.membership.size().f()
+                && state.roundTrips.isFar(state.regencies.leader());
     }
 
     /** A faulty leader gains nothing by stretching this, because it could also answer each PING. */

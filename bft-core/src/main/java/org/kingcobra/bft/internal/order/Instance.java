@@ -1,13 +1,12 @@
 package org.kingcobra.bft.internal.order;
 
-import java.util.List;
-import java.util.stream.Stream;
-
 import static org.kingcobra.bft.model.Invariants.check;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;

@@ -1,9 +1,8 @@
 package org.kingcobra.bft.internal.order;
 
-import java.util.function.LongSupplier;
-
 import com.google.common.primitives.Longs;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * How long this replica waits for its leader (rule 7). The timeout doubles after each late leader, and is halved again while

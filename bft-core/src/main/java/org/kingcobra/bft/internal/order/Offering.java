@@ -2,12 +2,11 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.message.Body;
-import org.kingcobra.bft.internal.message.Refusal;
-import org.kingcobra.bft.internal.message.Batch;
-
 import java.util.Optional;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Body;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
 
 /**
  * HAVE and WANT at the holder of a body (rule 24). A peer gets a few small bodies again without a WANT, which saves it a round
@@ -33,8 +32,10 @@ final class Offering {
 
     Offering(OrderState state) {
         this.state = state;
-        this.unwantedBytes = new PeerRateLimit(state.settings.shortcuts().inlineBytesMax(), state.settings.statusMicros());
-        this.allBytes = new PeerRateLimit(BATCHES_PER_PERIOD * state.settings.batchBytesMax(), state.settings.statusMicros() / 2);
+        this.unwantedBytes =
+                new PeerRateLimit(state.settings.shortcuts().inlineBytesMax(), state.settings.statusMicros());
+        this.allBytes = new PeerRateLimit(
+                BATCHES_PER_PERIOD * state.settings.batchBytesMax(), state.settings.statusMicros() / 2);
     }
 
     /** On a peer that seems to lack a body: send the body if it is small, and HAVE otherwise. */
@@ -64,7 +65,8 @@ final class Offering {
 
     /** This replica's own timer paces a FORWARD. The peer causes all other bodies. */
     private boolean hasCredit(int peer, Body body) {
-        return body.kind() == Body.Kind.FORWARD || state.require(allBytes.take(peer, 0, state.nowMicros), Refusal.OVER_LIMIT);
+        return body.kind() == Body.Kind.FORWARD
+                || state.require(allBytes.take(peer, 0, state.nowMicros), Refusal.OVER_LIMIT);
     }
 
     private void send(int to, Body body) {
@@ -72,10 +74,18 @@ final class Offering {
             return;
         }
         switch (body.kind()) {
-            case FORWARD -> state.pool.find(body.digest())
-                    .ifPresent(pending -> send(to, new Message.Forward(pending.envelope()), pending.envelope().size()));
-            case PROPOSE -> proposal(body).ifPresent(propose -> send(to, propose, propose.batch().bytes()));
-            case FOUND_BATCH -> batch(body).ifPresent(batch -> send(to, new Message.FoundBatch(body.first(), batch), batch.bytes()));
+            case FORWARD ->
+                state.pool
+                        .find(body.digest())
+                        .ifPresent(pending -> send(
+                                to,
+                                new Message.Forward(pending.envelope()),
+                                pending.envelope().size()));
+            case PROPOSE ->
+                proposal(body)
+                        .ifPresent(propose -> send(to, propose, propose.batch().bytes()));
+            case FOUND_BATCH ->
+                batch(body).ifPresent(batch -> send(to, new Message.FoundBatch(body.first(), batch), batch.bytes()));
             case DECIDED -> sendDecisions(to, body);
         }
     }
@@ -95,18 +105,22 @@ final class Offering {
     private void sendDecisions(int to, Body body) {
         List<Message.Decided> part = decisions(body.first(), body.last());
         long leastBytes = state.settings.batchBytesMax() / DECISIONS_MAX;
-        part.forEach(decided -> send(to, decided, Math.max(leastBytes, decided.batch().bytes())));
+        part.forEach(decided ->
+                send(to, decided, Math.max(leastBytes, decided.batch().bytes())));
         long next = body.first() + part.size();
         List<Message.Decided> rest = !part.isEmpty() && maySend(to, 0) ? decisions(next, Long.MAX_VALUE) : List.of();
         if (!rest.isEmpty()) {
-            state.send(to, new Message.Have(Body.decisions(next, next + rest.size() - 1), Math.toIntExact(bytes(rest))));
+            state.send(
+                    to, new Message.Have(Body.decisions(next, next + rest.size() - 1), Math.toIntExact(bytes(rest))));
         }
     }
 
     private List<Message.Decided> decisions(long first, long last) {
         List<Message.Decided> part = new ArrayList<>();
         long bytes = 0;
-        while (first + part.size() <= last && part.size() < DECISIONS_MAX && bytes < Math.min(DECISION_BYTES_MAX, state.settings.batchBytesMax())) {
+        while (first + part.size() <= last
+                && part.size() < DECISIONS_MAX
+                && bytes < Math.min(DECISION_BYTES_MAX, state.settings.batchBytesMax())) {
             Optional<Message.Decided> next = state.decision(first + part.size());
             if (next.isEmpty()) {
                 break;
@@ -119,7 +133,9 @@ final class Offering {
 
     private static long bytes(List<Message.Decided> part) {
         return part.stream()
-                .mapToLong(decided -> decided.batch().bytes() + (long) SIGNATURE_BYTES * decided.certificate().signatures().size())
+                .mapToLong(decided -> decided.batch().bytes()
+                        + (long) SIGNATURE_BYTES
+                                * decided.certificate().signatures().size())
                 .sum();
     }
 

@@ -1,8 +1,7 @@
 package org.kingcobra.bft.internal.order;
 
-import com.google.common.primitives.Longs;
-
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -132,7 +131,8 @@ public final class OrderingReplica {
             offering.onWant(from, want.body());
         } else if (message instanceof Message.Echo echo) {
             state.roundTrips.onEcho(from, echo, state.nowMicros);
-        } else if (!(message instanceof Message.Probe)) { // The node answers it, because an effect would wait for the disk.
+        } else if (!(message
+                instanceof Message.Probe)) { // The node answers it, because an effect would wait for the disk.
             throw new IllegalArgumentException("unknown message: " + message);
         }
     }
@@ -282,7 +282,13 @@ public final class OrderingReplica {
     /** The time of the next {@link Event.Tick}, by this replica's clock. Each step may change it. */
     public long nextWakeMicros() {
         OptionalLong waiting = state.waitingSinceMicros();
-        return Longs.min(detector.nextWakeMicros(waiting), retransmission.nextWakeMicros(waiting), admitting.nextWakeMicros(), voting.nextWakeMicros(), proposing.nextWakeMicros(), pulling.nextWakeMicros());
+        return Longs.min(
+                detector.nextWakeMicros(waiting),
+                retransmission.nextWakeMicros(waiting),
+                admitting.nextWakeMicros(),
+                voting.nextWakeMicros(),
+                proposing.nextWakeMicros(),
+                pulling.nextWakeMicros());
     }
 
     /** A summary of the replica's progress, for reports. */

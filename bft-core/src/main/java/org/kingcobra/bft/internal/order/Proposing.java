@@ -1,8 +1,6 @@
 package org.kingcobra.bft.internal.order;
 
-import org.kingcobra.bft.model.Digest;
 import java.util.List;
-
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -12,6 +10,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Instance.Proposal;
+import org.kingcobra.bft.model.Digest;
 
 /**
  * PROPOSE: the leader assigns batches to sequences, and the others keep one proposal for each slot. Sources: Sousa and
@@ -95,7 +94,8 @@ final class Proposing {
                         .size();
             }
         }
-        boolean isDue = state.pool.fillsBatchOf(undecided) || mustBeFilled(sequence) || state.nowMicros >= pacedMicros();
+        boolean isDue =
+                state.pool.fillsBatchOf(undecided) || mustBeFilled(sequence) || state.nowMicros >= pacedMicros();
         heldUntilMicros = !isDue && state.pool.fillsBatchOf(1) ? pacedMicros() : Long.MAX_VALUE;
         return isDue;
     }
@@ -175,7 +175,9 @@ final class Proposing {
         if (isFromLeader(vote) && state.require(isIntact, Refusal.MALFORMED)) {
             admitting
                     .find(message.envelopes())
-                    .ifPresentOrElse(batch -> onPropose(new Message.Propose(vote, batch)), () -> fetch(vote, message.envelopes()));
+                    .ifPresentOrElse(
+                            batch -> onPropose(new Message.Propose(vote, batch)),
+                            () -> fetch(vote, message.envelopes()));
         }
     }
 
@@ -196,7 +198,8 @@ final class Proposing {
         boolean hasMatched = false;
         for (Instance instance : state.instances.after(state.instances.delivered())) {
             if (!instance.awaitedEnvelopes().isEmpty()) {
-                Optional<Batch> batch = admitting.find(instance.awaitedEnvelopes()).filter(state::fits);
+                Optional<Batch> batch =
+                        admitting.find(instance.awaitedEnvelopes()).filter(state::fits);
                 batch.ifPresent(instance::hold);
                 hasMatched |= batch.isPresent();
             }

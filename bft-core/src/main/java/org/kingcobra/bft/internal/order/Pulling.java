@@ -1,19 +1,18 @@
 package org.kingcobra.bft.internal.order;
 
+import com.google.common.primitives.Longs;
 import java.util.ArrayList;
-import org.kingcobra.bft.internal.message.Body;
-import java.util.TreeMap;
+import java.util.Comparator;
 import java.util.Iterator;
-import java.util.stream.LongStream;
-import org.kingcobra.bft.internal.pool.RequestPool;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Refusal;
-import com.google.common.primitives.Longs;
-import java.util.function.Predicate;
-import java.util.Comparator;
-
-import java.util.Optional;
+import org.kingcobra.bft.internal.pool.RequestPool;
 
 /**
  * HAVE and WANT at a replica that lacks a body (rule 24). It asks one holder at a time, and the next only when the body is
@@ -56,7 +55,9 @@ final class Pulling {
         Body body = have.body();
         boolean isIntact = have.bytes() >= 0 && (body.first() == body.last() || body.kind() == Body.Kind.DECIDED);
         long sinceMicros = offers.stream()
-                .filter(known -> known.holder() == from && known.body().kind() == body.kind() && known.body().overlaps(body))
+                .filter(known -> known.holder() == from
+                        && known.body().kind() == body.kind()
+                        && known.body().overlaps(body))
                 .mapToLong(Offer::sinceMicros)
                 .min()
                 .orElse(state.nowMicros);
@@ -71,18 +72,24 @@ final class Pulling {
         Body.Kind kind = offer.body().kind();
         return known.holder() == offer.holder()
                 && known.body().kind() == kind
-                && (kind == Body.Kind.FORWARD || kind == Body.Kind.DECIDED || known.body().overlaps(offer.body()));
+                && (kind == Body.Kind.FORWARD
+                        || kind == Body.Kind.DECIDED
+                        || known.body().overlaps(offer.body()));
     }
 
     /** On a link that has closed or is new: expect nothing of what the peer has offered or was asked for. */
     void forget(int holder) {
         offers.removeIf(offer -> offer.holder() == holder);
-        open.replaceAll(pull -> pull.offer().holder() == holder ? new Pull(pull.offer(), state.nowMicros, pull.doublings()) : pull);
+        open.replaceAll(pull ->
+                pull.offer().holder() == holder ? new Pull(pull.offer(), state.nowMicros, pull.doublings()) : pull);
     }
 
     /** On the start of a regency: its chosen batches must not wait for a holder that may be the failed leader. */
     void onRegencyStarted() {
-        Predicate<Offer> isChosen = offer -> state.instances.find(offer.body().first()).flatMap(Instance::chosen).isPresent();
+        Predicate<Offer> isChosen = offer -> state.instances
+                .find(offer.body().first())
+                .flatMap(Instance::chosen)
+                .isPresent();
         offers.removeIf(isChosen);
         open.removeIf(pull -> isChosen.test(pull.offer()));
     }
@@ -93,7 +100,8 @@ final class Pulling {
         open.removeIf(this::hasEnded);
         overdue.removeIf(pull -> isSettled(pull.offer()));
         offers.removeIf(this::isSettled);
-        offers.sort(Comparator.comparingLong(this::restUntilMicros).thenComparingLong(offer -> offer.body().first()));
+        offers.sort(Comparator.comparingLong(this::restUntilMicros)
+                .thenComparingLong(offer -> offer.body().first()));
         for (Iterator<Offer> each = offers.iterator(); each.hasNext(); ) {
             if (tryPull(each.next())) {
                 each.remove();
@@ -117,7 +125,10 @@ final class Pulling {
             overdue.add(pull);
         }
         long tookMicros = state.nowMicros - offer.sinceMicros();
-        restsUntilMicros.merge(offer.holder(), state.nowMicros + (hasArrived ? REST_FACTOR : FAILED_REST_FACTOR) * tookMicros, Math::max);
+        restsUntilMicros.merge(
+                offer.holder(),
+                state.nowMicros + (hasArrived ? REST_FACTOR : FAILED_REST_FACTOR) * tookMicros,
+                Math::max);
         return true;
     }
 
@@ -152,7 +163,10 @@ final class Pulling {
     private Body nextDecisions(Body offered) {
         long first = state.instances.delivered() + 1;
         long end = first;
-        while (offered.first() <= end && end <= offered.last() && lacksDecision(end) && !isPulled(Body.decisions(end, end))) {
+        while (offered.first() <= end
+                && end <= offered.last()
+                && lacksDecision(end)
+                && !isPulled(Body.decisions(end, end))) {
             end++;
         }
         return Body.decisions(first, end - 1);
@@ -169,7 +183,11 @@ final class Pulling {
     }
 
     private long owedBytes(int holder) {
-        return open.stream().map(Pull::offer).filter(offer -> offer.holder() == holder).mapToLong(Offer::bytes).sum();
+        return open.stream()
+                .map(Pull::offer)
+                .filter(offer -> offer.holder() == holder)
+                .mapToLong(Offer::bytes)
+                .sum();
     }
 
     /** The first copy may still be on its way, from a client or a leader that sends one to each replica. */
@@ -191,18 +209,22 @@ final class Pulling {
     /** A holder that was slower than a status period gains nothing by being the first to offer. */
     private long othersOfferByMicros(Offer offer) {
         long periodMicros = state.settings.statusMicros() + state.roundTrips.toQuorumMicros();
-        return offer.sinceMicros() + (restUntilMicros(offer) > offer.sinceMicros() + REST_FACTOR * periodMicros ? periodMicros : 0);
+        return offer.sinceMicros()
+                + (restUntilMicros(offer) > offer.sinceMicros() + REST_FACTOR * periodMicros ? periodMicros : 0);
     }
 
     /** The holder may serve all its peers at once. It states the size itself, so the leader timeout limits what that buys. */
     private long allowanceMicros(Offer offer, int doublings) {
-        long bytes = (owedBytes(offer.holder()) + offer.bytes()) * (state.membership.size().n() - 1);
+        long bytes = (owedBytes(offer.holder()) + offer.bytes())
+                * (state.membership.size().n() - 1);
         long micros = state.settings.statusMicros() / 2
                 + ROUND_TRIPS_PER_BODY * state.roundTrips.toQuorumMicros()
                 + (Body.transitMicros(bytes) << doublings);
-        return Math.min(micros, offer.body().kind() == Body.Kind.FORWARD
-                ? timeout.timeoutMicros() / WAITS_PER_TIMEOUT
-                : timeout.undoubledMicros() << doublings);
+        return Math.min(
+                micros,
+                offer.body().kind() == Body.Kind.FORWARD
+                        ? timeout.timeoutMicros() / WAITS_PER_TIMEOUT
+                        : timeout.undoubledMicros() << doublings);
     }
 
     /** Whether the body has arrived, or is of no use. */
@@ -212,12 +234,18 @@ final class Pulling {
         boolean isNeeded = state.instances.isNear(body.first()) && lacksDecision(body.first());
         return switch (body.kind()) {
             case FORWARD -> !state.leads() || takesFromPool(offer) || wasExecuted(body);
-            case PROPOSE -> !isNeeded
-                    || offer.holder() != state.regencies.leader()
-                    || !state.isToBeProposed(body.first())
-                    || instance.flatMap(known -> known.proposal(state.regencies.installed()).flatMap(made -> known.batch(made.digest()))).isPresent();
-            case FOUND_BATCH -> !isNeeded
-                    || instance.filter(known -> known.batch(body.digest()).isEmpty() && known.hasUseFor(body.digest(), state.quorum())).isEmpty();
+            case PROPOSE ->
+                !isNeeded
+                        || offer.holder() != state.regencies.leader()
+                        || !state.isToBeProposed(body.first())
+                        || instance.flatMap(known -> known.proposal(state.regencies.installed())
+                                        .flatMap(made -> known.batch(made.digest())))
+                                .isPresent();
+            case FOUND_BATCH ->
+                !isNeeded
+                        || instance.filter(known -> known.batch(body.digest()).isEmpty()
+                                        && known.hasUseFor(body.digest(), state.quorum()))
+                                .isEmpty();
             case DECIDED -> body.last() <= state.instances.delivered();
         };
     }
@@ -225,12 +253,16 @@ final class Pulling {
     private boolean lacksDecision(long sequence) {
         return sequence > state.instances.delivered()
                 && state.instances.isOpen(sequence)
-                && state.instances.find(sequence).flatMap(Instance::decidedBatch).isEmpty();
+                && state.instances
+                        .find(sequence)
+                        .flatMap(Instance::decidedBatch)
+                        .isEmpty();
     }
 
     /** For an envelope that is here, a HAVE does what a FORWARD does. */
     private boolean takesFromPool(Offer offer) {
-        Optional<RequestPool.Request> known = state.pool.findAnywhere(offer.body().digest());
+        Optional<RequestPool.Request> known =
+                state.pool.findAnywhere(offer.body().digest());
         known.ifPresent(request -> state.pool.forward(offer.holder(), request));
         return known.isPresent();
     }

@@ -1,14 +1,12 @@
 package org.kingcobra.bft.internal.order;
 
-import java.util.TreeSet;
-import org.kingcobra.bft.internal.message.Body;
-
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Refusal;
@@ -32,7 +30,7 @@ final class Retransmission {
     private final PeerRateLimit continuations;
     private final Offering offering;
     private final TreeMap<Integer, Message.Status> latest = new TreeMap<>();
-    
+
     /** The peers that lack more decisions than they were last offered. They get the next ones even if they make progress. */
     private final TreeSet<Integer> laggards = new TreeSet<>();
 
@@ -79,7 +77,7 @@ final class Retransmission {
     /** On the start of a regency: fetch every certified batch that is missing. The old leader may have sent it to some only. */
     void onRegencyStarted() {
         startedMicros = state.nowMicros;
- syncSentMicros.clear();
+        syncSentMicros.clear();
         fetchMissing(true);
     }
 
@@ -106,8 +104,8 @@ final class Retransmission {
     private void fetchMissing(boolean isStalled) {
         for (Instance instance : state.instances.after(state.instances.executed())) {
             instance.missing(state.quorum())
-.filter(certificate -> state.instances.isNear(instance.sequence))
-.filter(certificate -> isStalled || instance.chosen().isPresent())
+                    .filter(certificate -> state.instances.isNear(instance.sequence))
+                    .filter(certificate -> isStalled || instance.chosen().isPresent())
                     .ifPresent(this::fetchFromSigners);
         }
     }
@@ -144,9 +142,8 @@ final class Retransmission {
     /** On a fetched batch, if a proposal or certificate names its digest: keep it. */
     void onFoundBatch(Message.FoundBatch message) {
         Digest digest = message.batch().digest();
-        Optional<Instance> needing = state.instances
-                .find(message.sequence())
-                .filter(instance -> instance.hasUseFor(digest, state.quorum()));
+        Optional<Instance> needing =
+                state.instances.find(message.sequence()).filter(instance -> instance.hasUseFor(digest, state.quorum()));
         if (state.require(state.fits(message.batch()), Refusal.MALFORMED)
                 && state.require(needing.isPresent(), Refusal.NOT_NEEDED)) {
             needing.orElseThrow().hold(message.batch());
@@ -191,7 +188,8 @@ final class Retransmission {
         if (status.membership() == state.membership.id()) {
             repeatLeaderChange(from, status);
             if (isStalled) {
-                repeatVotes(from, status.executed(), instance -> isLate(instance, from, state.settings.statusMicros() / 2));
+                repeatVotes(
+                        from, status.executed(), instance -> isLate(instance, from, state.settings.statusMicros() / 2));
             }
         }
         boolean isCatchingUp = isStalled || laggards.contains(from) || status.membership() < state.membership.id();
@@ -282,7 +280,8 @@ final class Retransmission {
 
     /** The time until a peer's STATUS shows the effect of a message. A peer that stretches it only delays its own repeats. */
     private long travelMicros(int peer) {
-        return ROUND_TRIPS_TO_EXECUTE * Math.max(state.roundTrips.toPeerMicros(peer), state.roundTrips.toQuorumMicros());
+        return ROUND_TRIPS_TO_EXECUTE
+                * Math.max(state.roundTrips.toPeerMicros(peer), state.roundTrips.toQuorumMicros());
     }
 
     /** The leader offers its proposal again. The others relay its vote alone, which exposes an equivocating leader. */
@@ -311,7 +310,11 @@ final class Retransmission {
     private void repeatDecisions(int from, Message.Status status, long logEnd) {
         long next = status.executed() + 1;
         boolean wasLaggard = laggards.remove(from);
-        if (!wasLaggard && state.instances.find(next).filter(first -> first.isVotedOn() && !isLate(first, from, 0)).isPresent()) {
+        if (!wasLaggard
+                && state.instances
+                        .find(next)
+                        .filter(first -> first.isVotedOn() && !isLate(first, from, 0))
+                        .isPresent()) {
             return;
         }
         long upTo = offering.offerDecisions(from, next, logEnd);

@@ -1,14 +1,13 @@
 package org.kingcobra.bft.internal.order;
 
-import org.kingcobra.bft.internal.message.Membership;
-import java.util.Optional;
-import org.kingcobra.bft.internal.message.Message;
-import java.util.function.Supplier;
-import java.util.SortedMap;
-import java.util.TreeMap;
-
 import com.google.common.collect.EvictingQueue;
 import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
 
 /**
  * PROBE and ECHO: the round trips from one replica to its peers, from which its timers follow (rule 25).
@@ -101,7 +100,8 @@ public final class RoundTrips {
 
     /** Whether the peer is much farther away than a quorum. That holds for n-Q voters at most. */
     public boolean isFar(int replicaId) {
-        return toPeerMicros(replicaId) > FAR_FACTOR * quorumMicros + settings.leaderTimeoutMicros() / FAR_MARGINS_PER_TIMEOUT;
+        return toPeerMicros(replicaId)
+                > FAR_FACTOR * quorumMicros + settings.leaderTimeoutMicros() / FAR_MARGINS_PER_TIMEOUT;
     }
 
     /** The round trip to each peer that answers, in microseconds. */

@@ -1,8 +1,8 @@
 package org.kingcobra.bft.internal.remote;
 
-import com.google.common.base.Stopwatch;
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -264,7 +264,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     private GroupStatus pollStatus() {
         Stopwatch asking = Stopwatch.createStarted();
- long first = probe(); await(
+        long first = probe();
+        await(
                 timeout,
                 () -> isSettled(first)
                         && (!reports.isEmpty()
@@ -282,8 +283,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 .orElse(0L);
         BooleanSupplier areLevel = () -> reports.values().stream().allMatch(report -> report.getSequence() >= reached);
         // A far replica lags by its distance, which the first answers have shown.
-Duration grace = Comparators.min(Comparators.max(GRACE, asking.elapsed()), GRACE_MAX);
-for (long tries = grace.dividedBy(POLL); tries > 0 && !areLevel.getAsBoolean(); tries--) {
+        Duration grace = Comparators.min(Comparators.max(GRACE, asking.elapsed()), GRACE_MAX);
+        for (long tries = grace.dividedBy(POLL); tries > 0 && !areLevel.getAsBoolean(); tries--) {
             var unused = probe();
             await(POLL, areLevel);
         }
@@ -326,7 +327,8 @@ for (long tries = grace.dividedBy(POLL); tries > 0 && !areLevel.getAsBoolean(); 
                 report.getDamagedFiles(),
                 report.getEnvelopes(),
                 report.getServicesList().stream().map(LinkCodec::service).toList(),
-                LinkCodec.storage(report), LinkCodec.roundTrips(report));
+                LinkCodec.storage(report),
+                LinkCodec.roundTrips(report));
         return new MemberStatus(
                 replicaId,
                 holder.key(),

@@ -1,11 +1,10 @@
 package org.kingcobra.bft.internal.remote;
 
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -224,7 +223,8 @@ public final class LinkCodec {
 
     static SortedMap<Integer, Duration> roundTrips(LinkReport report) {
         SortedMap<Integer, Duration> byPeer = new TreeMap<>();
-        report.getRoundTripsList().forEach(each -> byPeer.put(each.getPeer(), Duration.of(each.getMicros(), ChronoUnit.MICROS)));
+        report.getRoundTripsList()
+                .forEach(each -> byPeer.put(each.getPeer(), Duration.of(each.getMicros(), ChronoUnit.MICROS)));
         return byPeer;
     }
 }

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.remote;
 
-import org.kingcobra.bft.internal.message.MessageCodec;
-
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
@@ -19,6 +17,7 @@ import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.MessageLimits;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.net.Connection;
@@ -416,7 +415,10 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         BatchExecutor executor = node.executor();
         node.order().ifPresent(order -> {
             report.setLeader(order.leader());
-order.roundTrips().byPeerMicros().forEach((peer, micros) -> report.addRoundTripsBuilder().setPeer(peer).setMicros(micros));
+            order.roundTrips()
+                    .byPeerMicros()
+                    .forEach((peer, micros) ->
+                            report.addRoundTripsBuilder().setPeer(peer).setMicros(micros));
             order.readMark()
                     .filter(mark -> owner.isCleared()
                             && executor.agreedTimeMicros() > 0

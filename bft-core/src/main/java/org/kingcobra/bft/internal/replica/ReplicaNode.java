@@ -204,8 +204,8 @@ public final class ReplicaNode {
         nowMicros = clock.at(atMicros);
         linkChanged(peer, new Event.Linked(peer));
         if (!barrier.isStuck()) {
-perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
-}
+            perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
+        }
     }
 
     /** The link to a peer has closed. If the peer leads, this replica suspects it at once. */
@@ -493,8 +493,8 @@ perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
         }
         reconfiguring.follow();
         if (!barrier.isStuck()) {
-order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
-}
+            order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
+        }
         reconfiguring.endorse(executor, nowMicros);
         if (!isReplaying()) {
             announcing.announce(executor, nowMicros);

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.runtime;
 
-import org.kingcobra.bft.internal.message.Body;
-
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
@@ -21,6 +19,7 @@ import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.RelayedEnvelope;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
@@ -167,11 +166,12 @@ public final class Relay {
 
         Optional<List<ByteString>> run() throws DeclinedException, InterruptedException {
             long left = options.timeoutMillis();
-long copiesBytes = (long) io.configuration().size().n() * envelope.bytes().size();
-long roundMillis = options.retryMillis() + TimeUnit.MICROSECONDS.toMillis(Body.transitMicros(copiesBytes));
+            long copiesBytes =
+                    (long) io.configuration().size().n() * envelope.bytes().size();
+            long roundMillis = options.retryMillis() + TimeUnit.MICROSECONDS.toMillis(Body.transitMicros(copiesBytes));
             while (left > 0 && state.receipt().isEmpty() && state.refusal().isEmpty()) {
                 round(Math.min(left, roundMillis));
-left -= roundMillis;
+                left -= roundMillis;
             }
             if (!isCounted && state.receipt().isEmpty()) {
                 throw new NotSentException("no quorum of replicas has judged the envelope alike and in time");

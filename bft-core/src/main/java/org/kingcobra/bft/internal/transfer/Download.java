@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.transfer;
 
-import org.kingcobra.bft.internal.message.Body;
-
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.collect.ImmutableSet;
@@ -22,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Page;

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.order;
 
-import org.kingcobra.bft.internal.message.Body;
-
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
@@ -58,7 +57,10 @@ class MessageCodecTest {
                 new Message.Status(1, 2, true, 3, 4, 5, 6),
                 new Message.Ping(7),
                 new Message.Pong(),
- new Message.Probe(-7), new Message.Echo(7), new Message.Have(Body.decisions(2, 3), 100), new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, TestReplica.ONE.digest())),
+                new Message.Probe(-7),
+                new Message.Echo(7),
+                new Message.Have(Body.decisions(2, 3), 100),
+                new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, TestReplica.ONE.digest())),
                 new Message.Suspect(1, 2),
                 new Message.Forward(ByteString.copyFromUtf8("envelope")),
                 new Message.FetchBatch(7, ONE.digest()),

@@ -1,17 +1,16 @@
 package org.kingcobra.bft.internal.order;
 
-import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.message.Incarnation;
-import org.kingcobra.bft.internal.message.Refusal;
-import org.kingcobra.bft.internal.message.Body;
-import java.util.List;
-import org.kingcobra.bft.internal.message.Batch;
-import java.util.Optional;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.bft.internal.order.TestReplica.sent;
 
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Body;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.Refusal;
 
 /** HAVE and WANT: a large body crosses a link once, and a faulty holder delays it by a bounded time. */
 class PullingTest {
@@ -44,7 +43,9 @@ class PullingTest {
         leader.submit("y".repeat(BYTES));
         for (int period = 0; period < 3; period++) {
             leader.now += 100_000;
-            assertEquals(List.of("Have >3", "WRITE 0.2 >3", "Have >3"), sent(leader.receive(3, TestReplica.status(0, true, 0, 0, 0))));
+            assertEquals(
+                    List.of("Have >3", "WRITE 0.2 >3", "Have >3"),
+                    sent(leader.receive(3, TestReplica.status(0, true, 0, 0, 0))));
         }
     }
 
@@ -102,7 +103,7 @@ class PullingTest {
         assertEquals(List.of("Want >1"), wants(leader.receive(1, haveEnvelope())));
         assertEquals(List.of(), wants(leader.receive(2, haveEnvelope())));
         leader.receive(3, haveEnvelope());
- assertEquals(List.of("Want >2", "Want >3"), wants(leader.waitUntil(150_000)));
+        assertEquals(List.of("Want >2", "Want >3"), wants(leader.waitUntil(150_000)));
     }
 
     @Test

@@ -1,20 +1,19 @@
 package org.kingcobra.bft.internal.order;
 
-import java.util.List;
-
-import org.kingcobra.bft.internal.message.Incarnation;
-import org.kingcobra.bft.internal.message.Message;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.bft.internal.order.TestReplica.sent;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.internal.message.Incarnation;
+import org.kingcobra.bft.internal.message.Message;
 
 /** The timers of replica 3 follow its round trips, within bounds that one faulty peer cannot move. */
 class RoundTripsTest {
-    private final TestReplica node = new TestReplica(3, Incarnation.first(4), OrderSettings.DEFAULT.withTimersMicros(1_000_000, 100_000, 1_000_000));
+    private final TestReplica node = new TestReplica(
+            3, Incarnation.first(4), OrderSettings.DEFAULT.withTimersMicros(1_000_000, 100_000, 1_000_000));
 
     /** Gives the replica one sample of each peer. */
     static void measure(TestReplica node, long... millisByPeer) {
@@ -26,7 +25,14 @@ class RoundTripsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 1, 1, 1000", "1, 1, 999, 1000", "80, 80, 999, 1920", "80, 80, 0, 1920", "80, 80, -5, 1920", "900, 900, 900, 4000"})
+    @CsvSource({
+        "1, 1, 1, 1000",
+        "1, 1, 999, 1000",
+        "80, 80, 999, 1920",
+        "80, 80, 0, 1920",
+        "80, 80, -5, 1920",
+        "900, 900, 900, 4000"
+    })
     void onePeerNeitherStretchesNorShortensTheLeaderTimeout(long first, long second, long faulty, long timeoutMillis) {
         measure(node, first, second, faulty);
         assertEquals(1_000 * timeoutMillis, node.replica.leaderTimeoutMicros());
@@ -43,8 +49,14 @@ class RoundTripsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10, 200, 10, false, true", "10, 60, 10, false, false", "0, 200, 200, false, false", "10, 200, 10, true, false"})
-    void aFarLeadersTurnIsPassedOverOnlyWhileAQuorumIsNear(long first, long leader, long third, boolean losesFirst, boolean passesOver) {
+    @CsvSource({
+        "10, 200, 10, false, true",
+        "10, 60, 10, false, false",
+        "0, 200, 200, false, false",
+        "10, 200, 10, true, false"
+    })
+    void aFarLeadersTurnIsPassedOverOnlyWhileAQuorumIsNear(
+            long first, long leader, long third, boolean losesFirst, boolean passesOver) {
         measure(node, first, leader, third);
         node.receive(0, TestReplica.stop(0, 1));
         node.receive(2, TestReplica.stop(2, 1));

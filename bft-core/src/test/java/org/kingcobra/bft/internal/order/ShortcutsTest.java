@@ -174,9 +174,12 @@ class ShortcutsTest {
         Message fetch =
                 find(follower.receive(0, sent), Effect.Send.class).orElseThrow().message();
         assertEquals(List.of(), follower.receive(0, sent));
-        Message have = find(leader.receive(1, fetch), Effect.Send.class).orElseThrow().message();
-Message want = find(follower.receive(0, have), Effect.Send.class).orElseThrow().message();
-Message found = find(leader.receive(1, want), Effect.Send.class).orElseThrow().message();
+        Message have =
+                find(leader.receive(1, fetch), Effect.Send.class).orElseThrow().message();
+        Message want =
+                find(follower.receive(0, have), Effect.Send.class).orElseThrow().message();
+        Message found =
+                find(leader.receive(1, want), Effect.Send.class).orElseThrow().message();
         assertEquals(List.of("WRITE 0.1"), sent(follower.receive(0, found)));
     }
 

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.client;
 
-import org.kingcobra.court.CourtCommands.Suspend;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.math.BigDecimal;
@@ -34,6 +33,7 @@ import org.kingcobra.court.CourtCommands.LookUpCase;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpTree;
 import org.kingcobra.court.CourtCommands.LookUpVerdict;
+import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;

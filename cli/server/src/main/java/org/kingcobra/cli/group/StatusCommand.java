@@ -1,7 +1,5 @@
 package org.kingcobra.cli.group;
 
-import java.util.stream.Collectors;
-
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import java.io.PrintWriter;
@@ -14,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
@@ -94,7 +93,8 @@ public final class StatusCommand implements Callable<Integer> {
             Optional<Digest> history,
             int linkedPeers,
             int formatVersion,
-            Instant certificateExpiry, List<RoundTripJson> roundTrips) {}
+            Instant certificateExpiry,
+            List<RoundTripJson> roundTrips) {}
 
     private record RoundTripJson(int peer, long micros) {}
 
@@ -221,7 +221,10 @@ public final class StatusCommand implements Callable<Integer> {
                     Strings.padEnd(place(replicaId), width, ' '),
                     replicaId.key().abbreviated(),
                     state,
-                    replicaId.report().map(own -> details(own) + "  " + roundTrips(own, status)).orElse(replicaId.problem())));
+                    replicaId
+                            .report()
+                            .map(own -> details(own) + "  " + roundTrips(own, status))
+                            .orElse(replicaId.problem())));
         }
     }
 
@@ -243,7 +246,11 @@ public final class StatusCommand implements Callable<Integer> {
                                 own.history(),
                                 own.linkedPeers(),
                                 own.formatVersion(),
-                                own.certificateExpiry(), own.roundTrips().entrySet().stream().map(each -> new RoundTripJson(each.getKey(), TimeUnit.MICROSECONDS.convert(each.getValue()))).toList())),
+                                own.certificateExpiry(),
+                                own.roundTrips().entrySet().stream()
+                                        .map(each -> new RoundTripJson(
+                                                each.getKey(), TimeUnit.MICROSECONDS.convert(each.getValue())))
+                                        .toList())),
                 replica.problem());
     }
 
@@ -276,7 +283,9 @@ public final class StatusCommand implements Callable<Integer> {
     /** One figure for each row of the table. A dash stands for the replica itself, and for a peer that does not answer. */
     private static String roundTrips(GroupStatus.SelfReport report, GroupStatus status) {
         return status.replicas().stream()
-                .map(peer -> Optional.ofNullable(report.roundTrips().get(peer.id())).map(time -> Long.toString(time.toMillis())).orElse("-"))
+                .map(peer -> Optional.ofNullable(report.roundTrips().get(peer.id()))
+                        .map(time -> Long.toString(time.toMillis()))
+                        .orElse("-"))
                 .map(millis -> Strings.padStart(millis, 3, ' '))
                 .collect(Collectors.joining(" "));
     }

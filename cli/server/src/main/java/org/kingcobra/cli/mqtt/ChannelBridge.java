@@ -82,7 +82,8 @@ final class ChannelBridge {
         return List.of(
                 new WatchedFilter(
                         route.filter(),
-                        SILENCE_MAX.plus(intake.config().rules().closeRule().period().multipliedBy(SILENT_ROUNDS_MAX)),
+                        SILENCE_MAX.plus(
+                                intake.config().rules().closeRule().period().multipliedBy(SILENT_ROUNDS_MAX)),
                         "check the devices' topics, and that the broker lets this user read them",
                         this::receive,
                         log),

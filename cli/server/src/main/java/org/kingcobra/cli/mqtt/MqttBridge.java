@@ -63,7 +63,8 @@ public final class MqttBridge implements AutoCloseable {
     private MqttBridge(Mqtt3AsyncClient broker, List<ChannelBridge> channels, Consumer<String> log) {
         this.broker = broker;
         this.channels = channels;
-        this.filters = channels.stream().flatMap(channel -> channel.filters().stream()).toList();
+        this.filters =
+                channels.stream().flatMap(channel -> channel.filters().stream()).toList();
         this.log = log;
     }
 

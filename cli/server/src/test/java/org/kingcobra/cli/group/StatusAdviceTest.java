@@ -38,7 +38,8 @@ class StatusAdviceTest {
                             0,
                             0,
                             List.of(),
-                            new TreeMap<>(), new TreeMap<>())));
+                            new TreeMap<>(),
+                            new TreeMap<>())));
         }
     }
 

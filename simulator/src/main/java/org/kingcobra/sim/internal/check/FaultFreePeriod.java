@@ -1,7 +1,6 @@
 package org.kingcobra.sim.internal.check;
 
 import java.util.function.LongSupplier;
-
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
@@ -33,7 +32,10 @@ public record FaultFreePeriod(long untilMicros, long linkMicros, long stepNanos,
 
     /** The time from one batch to the next, if no batch has more than these steps. */
     long batchMicros(long steps) {
-        return Math.min(BATCH_WORK_MICROS_MAX, steps * stepNanos / 1_000) + linkMicros + PHASES * transitMicros.getAsLong() + BATCH_OVERHEAD_MICROS;
+        return Math.min(BATCH_WORK_MICROS_MAX, steps * stepNanos / 1_000)
+                + linkMicros
+                + PHASES * transitMicros.getAsLong()
+                + BATCH_OVERHEAD_MICROS;
     }
 
     /** Whether the timeouts leave a correct leader time for such batches: W + n of them for an envelope, and one for a PING. */

@@ -1,7 +1,6 @@
 package org.kingcobra.sim.internal.check;
 
 import java.util.stream.LongStream;
-
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.sim.check.Check;
@@ -49,7 +48,10 @@ public final class FullTerms implements Check {
     }
 
     private void judge(long atMicros, int replicaId, Slot next) {
-        long termsMicros = LongStream.range(regency, next.regency()).filter(turn -> !mayBePassedOver(new Slot(next.membership(), turn, 0))).count() * context.settings().termMicros();
+        long termsMicros = LongStream.range(regency, next.regency())
+                        .filter(turn -> !mayBePassedOver(new Slot(next.membership(), turn, 0)))
+                        .count()
+                * context.settings().termMicros();
         if (atMicros - sinceMicros < termsMicros
                 && calm.hasTimeFor(batchStepsMax, context.settings(), context.replicas())) {
             findings.add(new Violation(
@@ -66,6 +68,9 @@ public final class FullTerms implements Check {
     private boolean mayBePassedOver(Slot turn) {
         int leader = context.leader(turn);
         return turn.regency() > 0
-                && context.voters(turn).stream().filter(voter -> context.view().maySeemFar(voter, leader)).count() > context.faultyMax(turn);
+                && context.voters(turn).stream()
+                                .filter(voter -> context.view().maySeemFar(voter, leader))
+                                .count()
+                        > context.faultyMax(turn);
     }
 }

@@ -247,7 +247,8 @@ final class LeaderTimeoutCheck implements Check {
     /** A far leader loses its turn, but not a term that has begun. */
     private boolean mayPassOver(int replicaId, Slot wanted) {
         Slot left = new Slot(wanted.membership(), wanted.regency() - 1, 0);
-        return !left.equals(replicas.get(replicaId).votedIn) && context.view().maySeemFar(replicaId, leaderBefore(wanted));
+        return !left.equals(replicas.get(replicaId).votedIn)
+                && context.view().maySeemFar(replicaId, leaderBefore(wanted));
     }
 
     /** The first term of a later membership may have begun in an earlier one. */

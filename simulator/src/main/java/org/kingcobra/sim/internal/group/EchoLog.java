@@ -1,10 +1,9 @@
 package org.kingcobra.sim.internal.group;
 
-import java.util.Collections;
-import java.util.TreeMap;
-import java.util.Map;
-
 import com.google.common.collect.EvictingQueue;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** The ages of the ECHOs that one replica has received. By them I19 and I25 judge a turn that was passed over. */
 final class EchoLog {

@@ -1,9 +1,8 @@
 package org.kingcobra.sim.internal.group;
 
-import java.util.function.LongSupplier;
-
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultPlan;
@@ -44,7 +43,10 @@ public final class FaultFreeRuns {
             }
         }
         return new FaultFreePeriod(
-                untilMicros, worst.delayLeastMicros() + MEANS * worst.delayMeanMicros(), CostModel.STEP_NANOS, transitMicros);
+                untilMicros,
+                worst.delayLeastMicros() + MEANS * worst.delayMeanMicros(),
+                CostModel.STEP_NANOS,
+                transitMicros);
     }
 
     /** A burst of delays is a fault, and the usual delays of a run are none. */
@@ -78,7 +80,10 @@ public final class FaultFreeRuns {
                         load.instances()))
                 .healAtMicros(drawn.healAtMicros())
                 .plan(new FaultPlan(faults))
-                .deployment(Deployment.PLAIN.with(deployment.durability()).withClockMicros(deployment.clockMicros()).in(deployment.geography()))
+                .deployment(Deployment.PLAIN
+                        .with(deployment.durability())
+                        .withClockMicros(deployment.clockMicros())
+                        .in(deployment.geography()))
                 .build();
     }
 }

@@ -1,7 +1,5 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.bft.internal.message.MessageCodec;
-
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -9,6 +7,7 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Message.SignedStopData;
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;

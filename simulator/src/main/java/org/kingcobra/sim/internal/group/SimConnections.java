@@ -1,20 +1,19 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.sim.internal.kernel.EventQueue;
-import java.util.HashMap;
-import org.kingcobra.sim.scenario.Geography;
 import com.google.common.math.LongMath;
-import java.util.List;
-import java.util.stream.Stream;
-import java.util.ArrayDeque;
-import java.util.Map;
-import java.util.ArrayList;
-import org.kingcobra.sim.internal.kernel.SimMessage;
 import java.math.RoundingMode;
-import org.kingcobra.sim.internal.kernel.SimNetwork;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
-
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.sim.internal.kernel.EventQueue;
+import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.sim.internal.kernel.SimNetwork;
+import org.kingcobra.sim.scenario.Geography;
 
 /**
  * The connections between the hosts of a {@link Geography}, as an ideal TCP would run them. Each delivers its frames in
@@ -61,8 +60,10 @@ final class SimConnections implements SimNetwork.Carrier<SimMessage> {
             this.ends = ends;
             delayMicros = geography.delayMicros(ends.from(), ends.to(), replicas);
             ports = Stream.of(
-                            up.computeIfAbsent(ends.from(), node -> new Port(geography.upBitsPerSecond(node, replicas))),
-                            down.computeIfAbsent(ends.to(), node -> new Port(geography.downBitsPerSecond(node, replicas))))
+                            up.computeIfAbsent(
+                                    ends.from(), node -> new Port(geography.upBitsPerSecond(node, replicas))),
+                            down.computeIfAbsent(
+                                    ends.to(), node -> new Port(geography.downBitsPerSecond(node, replicas))))
                     .filter(port -> port.bitsPerSecond > 0 && ends.from() != ends.to())
                     .toList();
         }

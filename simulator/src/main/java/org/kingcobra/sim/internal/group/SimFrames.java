@@ -1,14 +1,12 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.bft.internal.message.MessageCodec;
-
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
-import org.kingcobra.sim.internal.kernel.SimMessage;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
-
+import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /** How the real transport would send a message: on which connection, and in how many bytes. */
 final class SimFrames {
@@ -37,7 +35,9 @@ final class SimFrames {
     int encodedBytes(SimMessage message) {
         int bytes = encoded(message).size();
         if (message instanceof SimMessage.ReadAnswer read) {
-            return bytes + READ_FIELDS_BYTES + read.answer().result().map(ByteString::size).orElse(0);
+            return bytes
+                    + READ_FIELDS_BYTES
+                    + read.answer().result().map(ByteString::size).orElse(0);
         }
         return message instanceof SimMessage.Read ? bytes + READ_FIELDS_BYTES : bytes;
     }

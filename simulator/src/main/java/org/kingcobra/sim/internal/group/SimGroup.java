@@ -1,6 +1,5 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.bft.internal.message.Message;
 import com.google.common.base.Throwables;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
+import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;

@@ -1,18 +1,17 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.sim.scenario.Geography;
-import org.kingcobra.sim.internal.check.FaultFreePeriod;
-
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.FaultFreePeriod;
 import org.kingcobra.sim.internal.start.FolderAccidents;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;
 import org.kingcobra.sim.scenario.ClientLoad;
+import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
@@ -127,8 +126,9 @@ public final class SimRun {
     private long travelMicros() {
         Geography geography = scenario.deployment().geography();
         long operations = 1 + (long) scenario.load().clients() * scenario.load().operationsPerClient();
-        return operations * (ROUND_TRIPS_PER_OPERATION * geography.roundTripMicrosMax()
-                + geography.transferMicrosMax(2L * scenario.replicas() * SimClient.ENVELOPE_BYTES_MAX));
+        return operations
+                * (ROUND_TRIPS_PER_OPERATION * geography.roundTripMicrosMax()
+                        + geography.transferMicrosMax(2L * scenario.replicas() * SimClient.ENVELOPE_BYTES_MAX));
     }
 
     /** I9 for the authority: each step has as long as a client's operation. Returns the deadline after the last. */

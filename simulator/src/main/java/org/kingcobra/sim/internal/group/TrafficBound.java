@@ -1,16 +1,16 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.sim.check.Observer;
-import org.kingcobra.sim.check.Violation;
-import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.sim.check.SimEvent;
-import java.util.HashSet;
 import com.google.protobuf.ByteString;
-import org.kingcobra.sim.internal.kernel.SimMessage;
-import java.util.function.Consumer;
+import java.util.HashSet;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I29: with timely links and no faulty node, the replicas send each other at most n - 1 bytes for each byte that is
@@ -49,7 +49,9 @@ final class TrafficBound implements Observer {
 
     /** The name of a message's type. */
     static String kind(SimMessage message) {
-        return (message instanceof SimMessage.Ordering ordering ? ordering.message() : message).getClass().getSimpleName();
+        return (message instanceof SimMessage.Ordering ordering ? ordering.message() : message)
+                .getClass()
+                .getSimpleName();
     }
 
     @Override
@@ -59,7 +61,8 @@ final class TrafficBound implements Observer {
         }
         if (event instanceof SimEvent.ClientMisbehaved) {
             untilMicros = 0;
-        } else if (event instanceof SimEvent.Signed signed && pending.add(signed.envelope().bytes())) {
+        } else if (event instanceof SimEvent.Signed signed
+                && pending.add(signed.envelope().bytes())) {
             payloadBytes += signed.envelope().bytes().size();
         } else if (event instanceof SimEvent.Executed executed && executed.sequence() > sequence) {
             sequence = executed.sequence();

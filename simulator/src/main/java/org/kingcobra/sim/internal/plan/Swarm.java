@@ -86,7 +86,8 @@ public record Swarm(
     private static OrderSettings settings(RandomStream random, long timeoutMicrosMin) {
         int window = random.pick(List.of(1, 2, 4, 8));
         int interval = window * random.pick(List.of(1, 2)) + random.below(3);
-        long leaderTimeoutMicros = Math.max(timeoutMicrosMin, random.pick(List.of(250_000L, 500_000L, 1_000_000L, 2_000_000L)));
+        long leaderTimeoutMicros =
+                Math.max(timeoutMicrosMin, random.pick(List.of(250_000L, 500_000L, 1_000_000L, 2_000_000L)));
         return OrderSettings.DEFAULT
                 .withWindow(window, interval)
                 .withBatchesUpTo(random.pick(List.of(1, 2, 8, 64)), random.pick(BATCH_BYTES_MAX))

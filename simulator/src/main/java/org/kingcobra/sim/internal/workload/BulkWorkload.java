@@ -1,15 +1,15 @@
 package org.kingcobra.sim.internal.workload;
 
-import org.kingcobra.sim.workload.Actor;
-import org.kingcobra.sim.workload.Workload;
-import org.kingcobra.sim.check.Model;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.sim.random.RandomStream;
 import java.util.Optional;
-import org.kingcobra.sim.workload.Size;
-import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
 
 /** A few commands of 256 KiB from each client, which fill a thin link. Each is answered with its size. It is never drawn. */
 public final class BulkWorkload extends SingleServiceWorkload {

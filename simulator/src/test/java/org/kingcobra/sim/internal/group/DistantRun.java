@@ -1,38 +1,40 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.sim.workload.Actor;
-import java.util.stream.IntStream;
-import org.kingcobra.bft.internal.order.OrderingReplica;
-import org.kingcobra.sim.check.Violation;
-import java.util.Optional;
-import org.kingcobra.sim.workload.Session;
-import org.kingcobra.sim.workload.Setting;
-import org.kingcobra.bft.internal.order.OrderSettings;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.sim.fault.LinkPolicy;
-import org.kingcobra.sim.workload.Size;
-import org.kingcobra.bft.Mount;
-import java.util.TreeMap;
-import org.kingcobra.sim.scenario.Scenario;
-import org.kingcobra.sim.workload.Workload;
-import org.kingcobra.sim.scenario.Geography;
-import org.kingcobra.sim.random.RandomStream;
-import java.util.List;
-import java.util.Locale;
-import org.kingcobra.sim.check.Model;
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Reply;
-import static java.util.Objects.requireNonNull;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.internal.order.OrderingReplica;
+import org.kingcobra.sim.check.Model;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.fault.LinkPolicy;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.scenario.Geography;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.workload.Actor;
+import org.kingcobra.sim.workload.Session;
+import org.kingcobra.sim.workload.Setting;
+import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.Workload;
 
 /** Four replicas with the settings of production and one client, in a geography and without faults. It keeps their figures. */
 final class DistantRun implements Workload, Session {
     static final OrderSettings SETTINGS = OrderSettings.DEFAULT
             .withWindow(8, 252)
             .withBatchesUpTo(400, 1 << 20)
-            .withTimersMicros(1_000_000, OrderSettings.DEFAULT.statusMicros(), OrderSettings.DEFAULT.idleStatusMicros());
+            .withTimersMicros(
+                    1_000_000, OrderSettings.DEFAULT.statusMicros(), OrderSettings.DEFAULT.idleStatusMicros());
 
     private static final int REPLICAS = 4;
     private static final long SECOND = 1_000_000;
@@ -64,7 +66,8 @@ final class DistantRun implements Workload, Session {
         pace = new ClientPace(thinkMicros, SECOND, 8 * SECOND, inFlight, 1);
         fromMicros = thinkMicros == 0 ? 0 : WARM_UP_MICROS;
         untilMicros = fromMicros + seconds * SECOND;
-        Scenario.Deployment deployment = Scenario.Deployment.PLAIN.withClockMicros(CLOCK_MICROS).in(Geography.parse(geography));
+        Scenario.Deployment deployment =
+                Scenario.Deployment.PLAIN.withClockMicros(CLOCK_MICROS).in(Geography.parse(geography));
         group = new SimGroup(1, new SimGroup.Shape(REPLICAS, this, pace, SETTINGS, deployment));
     }
 
@@ -91,7 +94,8 @@ final class DistantRun implements Workload, Session {
         if (event instanceof SimEvent.Signed signed && signed.node() == REPLICAS) {
             signedMicros.put(signed.envelope().firstOperation(), signed.atMicros());
         } else if (event instanceof SimEvent.Answered answered) {
-            long micros = event.atMicros() - requireNonNull(signedMicros.remove(answered.first().number()));
+            long micros = event.atMicros()
+                    - requireNonNull(signedMicros.remove(answered.first().number()));
             lastAnswerMicros = event.atMicros();
             if (micros > TIMEOUT_MICROS) {
                 late++;
@@ -115,7 +119,10 @@ final class DistantRun implements Workload, Session {
 
     long deposed() {
         return IntStream.range(0, REPLICAS)
-                .mapToLong(replicaId -> group.replica(replicaId).order().map(OrderingReplica::replacedLeaders).orElse(0L))
+                .mapToLong(replicaId -> group.replica(replicaId)
+                        .order()
+                        .map(OrderingReplica::replacedLeaders)
+                        .orElse(0L))
                 .max()
                 .orElseThrow();
     }
@@ -125,7 +132,9 @@ final class DistantRun implements Workload, Session {
     }
 
     double payloadMbit() {
-        return Byte.SIZE * payloadBytes() / ((signedMicros.isEmpty() ? lastAnswerMicros : group.nowMicros()) - fromMicros);
+        return Byte.SIZE
+                * payloadBytes()
+                / ((signedMicros.isEmpty() ? lastAnswerMicros : group.nowMicros()) - fromMicros);
     }
 
     /** The bytes that replicas have queued for each byte of the writes that succeeded. */
@@ -134,11 +143,19 @@ final class DistantRun implements Workload, Session {
     }
 
     static double millis(List<Long> micros, int percentile) {
-        return micros.isEmpty() ? Double.NaN : micros.stream().sorted().toList().get(micros.size() * percentile / 100) / 1e3;
+        return micros.isEmpty()
+                ? Double.NaN
+                : micros.stream().sorted().toList().get(micros.size() * percentile / 100) / 1e3;
     }
 
     private static String spread(List<Long> micros) {
-        return String.format(Locale.ROOT, "n %d p50 %.0f p90 %.0f p99 %.0f ms", micros.size(), millis(micros, 50), millis(micros, 90), millis(micros, 99));
+        return String.format(
+                Locale.ROOT,
+                "n %d p50 %.0f p90 %.0f p99 %.0f ms",
+                micros.size(),
+                millis(micros, 50),
+                millis(micros, 90),
+                millis(micros, 99));
     }
 
     @Override
@@ -148,9 +165,12 @@ final class DistantRun implements Workload, Session {
                 : String.format(
                         Locale.ROOT,
                         "%d in flight, %.2f Mbit/s, for each byte the replicas send %.2f and the client %.2f",
-                        pace.envelopesInFlight(), payloadMbit(), amplification(), clientBytes / payloadBytes());
-        return group.deployment().geography() + ": writes " + spread(writeMicros) + " | " + load + " | failed " + failures()
-                + " deposed " + deposed() + " batches " + group.highestExecuted();
+                        pace.envelopesInFlight(),
+                        payloadMbit(),
+                        amplification(),
+                        clientBytes / payloadBytes());
+        return group.deployment().geography() + ": writes " + spread(writeMicros) + " | " + load + " | failed "
+                + failures() + " deposed " + deposed() + " batches " + group.highestExecuted();
     }
 
     @Override

@@ -1,15 +1,16 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.sim.internal.kernel.SimMessage;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.internal.kernel.EventQueue;
-import java.util.List;
-import org.kingcobra.sim.scenario.Geography;
-import org.junit.jupiter.api.Test;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 import org.kingcobra.sim.internal.kernel.SimNetwork;
-import java.util.ArrayList;
-import com.google.protobuf.ByteString;
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import org.kingcobra.sim.scenario.Geography;
 
 /** At 8 Mbit/s, a byte takes a microsecond. */
 class SimConnectionsTest {
@@ -30,7 +31,8 @@ class SimConnectionsTest {
     private void send(int from, int to, SimMessage message, long jitterMicros) {
         int index = arrivals.size();
         arrivals.add(-1L);
-        connections.carry(new SimNetwork.Trip(from, to, 0, jitterMicros), message, () -> arrivals.set(index, queue.nowMicros()));
+        connections.carry(
+                new SimNetwork.Trip(from, to, 0, jitterMicros), message, () -> arrivals.set(index, queue.nowMicros()));
     }
 
     private List<Long> arrivals() {

@@ -1,20 +1,20 @@
 package org.kingcobra.sim.internal.group;
 
-import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.sim.internal.kernel.SimMessage;
-import org.kingcobra.bft.Identities;
-import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.Mount;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import org.kingcobra.bft.RequestedOperation;
-import com.google.protobuf.ByteString;
-import org.kingcobra.sim.check.SimEvent;
-import org.kingcobra.bft.internal.message.Message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.internal.kernel.SimMessage;
 
 class TrafficBoundTest {
     private static final ByteString BODY = ByteString.copyFrom(new byte[256 << 10]);
@@ -32,7 +32,8 @@ class TrafficBoundTest {
     void aFourthCopyOfABodyIsOneTooMany() {
         ClientInstance sender = new ClientInstance(Identities.generate().id(), 1);
         RequestedOperation operation = new RequestedOperation(Mount.FIRST_TAG, BODY);
-        bound.on(new SimEvent.Signed(0, 4, new Envelope(BODY, Digest.of(BODY), sender, 1, 1, List.of(operation)), true));
+        bound.on(
+                new SimEvent.Signed(0, 4, new Envelope(BODY, Digest.of(BODY), sender, 1, 1, List.of(operation)), true));
         send(0, 0, 3);
         assertEquals(List.of(), found);
 
