@@ -19,11 +19,11 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
 
 /** Carries the TCP connections between nodes, records their bytes, and damages them by direction. */
-final class LinkProxy implements AutoCloseable {
+public final class LinkProxy implements AutoCloseable {
     private static final int CAPTURE_BYTES_MAX = 4 << 20;
 
     /** A fault on the bytes of one direction. */
-    enum LinkFault {
+    public enum LinkFault {
         NONE,
         /** Each read waits 20 ms. */
         DELAY,
@@ -43,7 +43,7 @@ final class LinkProxy implements AutoCloseable {
     private final AtomicInteger damaged = new AtomicInteger();
 
     /** An address at which one node reaches another. */
-    Address route(int from, int to, Address target) throws IOException {
+    public Address route(int from, int to, Address target) throws IOException {
         ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         open.add(listener);
         spawn(
@@ -65,7 +65,7 @@ final class LinkProxy implements AutoCloseable {
         return new Address(target.host(), listener.getLocalPort());
     }
 
-    void inject(int from, int to, LinkFault fault) {
+    public void inject(int from, int to, LinkFault fault) {
         faults.put(new Direction(from, to), fault);
     }
 

@@ -36,8 +36,9 @@ public record Body(Kind kind, long first, long last, Digest digest) {
 
     /** Whether both name the same envelope, or share a sequence. */
     public boolean overlaps(Body other) {
-        return kind == Kind.FORWARD || other.kind == Kind.FORWARD
-                ? kind == other.kind && digest.equals(other.digest)
-                : first <= other.last && other.first <= last;
+        if (kind == Kind.FORWARD || other.kind == Kind.FORWARD) {
+            return kind == other.kind && digest.equals(other.digest);
+        }
+        return first <= other.last && other.first <= last;
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.net;
 
+import org.kingcobra.bft.attack.LinkProxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -343,5 +344,23 @@ class TransportIT {
     private static String pem(String type, byte[] content) {
         return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + type
                 + "-----\n";
+    }
+
+    /** The deadline of these sides is ten minutes, so it cannot be the cause. */
+    @Test
+    void aConnectionThatFallsSilentGetsASuccessor() throws IOException {
+        Side dialer = side();
+        Side listener = side();
+        try (LinkProxy nat = new LinkProxy()) {
+            listener.expect(dialer, new Address("unknown", 1));
+            dialer.expect(listener, nat.route(0, 1, listener.address));
+            Connection forgotten = dialer.link();
+
+            dialer.expect(listener, listener.address);
+            nat.inject(1, 0, LinkProxy.LinkFault.PARTITION);
+
+            await().until(() -> !dialer.link().equals(forgotten));
+            assertEquals(0, dialer.losses.get());
+        }
     }
 }

@@ -219,4 +219,10 @@ class RemoteClientIT {
                     assertTrue(message.contains(expected), message);
                 });
     }
+
+    @Test
+    void theStatusHasEachReplicasRoundTripsToItsPeers() {
+        LoopbackGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
+                .allMatch(replica -> replica.report().filter(own -> own.roundTrips().size() == 3).isPresent()));
+    }
 }

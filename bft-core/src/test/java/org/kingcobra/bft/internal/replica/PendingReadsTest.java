@@ -32,6 +32,7 @@ class PendingReadsTest {
 
     private long readSteps;
     private int resultBytes;
+    private long accepted;
     private final BatchExecutor executor = new BatchExecutor(
             Replies.GENESIS,
             new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest()),
@@ -48,7 +49,7 @@ class PendingReadsTest {
                 }
             })));
     private final PendingReads reads = new PendingReads(
-            () -> executor, () -> Optional.of(new ReadMark(0, executor.sequence(), executor.sequence())), HOLD_MICROS);
+            () -> executor, () -> Optional.of(new ReadMark(0, Math.max(accepted, executor.sequence()), executor.sequence())), HOLD_MICROS);
     private final List<Integer> answered = new ArrayList<>();
 
     private void ask(int client, long minimum) {
@@ -111,5 +112,17 @@ class PendingReadsTest {
         execute(0);
         assertTrue(answered.contains(0));
         assertEquals(Limits.UNORDERED_READS_MAX + PendingReads.CLIENTS_MAX - 1, answered.size());
+    }
+
+    @Test
+    void aFirstRequestIsAnsweredOnceMoreWhenItsMarkIsExecuted() {
+        accepted = 2;
+        ask(1, 0);
+        accepted = 3;
+        execute(0);
+        assertEquals(List.of(1), answered);
+        execute(0);
+        execute(0);
+        assertEquals(List.of(1, 1), answered);
     }
 }
