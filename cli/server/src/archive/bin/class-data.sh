@@ -25,7 +25,7 @@ divide_jars() {
         esac
     done
     # All releases may have the same time of modification, so the time of the last change of status counts.
-    jars_key=$({ stat -L -c '%n %s %z' $class_path || stat -L -f '%N %z %Fc' $class_path; } 2>/dev/null | cksum) || jars_key=0
+    jars_key=$({ TZ=UTC0 stat -L -c '%n %s %z' $class_path || stat -L -f '%N %z %Fc' $class_path; } 2>/dev/null | cksum) || jars_key=0
     jars_key=${jars_key%% *}
     unset IFS
     set +f
@@ -61,6 +61,7 @@ make_archive() {
     if dump_classes </dev/null >"$work/log" 2>&1; then
         rm -rf "$work"
     else
+        rm -rf "$work/archive" "$work/group"
         echo "kingcobra: no class-data archive could be made, so commands start more slowly; log: $work/log" >&2
     fi
 }

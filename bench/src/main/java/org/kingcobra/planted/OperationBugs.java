@@ -22,7 +22,7 @@ final class OperationBugs {
                                 new Edit(
                                         INTERNAL + "execution.Configurations",
                                         "signatures.verify(command.client(), statement, signature)",
-                                        "signature.size() > Digest.BYTES"))
+                                        "!signature.isEmpty()"))
                         .inReconfiguration(),
                 bug( // In jgroups-raft 1.1.4, a restart from a snapshot brings the old majority back.
                                 "quorum-of-the-genesis",

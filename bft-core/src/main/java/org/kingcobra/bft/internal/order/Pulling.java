@@ -43,6 +43,7 @@ final class Pulling {
     private final List<Pull> open = new ArrayList<>();
     private final List<Pull> overdue = new ArrayList<>();
     private final TreeMap<Integer, Long> restsUntilMicros = new TreeMap<>();
+    private final TreeMap<Integer, Long> doubtedUntilMicros = new TreeMap<>();
     private long nextWakeMicros = Long.MAX_VALUE;
 
     Pulling(OrderState state, LeaderTimeout timeout) {
@@ -125,10 +126,11 @@ final class Pulling {
             overdue.add(pull);
         }
         long tookMicros = state.nowMicros - offer.sinceMicros();
-        restsUntilMicros.merge(
-                offer.holder(),
-                state.nowMicros + (hasArrived ? REST_FACTOR : FAILED_REST_FACTOR) * tookMicros,
-                Math::max);
+        long untilMicros = state.nowMicros + (hasArrived ? REST_FACTOR : FAILED_REST_FACTOR) * tookMicros;
+        restsUntilMicros.merge(offer.holder(), untilMicros, Math::max);
+        if (!hasArrived) {
+            doubtedUntilMicros.merge(offer.holder(), untilMicros, Math::max);
+        }
         return true;
     }
 
@@ -137,7 +139,7 @@ final class Pulling {
     }
 
     private boolean tryPull(Offer offer) {
-        Body body = offer.body().kind() == Body.Kind.DECIDED ? nextDecisions(offer.body()) : offer.body();
+        Body body = offer.body().kind() == Body.Kind.DECIDED ? nextDecisions(offer.body(), offer.holder()) : offer.body();
         int doublings = overdue.stream()
                 .filter(earlier -> earlier.offer().body().overlaps(body))
                 .mapToInt(earlier -> Math.min(DOUBLINGS_MAX, earlier.doublings() + 1))
@@ -145,7 +147,7 @@ final class Pulling {
                 .orElse(0);
         // A leader has no time to try f faulty followers one after the other.
         boolean asksAll = body.kind() == Body.Kind.FORWARD && doublings > 0;
-        if (body.last() < body.first() || (isPulled(body) && !asksAll) || isBusy(offer)) {
+        if (body.last() < body.first() || (isPulled(body, offer.holder()) && !asksAll) || isBusy(offer)) {
             return false;
         }
         long dueMicros = Math.max(firstCopyByMicros(offer, body), othersOfferByMicros(offer));
@@ -160,20 +162,27 @@ final class Pulling {
     }
 
     /** The decisions that execution waits for, as far as they are offered and nobody else is asked for them. */
-    private Body nextDecisions(Body offered) {
+    private Body nextDecisions(Body offered, int holder) {
         long first = state.instances.delivered() + 1;
         long end = first;
         while (offered.first() <= end
                 && end <= offered.last()
                 && lacksDecision(end)
-                && !isPulled(Body.decisions(end, end))) {
+                && !isPulled(Body.decisions(end, end), holder)) {
             end++;
         }
         return Body.decisions(first, end - 1);
     }
 
-    private boolean isPulled(Body body) {
-        return open.stream().anyMatch(pull -> pull.offer().body().overlaps(body));
+    /** A holder that has failed does not keep a better one waiting. Otherwise it could reserve each body before it exists. */
+    private boolean isPulled(Body body, int instead) {
+        return open.stream()
+                .map(Pull::offer)
+                .anyMatch(asked -> asked.body().overlaps(body) && doubtMicros(asked.holder()) <= doubtMicros(instead));
+    }
+
+    private long doubtMicros(int holder) {
+        return Math.max(0, doubtedUntilMicros.getOrDefault(holder, state.nowMicros) - state.nowMicros);
     }
 
     /** A holder is asked for one envelope at a time, and for no more once it owes a full batch. */

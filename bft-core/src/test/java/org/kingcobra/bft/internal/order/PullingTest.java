@@ -112,4 +112,15 @@ class PullingTest {
         leader.executes(1);
         assertEquals(List.of(), wants(leader.receive(1, haveEnvelope())));
     }
+
+    @Test
+    void aHolderCannotReserveFutureBodiesAgainAndAgain() {
+        Message everything = new Message.Have(Body.decisions(1, Long.MAX_VALUE), Integer.MAX_VALUE);
+        follower.receive(3, everything);
+        follower.receive(3, everything);
+        assertEquals(List.of("Want >3"), wants(follower.waitUntil(1_200_000)));
+
+        proposeByDigests(1);
+        assertEquals(List.of("Want >0"), wants(follower.receive(0, have(1, BYTES))));
+    }
 }
