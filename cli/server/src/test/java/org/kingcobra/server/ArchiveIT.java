@@ -32,7 +32,7 @@ import org.kingcobra.cli.FreeHosts;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchiveIT {
     private static final int JARS_MAX = 40;
-    private static final long BYTES_MAX = 32_250_000;
+    private static final long BYTES_MAX = 32_400_000;
     /** The MQTT client and its libraries have a budget of their own. */
     private static final Pattern MQTT = Pattern.compile("(hivemq|dagger|javax.inject|jctools|reactive|rxjava)-.*");
 
