@@ -87,11 +87,8 @@
         <pitest.version>1.30.0</pitest.version>
         <pitest.junit5.version>1.2.3</pitest.junit5.version>
         <!-- the JIT compiler takes about half of a test run's CPU time: short runs do without its second stage, long ones inline less -->
-        <test.jvm.short>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=512m</test.jvm.short>
+        <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.compiler>
         <test.jvm.optimizing>-XX:MaxInlineSize=20 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000</test.jvm.optimizing>
-        <!-- in the second tier, only the simulator's tests run the same code for long enough -->
-        <test.jvm.full>${test.jvm.short}</test.jvm.full>
-        <test.jvm.compiler>${test.jvm.short}</test.jvm.compiler>
         <test.jvm.defaults>-Xmx3g -XX:+UseSerialGC ${test.jvm.compiler}</test.jvm.defaults>
         <test.jvm.options/>
 
@@ -793,7 +790,7 @@
                 <test.tags.excluded>nightly</test.tags.excluded>
                 <test.tags.integration/>
                 <test.tries.percent>100</test.tries.percent>
-                <test.jvm.compiler>${test.jvm.full}</test.jvm.compiler>
+                <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
                 <checkstyle.skip>false</checkstyle.skip>
                 <archive.phase>package</archive.phase>
                 <errorprone.argument>${errorprone.enabled}</errorprone.argument>

@@ -16,7 +16,6 @@
         <module.name>org.kingcobra.sim</module.name>
         <!-- The modules that build in parallel with this one finish much earlier. -->
         <forkCount>2</forkCount>
-        <test.jvm.full>${test.jvm.optimizing}</test.jvm.full>
     </properties>
 
     <dependencies>
