@@ -84,6 +84,10 @@ final class MarkObserver implements Observer {
     private void onSent(Sent event) {
         int from = event.from();
         boolean isFirst = silent.get(from);
+        if (event.message() instanceof SimMessage.Ordering probing
+                && (probing.message() instanceof Message.Probe || probing.message() instanceof Message.Echo)) {
+            return; // These do not wait for the disk, so they overtake the first STOP.
+        }
         silent.clear(from);
         if (event.message() instanceof SimMessage.Ordering ordering && !group.isFaulty(from)) {
             said(event.atMicros(), ordering.message());
