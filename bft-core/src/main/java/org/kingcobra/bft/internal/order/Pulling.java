@@ -139,7 +139,8 @@ final class Pulling {
     }
 
     private boolean tryPull(Offer offer) {
-        Body body = offer.body().kind() == Body.Kind.DECIDED ? nextDecisions(offer.body(), offer.holder()) : offer.body();
+        Body body =
+                offer.body().kind() == Body.Kind.DECIDED ? nextDecisions(offer.body(), offer.holder()) : offer.body();
         int doublings = overdue.stream()
                 .filter(earlier -> earlier.offer().body().overlaps(body))
                 .mapToInt(earlier -> Math.min(DOUBLINGS_MAX, earlier.doublings() + 1))

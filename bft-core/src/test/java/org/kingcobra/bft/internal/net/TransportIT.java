@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.net;
 
-import org.kingcobra.bft.attack.LinkProxy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -41,6 +40,7 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
+import org.kingcobra.bft.attack.LinkProxy;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;

@@ -167,7 +167,8 @@ class HistoriesIT {
         backDateThreeFolders();
         group.start(1, 2, 3);
         write("fork", 100);
-        // A checkpoint must cut the batches that replica 0 knows. Otherwise the three see their old votes, as in the test above.
+        // A checkpoint must cut the batches that replica 0 knows. Otherwise the three see their old votes, as in the
+        // test above.
         write("x".repeat(48 << 10), 64);
 
         String reason = group.join(0, LoopbackGroup.options(0)).awaitStop().orElseThrow();

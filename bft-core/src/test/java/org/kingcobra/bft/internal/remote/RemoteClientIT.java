@@ -223,6 +223,8 @@ class RemoteClientIT {
     @Test
     void theStatusHasEachReplicasRoundTripsToItsPeers() {
         LoopbackGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
-                .allMatch(replica -> replica.report().filter(own -> own.roundTrips().size() == 3).isPresent()));
+                .allMatch(replica -> replica.report()
+                        .filter(own -> own.roundTrips().size() == 3)
+                        .isPresent()));
     }
 }

@@ -49,7 +49,9 @@ class PendingReadsTest {
                 }
             })));
     private final PendingReads reads = new PendingReads(
-            () -> executor, () -> Optional.of(new ReadMark(0, Math.max(accepted, executor.sequence()), executor.sequence())), HOLD_MICROS);
+            () -> executor,
+            () -> Optional.of(new ReadMark(0, Math.max(accepted, executor.sequence()), executor.sequence())),
+            HOLD_MICROS);
     private final List<Integer> answered = new ArrayList<>();
 
     private void ask(int client, long minimum) {
