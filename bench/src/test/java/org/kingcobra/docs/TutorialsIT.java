@@ -38,8 +38,9 @@ class TutorialsIT {
 
     /** Makes the stand-ins. The tutorials' two builds of KingCobra then have nothing left to do. */
     private static final String SET_UP = """
-            mkdir -p docs/examples cli/server/target ~/bin ~/archive/kingcobra/bin
+            mkdir -p docs/examples cli/server/target ~/bin ~/archive/kingcobra/{bin,lib}
             cp -r "$ROOT"/docs/examples/{project,invoices} docs/examples
+            cp ~/class-path.jar ~/archive/kingcobra/lib
             ln -s "$INSTALLED" ~/archive/kingcobra/bin/kingcobra
             tar -czf cli/server/target/kingcobra-server-0.tar.gz -C ~/archive kingcobra
             java='exec "$JAVA_HOME/bin/java" $KINGCOBRA_JAVA_OPTIONS -cp ~/class-path.jar'
