@@ -35,27 +35,7 @@ public record Routing(ClientInstance client, int leader, ByteString repliers) {
 
     /** The routing of an envelope; empty if it has none, or is no envelope. This checks no signature. */
     public static Optional<Routing> of(ByteString envelope) {
-        if (envelope.size() > OPERATION_BYTES_MAX + Limits.ENVELOPE_OVERHEAD_BYTES) {
-            return Optional.empty();
-        }
-        try {
-            ByteString signed = SignedEnvelope.parseFrom(aliasing(envelope)).getBody();
-            EnvelopeBody body = EnvelopeBody.parseFrom(aliasing(signed));
-            if (!body.hasLeader() || body.getClient().size() != ClientId.BYTES) {
-                return Optional.empty();
-            }
-            ClientId key = new ClientId(ByteString.copyFrom(body.getClient().asReadOnlyByteBuffer()));
-            return Optional.of(
-                    new Routing(new ClientInstance(key, body.getInstance()), body.getLeader(), body.getRepliers()));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
-    }
-
-    private static CodedInputStream aliasing(ByteString bytes) {
-        CodedInputStream input = bytes.newCodedInput();
-        input.enableAliasing(true);
-        return input;
+        return EnvelopeHeader.of(envelope).map(EnvelopeHeader::routing);
     }
 
     /** Whether the envelope went to the leader alone, so that followers do not have it. */

@@ -49,7 +49,7 @@ public final class Admitting {
     private final Offering offering;
     private final PeerRateLimit strangers = new PeerRateLimit(STRANGERS_PER_SECOND, 1_000_000);
 
-    /** Envelopes that were executed and answered here before their request arrived, oldest first. */
+    /** Envelopes to all replicas that were executed and answered here before they arrived, oldest first. */
     private final Set<Digest> overtaken = new LinkedHashSet<>();
 
     private final PeerRateLimit overtakenAnswers;
@@ -70,9 +70,7 @@ public final class Admitting {
         if (!overtaken.remove(digest)) {
             return admit(envelope, digest);
         }
-        return dropsAsOvertaken(envelope)
-                ? Admission.ANSWERED
-                : admit(envelope, digest).asOvertaken();
+        return dropsOvertaken() ? Admission.ANSWERED : admit(envelope, digest).asOvertaken();
     }
 
     private Admission admit(ByteString envelope, Digest digest) {
@@ -103,11 +101,9 @@ public final class Admitting {
     /**
      * A lagging replica gets most requests after their decisions. If it verified and answered each again, it would work
      * harder than its peers and never catch up. A client that has missed the answer gets it on its next try.
-     * An envelope that went to the leader alone comes here only because its client lacks answers.
      */
-    private boolean dropsAsOvertaken(ByteString envelope) {
-        return Routing.of(envelope).filter(Routing::isToLeader).isEmpty()
-                && !overtakenAnswers.take(state.me, 1, state.nowMicros);
+private boolean dropsOvertaken() {
+return !overtakenAnswers.take(state.me, 1, state.nowMicros);
     }
 
     /** On FORWARD, if the envelope is valid and no stranger's: put it into the peer's slot. It runs no timer. */
@@ -173,8 +169,9 @@ public final class Admitting {
 
     /** On an executed batch: update the pool. The leader serves by turn and not by age, so any batch restarts its own timer. */
     void onExecuted(long sequence, Batch batch, List<EnvelopeWork> work) {
-        for (Digest digest : batch.digests()) {
-            if (pool.find(digest).isEmpty()) {
+        for (int i = 0; i < batch.digests().size(); i++) {
+Digest digest = batch.digests().get(i);
+if (pool.find(digest).isEmpty() && Routing.of(batch.envelopes().get(i)).filter(Routing::isToLeader).isEmpty()) {
                 overtaken.add(digest);
             }
             if (overtaken.size() > OVERTAKEN_KEPT_MAX) {

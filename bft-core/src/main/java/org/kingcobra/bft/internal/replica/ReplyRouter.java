@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.replica;
 
+import org.kingcobra.bft.internal.message.EnvelopeHeader;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,15 +25,6 @@ import org.kingcobra.bft.model.Identity;
  * client that asks later still gets an answer with the batch's signature. This class is not thread-safe.
  */
 public final class ReplyRouter {
-    /** The memory for answers that a client may still ask for. The newest batch is kept whatever its size. */
-    static final long KEPT_BYTES_MAX = 4 << 20;
-
-    /** The memory of an answer besides its leaf: the tree's nodes and the entry of the index, rounded up. */
-    private static final int ANSWER_OVERHEAD_BYTES = 384;
-
-    /** The same for a batch: its execution, its attestation and its signature. With one client, each answer has a batch. */
-    private static final int BATCH_OVERHEAD_BYTES = 768;
-
     /** Beyond this, the oldest request is forgotten. Its client gets the answer when it asks again. */
     static final int REQUESTS_MAX = 1 << 14;
 
@@ -47,18 +39,12 @@ public final class ReplyRouter {
     /** A request whose envelope is not executed yet. It has asked for an answer, unless it came only to be proposed. */
     private record OpenRequest(ClientInstance client, boolean hasAsked) {}
 
-    private record KeptAnswer(Execution.Answer answer, Supplier<SignedReply> reply) {}
-
-    private record KeptBatch(List<Digest> envelopes, long bytes) {}
-
     private final int replica;
     private final Identity identity;
     private final Out out;
     private final LinkedHashMap<Digest, OpenRequest> requests = new LinkedHashMap<>();
-    private final Map<Digest, KeptAnswer> answers = new LinkedHashMap<>();
-    private final ArrayDeque<KeptBatch> batches = new ArrayDeque<>();
-    private long keptBytes;
-    private LeaderHint current = LeaderHint.NONE;
+    private final KeptAnswers answers = new KeptAnswers();
+private LeaderHint current = LeaderHint.NONE;
 
     public ReplyRouter(int replica, Identity identity, Out out) {
         this.replica = replica;
@@ -94,10 +80,10 @@ public final class ReplyRouter {
             return false;
         }
         Digest digest = Digest.of(envelope);
-        KeptAnswer kept = answers.remove(digest); // Only once: a further answer needs a recall, which is metered.
-        if (kept != null) {
-            out.answer(kept.answer(), kept.reply());
-            return true;
+        Optional<KeptAnswers.Kept> kept = answers.take(digest);
+if (kept.isPresent()) {
+out.answer(kept.get().answer(), kept.get().reply());
+return true;
         }
         boolean hasAsked =
                 routing.get().leader() != replica || current.leader() != replica || requests.containsKey(digest);
@@ -122,54 +108,39 @@ public final class ReplyRouter {
      */
     public void onExecuted(DecidedBatch batch, Execution execution, ByteString attestation) {
         Supplier<ByteString> signature = Lazy.of(() -> SignedReplies.sign(identity, attestation));
-        Map<ByteString, Routing> routed = routed(batch, execution);
-        List<Digest> kept = new ArrayList<>(routed.size());
-        long bytes = BATCH_OVERHEAD_BYTES;
+        Map<ByteString, EnvelopeHeader> routed = routed(batch, execution);
+        List<KeptAnswers.Kept> kept = new ArrayList<>(routed.size());
         for (int i = 0; i < execution.leaves().size(); i++) {
             int leaf = i;
             Execution.Answer answer = execution.leaves().get(leaf);
             Supplier<SignedReply> reply = () -> SignedReplies.reply(execution, leaf, attestation, signature.get());
-            Routing routing = routed.get(answer.request());
-            bytes += answer.leaf().size() + ANSWER_OVERHEAD_BYTES;
-            if (routing == null) {
-                out.answer(answer, reply);
+            EnvelopeHeader header = routed.get(answer.request());
+if (header == null) {
+out.answer(answer, reply);
                 continue;
             }
-            Digest digest = new Digest(answer.request());
-            OpenRequest request = requests.get(digest);
+            Routing routing = header.routing();
+OpenRequest request = requests.get(new Digest(answer.request()));
             if (routing.names(replica) || (request != null && request.hasAsked())) {
                 correct(routing);
                 out.answer(answer, reply);
             }
-            answers.put(digest, new KeptAnswer(answer, reply));
-            kept.add(digest);
+            answers.acknowledge(routing.client(), header.floor());
+kept.add(new KeptAnswers.Kept(answer, reply, routing.client(), header.lastOperation()));
         }
         routed.keySet().forEach(digest -> requests.remove(new Digest(digest)));
-        if (!kept.isEmpty()) {
-            keep(new KeptBatch(kept, bytes));
-        }
+        answers.add(execution, kept);
     }
 
     /** The batch's finished envelopes that went to the leader alone, by digest. */
-    private static Map<ByteString, Routing> routed(DecidedBatch batch, Execution execution) {
-        Map<ByteString, Routing> routed = new LinkedHashMap<>();
+    private static Map<ByteString, EnvelopeHeader> routed(DecidedBatch batch, Execution execution) {
+        Map<ByteString, EnvelopeHeader> routed = new LinkedHashMap<>();
         for (int i = 0; i < batch.envelopes().size(); i++) {
             Digest digest = batch.digests().get(i);
-            Routing.of(batch.envelopes().get(i))
-                    .filter(Routing::isToLeader)
-                    .ifPresent(routing -> routed.put(digest.bytes(), routing));
-        }
+            EnvelopeHeader.of(batch.envelopes().get(i)).filter(header -> header.routing().isToLeader()).ifPresent(header -> routed.put(digest.bytes(), header));
+}
         execution.waitingOn().forEach(digest -> routed.remove(digest.bytes()));
         return routed;
     }
 
-    private void keep(KeptBatch batch) {
-        batches.add(batch);
-        keptBytes += batch.bytes();
-        while (keptBytes > KEPT_BYTES_MAX && batches.size() > 1) {
-            KeptBatch oldest = batches.remove();
-            keptBytes -= oldest.bytes();
-            oldest.envelopes().forEach(answers::remove);
-        }
     }
-}

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.replica;
 
+import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -53,7 +54,8 @@ class ReplyRouterTest {
         }
     });
     private long operations;
-    private long sequence;
+    private long floor = 1;
+private long sequence;
 
     ReplyRouterTest() {
         router.follow(new LeaderHint(0, 0, 0));
@@ -65,8 +67,7 @@ class ReplyRouterTest {
         operations++;
         return new EnvelopeSigner(Replies.GENESIS.groupId(), ALICE)
                 .sign(
-                        operations,
-                        1,
+                        operations, floor,
                         List.of(new RequestedOperation(1, ByteString.EMPTY)),
                         Optional.of(Routing.toLeader(CLIENT, leader, named)));
     }
@@ -135,13 +136,29 @@ class ReplyRouterTest {
         ByteString oldest = envelope(0, 1, 2);
         ByteString newest = envelope(0, 1, 2);
         execute(oldest);
-        execute(newest, (int) ReplyRouter.KEPT_BYTES_MAX, List.of());
+        execute(newest, (int) KeptAnswers.BYTES_MAX, List.of());
 
         assertFalse(router.onRequest(oldest));
         assertTrue(router.onRequest(newest));
     }
 
-    /** Otherwise a follower would answer from memory, and never watch the leader for that envelope. */
+    @Test
+void anAnswerBelowTheFloorIsForgottenUnlessItIsAmongTheNewest() {
+List<ByteString> sent = Stream.generate(() -> envelope(0, 1, 2)).limit(3 * KeptAnswers.NEWEST_PER_INSTANCE).toList();
+sent.forEach(this::execute);
+
+floor = 3;
+execute(envelope(0, 1, 2));
+assertFalse(router.onRequest(sent.get(1)));
+assertTrue(router.onRequest(sent.get(2)));
+
+floor = operations + 1;
+execute(envelope(0, 1, 2));
+assertFalse(router.onRequest(sent.get(2 * KeptAnswers.NEWEST_PER_INSTANCE)));
+assertTrue(router.onRequest(sent.get(2 * KeptAnswers.NEWEST_PER_INSTANCE + 1)));
+}
+
+/** Otherwise a follower would answer from memory, and never watch the leader for that envelope. */
     @Test
     void anEnvelopeThatStaysPendingIsAnsweredByAllAndAdmittedAgain() {
         ByteString envelope = envelope(0, 1, 2);

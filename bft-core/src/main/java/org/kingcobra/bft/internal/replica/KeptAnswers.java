@@ -1,0 +1,101 @@
+package org.kingcobra.bft.internal.replica;
+
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import static java.util.Objects.requireNonNull;
+
+/**
+ * The answers that a client may still ask for. An answer holds its whole batch in memory. Acknowledged answers leave early,
+ * because the garbage collector would copy them in each pause. This class is not thread-safe.
+ */
+final class KeptAnswers {
+    /** The newest batch is kept whatever its size. */
+    static final long BYTES_MAX = 4 << 20;
+
+    /** An instance's newest answers stay although it has acknowledged them, because an audit asks after the result. */
+    static final int NEWEST_PER_INSTANCE = 16;
+
+    /** The memory of an answer besides its leaf: the tree's nodes and the entries of the indexes, rounded up. */
+    private static final int ANSWER_OVERHEAD_BYTES = 512;
+
+    /** The same for a batch: its execution, its attestation and its signature. With one client, each answer has a batch. */
+    private static final int BATCH_OVERHEAD_BYTES = 768;
+
+    /** The reply signs its batch at the first call. */
+    record Kept(Execution.Answer answer, Supplier<SignedReply> reply, ClientInstance client, long lastOperation) {}
+
+    private record Entry(Kept kept, long sequence) {}
+
+    private record KeptBatch(Set<Digest> envelopes, long bytes) {}
+
+    private final Map<Digest, Entry> byEnvelope = new LinkedHashMap<>();
+    /** In a {@code LinkedHashMultimap}, a removed entry of the old generation would keep all later entries alive. */
+private final SetMultimap<ClientInstance, Digest> byInstance = MultimapBuilder.linkedHashKeys().linkedHashSetValues().build();
+
+    private final Map<Long, KeptBatch> batches = new LinkedHashMap<>();
+    private long bytes;
+
+    /** Keeps some answers of a batch, and forgets the oldest batches beyond the limit. */
+    void add(Execution execution, List<Kept> answers) {
+        for (Kept kept : answers) {
+            Digest envelope = new Digest(kept.answer().request());
+            if (byEnvelope.putIfAbsent(envelope, new Entry(kept, execution.sequence())) == null) {
+                byInstance.put(kept.client(), envelope);
+                batches.computeIfAbsent(execution.sequence(), sequence -> open(execution)).envelopes().add(envelope);
+            }
+        }
+        while (bytes > BYTES_MAX && batches.size() > 1) {
+            List.copyOf(batches.values().iterator().next().envelopes()).forEach(this::forget);
+        }
+    }
+
+    private KeptBatch open(Execution execution) {
+        long batchBytes = BATCH_OVERHEAD_BYTES;
+        for (Execution.Answer answer : execution.leaves()) {
+            batchBytes += answer.leaf().size() + ANSWER_OVERHEAD_BYTES;
+        }
+        bytes += batchBytes;
+        return new KeptBatch(new LinkedHashSet<>(), batchBytes);
+    }
+
+    /** The client awaits no reply below the floor. */
+    void acknowledge(ClientInstance client, long floor) {
+        Set<Digest> envelopes = byInstance.get(client);
+        while (envelopes.size() > NEWEST_PER_INSTANCE) {
+            Digest oldest = envelopes.iterator().next();
+            if (requireNonNull(byEnvelope.get(oldest)).kept().lastOperation() >= floor) {
+                return;
+            }
+            forget(oldest);
+        }
+    }
+
+    /** Returns an answer only once. A further answer needs a recall, which is metered. */
+    Optional<Kept> take(Digest envelope) {
+        Optional<Kept> kept = Optional.ofNullable(byEnvelope.get(envelope)).map(Entry::kept);
+        kept.ifPresent(present -> forget(envelope));
+        return kept;
+    }
+
+    private void forget(Digest envelope) {
+        Entry entry = requireNonNull(byEnvelope.remove(envelope));
+        byInstance.remove(entry.kept().client(), envelope);
+        KeptBatch batch = requireNonNull(batches.get(entry.sequence()));
+        batch.envelopes().remove(envelope);
+        if (batch.envelopes().isEmpty()) {
+            batches.remove(entry.sequence());
+            bytes -= batch.bytes();
+        }
+    }
+}
