@@ -8,7 +8,8 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 
 /**
- * What a refund costs. The seller pays twice the price, and the buyer a tenth. Both are burnt, so a claim brings no bounty.
+ * The penalties of a refund. The seller pays twice the price, and the buyer a tenth. Both are burnt, so a claim brings
+ * no bounty.
  *
  * <p>A buyer who has found a defect can order it again and again. So equal trades bring at most one penalty more than the
  * seller was paid for them. Trades are equal only if their goods are, so a mended defect costs nothing more.

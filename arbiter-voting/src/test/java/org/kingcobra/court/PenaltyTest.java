@@ -37,7 +37,7 @@ import org.kingcobra.request.RequestId;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
 
-/** What cheating and framing cost, and which trades move a score. */
+/** The costs of cheating and framing, and the trades that move a score. */
 class PenaltyTest {
     private static final TypeId OWN = new TypeId(2);
 

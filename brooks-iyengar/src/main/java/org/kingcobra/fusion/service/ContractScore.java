@@ -42,7 +42,7 @@ public record ContractScore(int score, boolean isAlarmed) {
         return new ContractScore(next, TEST.isAlarm(next) || (isAlarmed && next > 0));
     }
 
-    /** What an alarm assumes in a channel with this tau, as a clause for people. */
+    /** The premise of an alarm in a channel with this tau, as a clause for people. */
     public static String premise(int tau) {
         return "at most " + tau
                 + " of the sensors may be faulty, and an honest one misses the true value with a chance of at most"

@@ -11,7 +11,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * What a device has measured. The channel's period gives its round, and the channel's half-width gives its interval.
+ * A device's measurement. The channel's period gives its round, and the channel's half-width gives its interval.
  *
  * @param sensor its name in the channel
  * @param value in the channel's physical unit. It is rounded to the channel's scale

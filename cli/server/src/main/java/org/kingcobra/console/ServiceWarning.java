@@ -20,7 +20,7 @@ public record ServiceWarning(Kind kind, String subject, String name, boolean isO
             this.advice = advice;
         }
 
-        /** What the operator should do. */
+        /** The operator's next step. */
         public String advice() {
             return advice;
         }

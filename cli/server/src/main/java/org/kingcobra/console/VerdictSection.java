@@ -227,7 +227,7 @@ final class VerdictSection {
         return Stream.concat(hearing(decision.matter(), decision.panels()), Stream.of(fact("Error", error(decision))));
     }
 
-    /** What the arbiters see, and their votes so far. */
+    /** The evidence for the arbiters, and their votes so far. */
     Stream<Html> hearing(Matter matter, List<Panel> panels) {
         return Streams.concat(
                 Stream.of(

@@ -3,7 +3,7 @@ package org.kingcobra.demo;
 import java.util.List;
 
 /**
- * What an attacker has earned with a strategy, and by honest play in the same market.
+ * An attacker's profit with a strategy, and with honest play in the same market.
  *
  * @param wronged how many honest keys the strategy got convicted or named
  */

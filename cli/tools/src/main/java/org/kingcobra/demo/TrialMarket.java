@@ -74,7 +74,7 @@ final class TrialMarket {
     private static final Duration FRAME = Duration.ofMinutes(1);
     private static final String AUTHORITY = "authority";
 
-    /** What a seller does with an order. */
+    /** A seller's response to an order. */
     enum Delivery {
         GOOD,
         POOR,

@@ -14,7 +14,7 @@ import org.kingcobra.bft.Standing;
 import org.kingcobra.demo.TrialMarket.Delivery;
 import org.kingcobra.demo.TrialMarket.Player;
 
-/** What the strategies earn against the real services. */
+/** The profits of the strategies against the real services. */
 @Tag("full")
 class StrategyTest {
     private static void assertNonePays(long seed) {

@@ -358,7 +358,7 @@ public final class ClientCore<C> {
         effects.add(new ClientEffect.Send<>(bytes, first, floor, operations, leader));
     }
 
-    /** A repeat would only queue behind the first copies. So it waits until a slow link has carried all that is in flight. */
+    /** A repeat would queue after the first copies. So it waits until a slow link has carried all bytes in flight. */
     private long firstRetryMicros(ByteString envelope) {
         long transitMicros = Body.transitMicros(configuration.size().n() * (sent.bytesInFlight() + envelope.size()));
         return Math.max(

@@ -157,7 +157,7 @@ final class Pulling {
             return false;
         }
         Offer taken = new Offer(offer.holder(), body, offer.bytes(), state.nowMicros);
-        open.add(new Pull(taken, state.nowMicros + allowanceMicros(offer, doublings), doublings));
+        open.add(new Pull(taken, state.nowMicros + timeLimitMicros(offer, doublings), doublings));
         state.send(offer.holder(), new Message.Want(body));
         return true;
     }
@@ -224,7 +224,7 @@ final class Pulling {
     }
 
     /** The holder may serve all its peers at once. It states the size itself, so the leader timeout limits what that buys. */
-    private long allowanceMicros(Offer offer, int doublings) {
+    private long timeLimitMicros(Offer offer, int doublings) {
         long bytes = (owedBytes(offer.holder()) + offer.bytes())
                 * (state.membership.size().n() - 1);
         long micros = state.settings.statusMicros() / 2

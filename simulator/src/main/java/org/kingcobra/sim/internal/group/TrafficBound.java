@@ -14,17 +14,17 @@ import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
  * I29: with timely links and no faulty node, the replicas send each other at most n - 1 bytes for each byte that is
- * ordered or pending. Votes, heartbeats and leader changes have an allowance. State transfer and answers do not count,
+ * ordered or pending. Votes, heartbeats and leader changes have a budget. State transfer and answers do not count,
  * because their size depends on the service.
  */
 final class TrafficBound implements Observer {
-    /** The allowances are for each replica and peer. This one covers votes, digests and requests for a batch. */
+    /** The budgets are for each replica and peer. This one covers votes, digests and requests for a batch. */
     private static final long BATCH_BYTES = 2 << 10;
 
-    /** The allowance for STATUS, PING and PONG. */
+    /** The budget for STATUS, PING and PONG. */
     private static final long BYTES_PER_MILLI = 4;
 
-    /** A leader change passes on two windows of certificates. This is the allowance for each signature in them. */
+    /** A leader change passes on two windows of certificates. This is the budget for each signature in them. */
     private static final long SIGNATURE_BYTES = 200;
 
     private final int replicas;
@@ -83,10 +83,10 @@ final class TrafficBound implements Observer {
         long bytes = sizes.encodedBytes(sent.message());
         sentBytes += bytes;
         bytesByKind.merge(kind(sent.message()), bytes, Long::sum);
-        long allowance = (sequence + window) * BATCH_BYTES
+        long budget = (sequence + window) * BATCH_BYTES
                 + sent.atMicros() / 1_000 * BYTES_PER_MILLI
                 + regency * 2 * (window + 1) * replicas * SIGNATURE_BYTES;
-        long limit = (replicas - 1) * (payloadBytes + replicas * allowance);
+        long limit = (replicas - 1) * (payloadBytes + replicas * budget);
         if (sentBytes > limit) {
             untilMicros = 0; // One report is enough.
             findings.accept(new Violation(
