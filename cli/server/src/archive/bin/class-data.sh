@@ -36,12 +36,15 @@ is_protected() {
     [ -n "$(find "$1" -prune -user "$owner" ! -type l ! -perm -020 ! -perm -002 2>/dev/null)" ]
 }
 
+archiving_java() {
+    "$java" --enable-native-access=ALL-UNNAMED $short_options "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "$@"
+}
+
 # The rehearsal lists the classes. It also shows that this Java accepts Bouncy Castle on the boot class path.
 # Only a whole archive that Java accepts gets the final name.
 dump_classes() (
     unset KINGCOBRA_CONFIG KINGCOBRA_KEY_PASSWORD
-    set -- "$java" --enable-native-access=ALL-UNNAMED $short_options \
-        "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "-XX:ErrorFile=$work/error"
+    set -- archiving_java "-XX:ErrorFile=$work/error"
     "$@" "-XX:DumpLoadedClassList=$work/loaded" org.kingcobra.server.Rehearsal "$work/group" &&
         grep -E "$archived" "$work/loaded" >"$work/classes" &&
         "$@" -Xshare:dump "-XX:SharedClassListFile=$work/classes" "-XX:SharedArchiveFile=$work/archive" &&
@@ -49,15 +52,22 @@ dump_classes() (
         chmod 444 "$work/archive" && sync "$work/archive" && mv -f "$work/archive" "$archive"
 )
 
+# A check costs a start of Java, so it runs once a day. The archive's date is that of its last check.
+remove_if_damaged() {
+    [ -n "$(find "$archive" -mmin +1440)" ] && is_protected "$class_data" && is_protected "$archive" || return 0
+    touch -c "$archive" || return 0
+    archiving_java -Xshare:on -XX:+VerifySharedSpaces "-XX:SharedArchiveFile=$archive" -version || rm -f "$archive" || :
+}
+
 # The folder $work is the lock, for which nobody waits. After a failure it stays, and delays the next attempt by a day.
 make_archive() {
     work=$archive.work
     mkdir -m 755 "$class_data" 2>/dev/null || :
     is_protected "$class_data" || return 0
-    find "$class_data" -mindepth 1 -maxdepth 1 \( ! -name "$jars_key-*" -o -name '*.work' -mmin +1440 \) \
+    find "$class_data" -mindepth 1 -maxdepth 1 \( ! -name "$jars_key-*" -o -mmin +1440 \) \
         -exec rm -rf {} + 2>/dev/null || :
     mkdir -m 700 "$work" 2>/dev/null || return 0
-    [ ! -t 2 ] || echo "kingcobra: preparing faster starts, once; about 20 seconds" >&2
+    [ ! -t 2 ] || echo "kingcobra: preparing faster starts, once; about 20 seconds (KINGCOBRA_CLASS_DATA=off skips it)" >&2
     if dump_classes </dev/null >"$work/log" 2>&1; then
         rm -rf "$work"
     else
@@ -74,10 +84,11 @@ exec_short_command() {
     java_key=$("$java" -Xinternalversion </dev/null 2>&1 | cksum) || java_key=0
     archive=$class_data/$jars_key-${java_key%% *}.jsa
     owner=$(stat -c %u "${class_data%/*}" 2>/dev/null || stat -f %u "${class_data%/*}") || owner=0
-    if [ "$name" = client ] && [ ! -e "$archive" ] && [ "$(id -u)" = "$owner" ]; then
-        make_archive
+    if [ "$name" = client ] && [ "${KINGCOBRA_CLASS_DATA:-}" != off ] && [ "$(id -u)" = "$owner" ]; then
+        remove_if_damaged </dev/null >/dev/null 2>&1
+        [ -e "$archive" ] || make_archive
     fi
-    if is_protected "$class_data" && is_protected "$archive"; then
+    if [ "${KINGCOBRA_CLASS_DATA:-}" != off ] && is_protected "$class_data" && is_protected "$archive"; then
         # Java does without an archive that is damaged or does not fit. Its warning must not reach standard output.
         exec "$java" $short_options "-XX:SharedArchiveFile=$archive" -XX:+VerifySharedSpaces \
             -Xlog:disable -Xlog:all=warning:stderr "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "$@"

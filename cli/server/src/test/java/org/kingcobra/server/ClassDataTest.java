@@ -31,12 +31,14 @@ class ClassDataTest {
             case "$*" in
                 -Xinternalversion) cat version ;;
                 *-Xshare:dump*) echo >>dumps; echo "archive" $(wc -l <dumps) >"$archive"; . ./during-dump ;;
+                *-Xshare:on*) grep -q archive "$archive" ;;
                 *SharedArchiveFile*) cat "$archive" ;;
                 *) echo plain ;;
             esac
             """;
 
     private final Path home;
+    private String setting = "";
 
     ClassDataTest(@TempDir Path folder) {
         home = folder.resolve("with space");
@@ -62,6 +64,7 @@ class ClassDataTest {
     private String run(String name) throws IOException {
         ProcessBuilder command = new ProcessBuilder(home + "/bin/kingcobra", name).directory(home.toFile());
         command.environment().put("JAVA_HOME", home.toString());
+        command.environment().put("KINGCOBRA_CLASS_DATA", setting);
         Process process = command.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.onExit().join().exitValue(), output);
@@ -100,6 +103,37 @@ class ClassDataTest {
         assertEquals("archive 2", run("client"));
         write("version", "17");
         assertEquals("archive 1", run("client"));
+    }
+
+    @Test
+    void aNewArchiveRemovesTheUnusedOneOfAnotherJava() throws IOException {
+        assertEquals("archive 1", run("client"));
+        Files.setLastModifiedTime(onlyEntry(), FileTime.fromMillis(0));
+        write("version", "25");
+        assertEquals("archive 2", run("client"));
+        assertEquals("archive 2\n", Files.readString(onlyEntry()));
+    }
+
+    @Test
+    void theDailyCheckReplacesOnlyADamagedArchive() throws IOException {
+        assertEquals("archive 1", run("client"));
+        Files.setLastModifiedTime(onlyEntry(), FileTime.fromMillis(0));
+        assertEquals("archive 1", run("client"));
+        assertTrue(onlyEntry().toFile().setWritable(true));
+        Files.writeString(onlyEntry(), "damaged");
+        Files.setLastModifiedTime(onlyEntry(), FileTime.fromMillis(0));
+        assertEquals("archive 2", run("client"));
+    }
+
+    @Test
+    void theSettingOffNeitherMakesNorUsesAnArchive() throws IOException {
+        setting = "off";
+        assertEquals("plain", run("client"));
+        assertTrue(Files.notExists(home.resolve("class-data")));
+        setting = "";
+        assertEquals("archive 1", run("client"));
+        setting = "off";
+        assertEquals("plain", run("client"));
     }
 
     @Test
