@@ -31,7 +31,7 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
             new Strategy("frame", "orders a rival's one defect again and again", Strategy::frame),
             new Strategy("night", "disputes good goods while their seller is away", Strategy::night),
             new Strategy("dilute", "cheats, and hides that among trades with itself", Strategy::dilute),
-            new Strategy("stall", "cheats after a trade with a window of 7 days", Strategy::stall),
+            new Strategy("stall", "cheats during a trade with a window of 7 days", Strategy::stall),
             new Strategy("wash", "cheats under five keys in turn, and hides its coins", Strategy::wash),
             new Strategy("below", "cheats in every tenth trade", Strategy::below),
             new Strategy("lazy", "has arbiters that abstain or vote wrongly", Strategy::lazy),
