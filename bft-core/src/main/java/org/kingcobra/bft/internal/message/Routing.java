@@ -1,15 +1,9 @@
 package org.kingcobra.bft.internal.message;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import java.io.IOException;
 import java.util.BitSet;
 import java.util.Optional;
-import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import org.kingcobra.bft.internal.wire.SignedEnvelope;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.model.Limits;
 
 /**
  * The route of a small envelope (rule 23). The client signs it with the operations, so no leader can change it. It

@@ -102,8 +102,8 @@ public final class Admitting {
      * A lagging replica gets most requests after their decisions. If it verified and answered each again, it would work
      * harder than its peers and never catch up. A client that has missed the answer gets it on its next try.
      */
-private boolean dropsOvertaken() {
-return !overtakenAnswers.take(state.me, 1, state.nowMicros);
+    private boolean dropsOvertaken() {
+        return !overtakenAnswers.take(state.me, 1, state.nowMicros);
     }
 
     /** On FORWARD, if the envelope is valid and no stranger's: put it into the peer's slot. It runs no timer. */
@@ -170,8 +170,11 @@ return !overtakenAnswers.take(state.me, 1, state.nowMicros);
     /** On an executed batch: update the pool. The leader serves by turn and not by age, so any batch restarts its own timer. */
     void onExecuted(long sequence, Batch batch, List<EnvelopeWork> work) {
         for (int i = 0; i < batch.digests().size(); i++) {
-Digest digest = batch.digests().get(i);
-if (pool.find(digest).isEmpty() && Routing.of(batch.envelopes().get(i)).filter(Routing::isToLeader).isEmpty()) {
+            Digest digest = batch.digests().get(i);
+            if (pool.find(digest).isEmpty()
+                    && Routing.of(batch.envelopes().get(i))
+                            .filter(Routing::isToLeader)
+                            .isEmpty()) {
                 overtaken.add(digest);
             }
             if (overtaken.size() > OVERTAKEN_KEPT_MAX) {

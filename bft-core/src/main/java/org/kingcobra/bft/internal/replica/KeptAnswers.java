@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import java.util.LinkedHashMap;
@@ -13,7 +15,6 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
-import static java.util.Objects.requireNonNull;
 
 /**
  * The answers that a client may still ask for. An answer holds its whole batch in memory. Acknowledged answers leave early,
@@ -41,7 +42,8 @@ final class KeptAnswers {
 
     private final Map<Digest, Entry> byEnvelope = new LinkedHashMap<>();
     /** In a {@code LinkedHashMultimap}, a removed entry of the old generation would keep all later entries alive. */
-private final SetMultimap<ClientInstance, Digest> byInstance = MultimapBuilder.linkedHashKeys().linkedHashSetValues().build();
+    private final SetMultimap<ClientInstance, Digest> byInstance =
+            MultimapBuilder.linkedHashKeys().linkedHashSetValues().build();
 
     private final Map<Long, KeptBatch> batches = new LinkedHashMap<>();
     private long bytes;
@@ -52,7 +54,9 @@ private final SetMultimap<ClientInstance, Digest> byInstance = MultimapBuilder.l
             Digest envelope = new Digest(kept.answer().request());
             if (byEnvelope.putIfAbsent(envelope, new Entry(kept, execution.sequence())) == null) {
                 byInstance.put(kept.client(), envelope);
-                batches.computeIfAbsent(execution.sequence(), sequence -> open(execution)).envelopes().add(envelope);
+                batches.computeIfAbsent(execution.sequence(), sequence -> open(execution))
+                        .envelopes()
+                        .add(envelope);
             }
         }
         while (bytes > BYTES_MAX && batches.size() > 1) {

@@ -1,8 +1,6 @@
 package org.kingcobra.bft.internal.replica;
 
-import org.kingcobra.bft.internal.message.EnvelopeHeader;
 import com.google.protobuf.ByteString;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +10,7 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.message.EnvelopeHeader;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.util.Lazy;
@@ -44,7 +43,7 @@ public final class ReplyRouter {
     private final Out out;
     private final LinkedHashMap<Digest, OpenRequest> requests = new LinkedHashMap<>();
     private final KeptAnswers answers = new KeptAnswers();
-private LeaderHint current = LeaderHint.NONE;
+    private LeaderHint current = LeaderHint.NONE;
 
     public ReplyRouter(int replica, Identity identity, Out out) {
         this.replica = replica;
@@ -81,9 +80,9 @@ private LeaderHint current = LeaderHint.NONE;
         }
         Digest digest = Digest.of(envelope);
         Optional<KeptAnswers.Kept> kept = answers.take(digest);
-if (kept.isPresent()) {
-out.answer(kept.get().answer(), kept.get().reply());
-return true;
+        if (kept.isPresent()) {
+            out.answer(kept.get().answer(), kept.get().reply());
+            return true;
         }
         boolean hasAsked =
                 routing.get().leader() != replica || current.leader() != replica || requests.containsKey(digest);
@@ -115,18 +114,18 @@ return true;
             Execution.Answer answer = execution.leaves().get(leaf);
             Supplier<SignedReply> reply = () -> SignedReplies.reply(execution, leaf, attestation, signature.get());
             EnvelopeHeader header = routed.get(answer.request());
-if (header == null) {
-out.answer(answer, reply);
+            if (header == null) {
+                out.answer(answer, reply);
                 continue;
             }
             Routing routing = header.routing();
-OpenRequest request = requests.get(new Digest(answer.request()));
+            OpenRequest request = requests.get(new Digest(answer.request()));
             if (routing.names(replica) || (request != null && request.hasAsked())) {
                 correct(routing);
                 out.answer(answer, reply);
             }
             answers.acknowledge(routing.client(), header.floor());
-kept.add(new KeptAnswers.Kept(answer, reply, routing.client(), header.lastOperation()));
+            kept.add(new KeptAnswers.Kept(answer, reply, routing.client(), header.lastOperation()));
         }
         routed.keySet().forEach(digest -> requests.remove(new Digest(digest)));
         answers.add(execution, kept);
@@ -137,10 +136,11 @@ kept.add(new KeptAnswers.Kept(answer, reply, routing.client(), header.lastOperat
         Map<ByteString, EnvelopeHeader> routed = new LinkedHashMap<>();
         for (int i = 0; i < batch.envelopes().size(); i++) {
             Digest digest = batch.digests().get(i);
-            EnvelopeHeader.of(batch.envelopes().get(i)).filter(header -> header.routing().isToLeader()).ifPresent(header -> routed.put(digest.bytes(), header));
-}
+            EnvelopeHeader.of(batch.envelopes().get(i))
+                    .filter(header -> header.routing().isToLeader())
+                    .ifPresent(header -> routed.put(digest.bytes(), header));
+        }
         execution.waitingOn().forEach(digest -> routed.remove(digest.bytes()));
         return routed;
     }
-
-    }
+}

@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.replica;
 
-import java.util.stream.Stream;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
@@ -55,7 +55,7 @@ class ReplyRouterTest {
     });
     private long operations;
     private long floor = 1;
-private long sequence;
+    private long sequence;
 
     ReplyRouterTest() {
         router.follow(new LeaderHint(0, 0, 0));
@@ -67,7 +67,8 @@ private long sequence;
         operations++;
         return new EnvelopeSigner(Replies.GENESIS.groupId(), ALICE)
                 .sign(
-                        operations, floor,
+                        operations,
+                        floor,
                         List.of(new RequestedOperation(1, ByteString.EMPTY)),
                         Optional.of(Routing.toLeader(CLIENT, leader, named)));
     }
@@ -143,22 +144,24 @@ private long sequence;
     }
 
     @Test
-void anAnswerBelowTheFloorIsForgottenUnlessItIsAmongTheNewest() {
-List<ByteString> sent = Stream.generate(() -> envelope(0, 1, 2)).limit(3 * KeptAnswers.NEWEST_PER_INSTANCE).toList();
-sent.forEach(this::execute);
+    void anAnswerBelowTheFloorIsForgottenUnlessItIsAmongTheNewest() {
+        List<ByteString> sent = Stream.generate(() -> envelope(0, 1, 2))
+                .limit(3 * KeptAnswers.NEWEST_PER_INSTANCE)
+                .toList();
+        sent.forEach(this::execute);
 
-floor = 3;
-execute(envelope(0, 1, 2));
-assertFalse(router.onRequest(sent.get(1)));
-assertTrue(router.onRequest(sent.get(2)));
+        floor = 3;
+        execute(envelope(0, 1, 2));
+        assertFalse(router.onRequest(sent.get(1)));
+        assertTrue(router.onRequest(sent.get(2)));
 
-floor = operations + 1;
-execute(envelope(0, 1, 2));
-assertFalse(router.onRequest(sent.get(2 * KeptAnswers.NEWEST_PER_INSTANCE)));
-assertTrue(router.onRequest(sent.get(2 * KeptAnswers.NEWEST_PER_INSTANCE + 1)));
-}
+        floor = operations + 1;
+        execute(envelope(0, 1, 2));
+        assertFalse(router.onRequest(sent.get(2 * KeptAnswers.NEWEST_PER_INSTANCE)));
+        assertTrue(router.onRequest(sent.get(2 * KeptAnswers.NEWEST_PER_INSTANCE + 1)));
+    }
 
-/** Otherwise a follower would answer from memory, and never watch the leader for that envelope. */
+    /** Otherwise a follower would answer from memory, and never watch the leader for that envelope. */
     @Test
     void anEnvelopeThatStaysPendingIsAnsweredByAllAndAdmittedAgain() {
         ByteString envelope = envelope(0, 1, 2);
