@@ -29,7 +29,7 @@ class HostileSoakIT {
     private static final int SECONDS = Integer.getInteger("kingcobra.soak.seconds", 600);
     private static final String MARKER = "plaintext marker";
 
-    /** These fill the 4 MiB in which each replica keeps its newest answers. Until then the heap grows without any attack. */
+    /** These fill each replica's log and caches. Until then the heap grows without any attack. */
     private static final int WARM_UP_COMMANDS = 4_000;
 
     /** The serial collector counts some dead objects as used, except after every fourth full collection. */

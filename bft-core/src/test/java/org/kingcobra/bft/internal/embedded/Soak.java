@@ -35,7 +35,7 @@ public final class Soak {
     /** No leader fails here, so a slow machine must not be mistaken for one that did. */
     private static final EngineSettings LONG_TIMEOUT = EngineSettings.DEFAULT.withLeaderTimeoutMillis(60_000);
 
-    /** A replica remembers its newest 16,384 envelopes, and 4 MiB of answers. The heap can be level only once those are full. */
+    /** A replica remembers up to 16,384 envelopes, and 4 MiB of answers. The heap can be level only once those are full. */
     private static final int WARM_UP_ENVELOPES = 20_000;
 
     private static final int PAUSE_MILLIS = 10;
