@@ -35,6 +35,7 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
+import org.kingcobra.testing.ShareOfTries;
 
 class DrawnSchedulesTest {
     private static final Set<Mark> BY_AUTHORITY =
@@ -70,8 +71,8 @@ class DrawnSchedulesTest {
 
     /** Other seeds than those of the second tier. It uses all cores, because the first tier would wait for it. */
     @Test
-    void twoHundredDrawnSchedulesViolateNothing() {
-        LongStream.range(1_000, 1_200).parallel().forEach(seed -> {
+    void drawnSchedulesViolateNothing() {
+        LongStream.range(1_000, 1_000 + ShareOfTries.of(200)).parallel().forEach(seed -> {
             Scenario scenario = Simulation.generate(seed, 4);
             assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
         });

@@ -14,6 +14,7 @@ import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.group.CrashTrigger;
 import org.kingcobra.sim.internal.group.CrashTrigger.Step;
 import org.kingcobra.sim.internal.group.TestCluster;
+import org.kingcobra.testing.ShareOfTries;
 
 /**
  * Leaders that crash at each step of the protocol: before any peer has the message, when one has, and when all have.
@@ -25,7 +26,7 @@ class CrashScenariosTest {
     static Stream<Arguments> stepsAndFaults() {
         List<Arguments> all = new ArrayList<>();
         for (Step step : Step.values()) {
-            for (int f = 1; f <= 3; f++) {
+            for (int f = 1; f <= ShareOfTries.of(3); f++) {
                 all.add(Arguments.of(step, f));
             }
         }

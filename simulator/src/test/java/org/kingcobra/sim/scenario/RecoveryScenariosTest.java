@@ -129,7 +129,7 @@ class RecoveryScenariosTest {
     @Attack({"L16", "L8"})
     void aLeaderInAPartitionThatHealsIsFollowedOrReplaced() {
         TreeSet<Long> regencies = new TreeSet<>();
-        for (long at = 1_000; at < 20_000; at += 2_000) {
+        for (long at = 1_000; at < 20_000; at += 20_000 / TestCluster.seeds(10)) {
             for (long length : new long[] {3_000, 150_000, 250_000, 700_000}) {
                 TestCluster cluster =
                         TestCluster.of(at, 4).cutOff(0, at, at + length).survives();
@@ -144,7 +144,7 @@ class RecoveryScenariosTest {
     @Attack("L16")
     void aReplicaThatIsCutOffWhileTheLeaderChangesDoesNotStopTheGroup() {
         for (int away = 1; away < 4; away++) {
-            for (long at = 150_000; at < 260_000; at += 10_000) {
+            for (long at = 150_000; at < 260_000; at += 110_000 / TestCluster.seeds(11)) {
                 TestCluster cluster = TestCluster.of(at, 4)
                         .behaviours(0, Behaviour.SILENT_LEADER)
                         .cutOff(away, at, at + 80_000)

@@ -104,7 +104,7 @@ class RestartScenariosTest {
     @Test
     @Attack("L14")
     void theMembershipChangesWhileItsLeaderCrashes() {
-        for (long delay = 0; delay < 60_000; delay += 2_000) {
+        for (long delay = 0; delay < 60_000; delay += 60_000 / TestCluster.seeds(30)) {
             // Of seven replicas one is amnesiac, and one crashes permanently while the first rejoins.
             TestCluster cluster =
                     TestCluster.of(delay, 7).crash(6, 5_000).restart(6, 10_000, DiskOutcome.LOST_DIRECTORY);
