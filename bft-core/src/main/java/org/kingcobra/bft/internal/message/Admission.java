@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param reason an explanation for a person, or empty
  * @param displaced envelopes of other clients that the pool has dropped for this one. Those clients get BUSY
- * @param isOvertaken whether this is the first copy of an envelope that a batch has executed before it arrived
+ * @param isOvertaken whether this is the first copy of an envelope to all, which a batch has executed before it arrived
  */
 public record Admission(Outcome outcome, String reason, List<ByteString> displaced, boolean isOvertaken) {
     public static final String DISPLACED = "a client with less pending took its place";

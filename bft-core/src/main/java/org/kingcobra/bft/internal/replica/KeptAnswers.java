@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.SetMultimap;
 import java.util.LinkedHashMap;
@@ -24,7 +25,7 @@ final class KeptAnswers {
     /** The newest batch is kept whatever its size. */
     static final long BYTES_MAX = 4 << 20;
 
-    /** An instance's newest answers stay although it has acknowledged them, because an audit asks after the result. */
+    /** The newest answers that an instance has acknowledged stay, because an audit asks after the result. */
     static final int NEWEST_PER_INSTANCE = 16;
 
     /** The memory of an answer besides its leaf: the tree's nodes and the entries of the indexes, rounded up. */
@@ -76,13 +77,15 @@ final class KeptAnswers {
     /** The client awaits no reply below the floor. */
     void acknowledge(ClientInstance client, long floor) {
         Set<Digest> envelopes = byInstance.get(client);
-        while (envelopes.size() > NEWEST_PER_INSTANCE) {
-            Digest oldest = envelopes.iterator().next();
-            if (requireNonNull(byEnvelope.get(oldest)).kept().lastOperation() >= floor) {
-                return;
-            }
-            forget(oldest);
+        while (envelopes.size() > NEWEST_PER_INSTANCE
+                && isBelow(Iterables.get(envelopes, 0), floor)
+                && isBelow(Iterables.get(envelopes, NEWEST_PER_INSTANCE), floor)) {
+            forget(Iterables.get(envelopes, 0));
         }
+    }
+
+    private boolean isBelow(Digest envelope, long floor) {
+        return requireNonNull(byEnvelope.get(envelope)).kept().lastOperation() < floor;
     }
 
     /** Returns an answer only once. A further answer needs a recall, which is metered. */

@@ -150,7 +150,7 @@ class ReplyRouterTest {
                 .toList();
         sent.forEach(this::execute);
 
-        floor = 3;
+        floor = KeptAnswers.NEWEST_PER_INSTANCE + 3;
         execute(envelope(0, 1, 2));
         assertFalse(router.onRequest(sent.get(1)));
         assertTrue(router.onRequest(sent.get(2)));
