@@ -435,7 +435,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         Health found = Health.NO_QUORUM;
         if (heard.size() >= size.quorum()) {
             progressByReplica.values().forEach(progress -> progress.compareWithGroup(groupSequence, nowMicros));
-            found = self.levelMicros >= sinceMicros ? own : Health.LAGGING;
+            // More than f amnesiac replicas may never catch up. Their operator must learn that they do not vote.
+            found = self.levelMicros >= sinceMicros || own == Health.NOT_VOTING ? own : Health.LAGGING;
         }
         List<VoterProgress> convicted =
                 convictedVoters.stream().map(this::progress).toList();

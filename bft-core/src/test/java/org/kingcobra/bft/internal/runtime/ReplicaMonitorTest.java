@@ -46,6 +46,13 @@ class ReplicaMonitorTest {
     }
 
     @Test
+    void aLagDoesNotHideThatAReplicaDoesNotVote() {
+        assertEquals("LAGGING -1", after(6, 72, 72, 102, 102));
+        monitor.sample(VOTERS, 72, Health.NOT_VOTING);
+        assertEquals(Health.NOT_VOTING, monitor.health());
+    }
+
+    @Test
     void oneFaultyPeerCannotMakeAReplicaUnready() {
         assertEquals("READY 1", after(10, 5, 5, 5, Long.MAX_VALUE));
     }
