@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.sim.internal.group.TestCluster;
@@ -72,9 +73,7 @@ public class TwinsTest {
     }
 
     private static void enumerate(TwinScenarios scenarios, long from, long to) {
-        for (long number = from; number < to; number++) {
-            survived(scenarios.at(number), number);
-        }
+        LongStream.range(from, to).parallel().forEach(number -> survived(scenarios.at(number), number));
     }
 
     private static TestCluster survived(TwinScenario scenario, long seed) {
