@@ -292,6 +292,11 @@ public final class ReplicaNode {
         return clock.wakeAt(ownWakeMicros());
     }
 
+    /** The time of the latest input, without the pauses of this process. PROBEs carry this time. */
+    public long awakeMicros() {
+        return nowMicros;
+    }
+
     private long ownWakeMicros() {
         if (barrier.isStuck()) {
             return retryMicros;

@@ -10,7 +10,6 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.FirstBoot;
-import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
@@ -124,9 +123,6 @@ final class SimGroup {
         }
         if (isFaulty(from)) {
             publish(new ReceivedFromFaulty(nowMicros(), replicaId, from, message));
-        }
-        if (message instanceof SimMessage.Ordering ordering && ordering.message() instanceof Message.Echo echo) {
-            echoes.get(replicaId).received(from, clock(replicaId).nowMicros() - echo.sentMicros());
         }
         replicas.get(replicaId).receive(from, message);
     }

@@ -314,7 +314,11 @@ final class SimReplica {
     void receive(int from, SimMessage message) {
         costs.received(message);
         if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
-            node().receive(from, ordering.message(), clock.nowMicros());
+            ReplicaNode receiver = node();
+            receiver.receive(from, ordering.message(), clock.nowMicros());
+            if (ordering.message() instanceof Message.Echo echo) {
+                group.echoes(replicaId).received(from, receiver.awakeMicros() - echo.sentMicros());
+            }
         } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
             node().receive(from, transfer.message(), clock.nowMicros());
         } else if (message instanceof SimMessage.Request request
