@@ -78,9 +78,9 @@ final class KeptAnswers {
     void acknowledge(ClientInstance client, long floor) {
         Set<Digest> envelopes = byInstance.get(client);
         while (envelopes.size() > NEWEST_PER_INSTANCE
-                && isBelow(Iterables.get(envelopes, 0), floor)
-                && isBelow(Iterables.get(envelopes, NEWEST_PER_INSTANCE), floor)) {
-            forget(Iterables.get(envelopes, 0));
+                && isBelow(envelopes.iterator().next(), floor)
+                && isBelow(requireNonNull(Iterables.get(envelopes, NEWEST_PER_INSTANCE)), floor)) {
+            forget(envelopes.iterator().next());
         }
     }
 
