@@ -149,19 +149,14 @@ class FailoverTest {
      * (docs/decisions/0018-no-second-proposer.md).
      */
     @Test
-    void aPerfectFailureDetectorWouldSaveLittleMoreThanThePingTimeout() {
+    void aPerfectFailureDetectorWouldSaveThePingTimeoutAndNoMore() {
         Consumer<Run> stall = run -> {
             run.group.clock(0).pause();
             run.group.after(300_000, run.group.clock(0)::resume);
         };
         long perfect = pauseMillis("stall, known at once", 4, FAST, stall.andThen(run -> run.hints.closeLinksOf(0)));
-        // Before the first PING, the client waits for up to 15 ms. A PONG gets three round trips more (rule 25).
-        long waitsMillis = 20;
-        for (OrderSettings settings : List.of(FAST, FAST.withPingTimeoutMicros(8_000))) {
-            long pingMillis = settings.pingTimeoutMicros() / 1_000;
-            long savedMillis = pauseMillis("stall, ping timeout " + pingMillis + " ms", 4, settings, stall) - perfect;
-            assertTrue(savedMillis < pingMillis + waitsMillis, savedMillis + " ms");
-        }
+        assertTrue(pauseMillis("stall", 4, FAST, stall) - perfect < 115);
+        assertTrue(pauseMillis("stall, ping timeout 8 ms", 4, FAST.withPingTimeoutMicros(8_000), stall) - perfect < 20);
     }
 
     /** As behind a firewall. The leader is correct, and stays. */
