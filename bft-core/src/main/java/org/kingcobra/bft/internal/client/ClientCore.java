@@ -589,7 +589,7 @@ public final class ClientCore<C> {
                     .filter(envelope -> !envelope.isOverdue())
                     .ifPresent(envelope ->
                             onSpent(envelope, replica, spent.envelope().hasExpired(), nowMicros));
-        } else if (notice instanceof Notice.Leader leader && choice.onHint(replica, leader.hint())) {
+        } else if (notice instanceof Notice.Leader leader && choice.onHint(replica, leader.hint(), nowMicros)) {
             askAllIf(envelope -> !envelope.wentTo(choice.leader()));
         }
     }

@@ -90,7 +90,7 @@ final class ReplicaChoice {
      *
      * @return whether the leader has changed
      */
-    boolean onHint(int replica, LeaderHint hint) {
+    boolean onHint(int replica, LeaderHint hint, long nowMicros) {
         int before = leader;
         int vouchedBefore = vouched.leader();
         hints.put(replica, hint);
@@ -103,6 +103,9 @@ final class ReplicaChoice {
             leader = Routing.UNKNOWN;
         }
         if (vouched.leader() != vouchedBefore) {
+            if (envelopesPerTry > 1) { // It has missed an envelope and was replaced, so it may still be stalled.
+                passOver(vouchedBefore, nowMicros);
+            }
             onServed();
         }
         return leader != before;
@@ -161,7 +164,6 @@ final class ReplicaChoice {
         long sample = Math.min(micros, 2 * (roundTripMicros < 0 ? waitMaxMicros : waitMicros()));
         if (roundTripMicros < 0) {
             roundTripMicros = sample;
-
         } else {
             deviationMicros += (Math.abs(sample - roundTripMicros) - deviationMicros) / DEVIATION_SMOOTHING;
             roundTripMicros += (sample - roundTripMicros) / SMOOTHING;

@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -331,6 +333,22 @@ class ClientRoutingTest {
         }
 
         assertEquals(List.of(0, 1, 5, 21), tries);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFormerLeaderIsPassedOverOnlyIfItHasMissedAnEnvelope(boolean hasMissed) {
+        Sent sent = send();
+        if (hasMissed) {
+            nowMicros = core.nextShortWakeMicros();
+            core.tick(nowMicros);
+        }
+        for (int replica : List.of(1, 2)) {
+            hint(replica, 1, 1);
+            answer(sent, replica, "true");
+        }
+
+        assertEquals(hasMissed ? Set.of(1, 2, 3) : Set.copyOf(ALL), namedInFourCalls());
     }
 
     @Test
