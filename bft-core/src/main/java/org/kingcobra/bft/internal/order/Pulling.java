@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.kingcobra.bft.internal.message.Body;
@@ -31,8 +32,8 @@ final class Pulling {
 
     private record Offer(int holder, Body body, long bytes, long sinceMicros) {}
 
-    /** @param doublings how many earlier pulls of the body were overdue */
-    private record Pull(Offer offer, long dueMicros, int doublings) {}
+    /** @param failures how many earlier pulls of the body from the same holder were overdue */
+    private record Pull(Offer offer, long dueMicros, int failures) {}
 
     private final OrderState state;
     private final LeaderTimeout timeout;
@@ -82,7 +83,7 @@ final class Pulling {
     void forget(int holder) {
         offers.removeIf(offer -> offer.holder() == holder);
         open.replaceAll(pull ->
-                pull.offer().holder() == holder ? new Pull(pull.offer(), state.nowMicros, pull.doublings()) : pull);
+                pull.offer().holder() == holder ? new Pull(pull.offer(), state.nowMicros, pull.failures()) : pull);
     }
 
     /** On the start of a regency: its chosen batches must not wait for a holder that may be the failed leader. */
@@ -141,11 +142,7 @@ final class Pulling {
     private boolean tryPull(Offer offer) {
         Body body =
                 offer.body().kind() == Body.Kind.DECIDED ? nextDecisions(offer.body(), offer.holder()) : offer.body();
-        int doublings = overdue.stream()
-                .filter(earlier -> earlier.offer().body().overlaps(body))
-                .mapToInt(earlier -> Math.min(DOUBLINGS_MAX, earlier.doublings() + 1))
-                .max()
-                .orElse(0);
+        int doublings = failures(body, anyHolder -> true);
         // A leader has no time to try f faulty followers one after the other.
         boolean asksAll = body.kind() == Body.Kind.FORWARD && doublings > 0;
         if (body.last() < body.first() || (isPulled(body, offer.holder()) && !asksAll) || isBusy(offer)) {
@@ -157,9 +154,20 @@ final class Pulling {
             return false;
         }
         Offer taken = new Offer(offer.holder(), body, offer.bytes(), state.nowMicros);
-        open.add(new Pull(taken, state.nowMicros + timeLimitMicros(offer, doublings), doublings));
+        int failures = failures(body, holder -> holder == offer.holder());
+        open.add(new Pull(taken, state.nowMicros + timeLimitMicros(offer, doublings, failures), failures));
         state.send(offer.holder(), new Message.Want(body));
         return true;
+    }
+
+    /** How many pulls of the body from these holders were overdue, up to {@link #DOUBLINGS_MAX}. */
+    private int failures(Body body, IntPredicate holders) {
+        int failures = overdue.stream()
+                .filter(earlier -> holders.test(earlier.offer().holder())
+                        && earlier.offer().body().overlaps(body))
+                .mapToInt(earlier -> earlier.failures() + 1)
+                .sum();
+        return Math.min(DOUBLINGS_MAX, failures);
     }
 
     /** The decisions that execution waits for, as far as they are offered and nobody else is asked for them. */
@@ -178,8 +186,9 @@ final class Pulling {
     /** A holder that has failed does not keep a better one waiting. Otherwise it could reserve each body before it exists. */
     private boolean isPulled(Body body, int instead) {
         return open.stream()
-                .map(Pull::offer)
-                .anyMatch(asked -> asked.body().overlaps(body) && doubtMicros(asked.holder()) <= doubtMicros(instead));
+                .anyMatch(pull -> pull.offer().body().overlaps(body)
+                        && doubtMicros(pull.offer().holder()) <= doubtMicros(instead)
+                        && pull.failures() <= failures(body, holder -> holder == instead));
     }
 
     private long doubtMicros(int holder) {
@@ -223,8 +232,11 @@ final class Pulling {
                 + (restUntilMicros(offer) > offer.sinceMicros() + REST_FACTOR * periodMicros ? periodMicros : 0);
     }
 
-    /** The holder may serve all its peers at once. It states the size itself, so the leader timeout limits what that buys. */
-    private long timeLimitMicros(Offer offer, int doublings) {
+    /**
+     * The holder may serve all its peers at once. It states the size itself, so the leader timeout limits what that buys.
+     * Only its own failures double that limit, and those also cost it the right to keep others waiting.
+     */
+    private long timeLimitMicros(Offer offer, int doublings, int failures) {
         long bytes = (owedBytes(offer.holder()) + offer.bytes())
                 * (state.membership.size().n() - 1);
         long micros = state.settings.statusMicros() / 2
@@ -234,7 +246,7 @@ final class Pulling {
                 micros,
                 offer.body().kind() == Body.Kind.FORWARD
                         ? timeout.timeoutMicros() / WAITS_PER_TIMEOUT
-                        : timeout.undoubledMicros() << doublings);
+                        : timeout.undoubledMicros() << failures);
     }
 
     /** Whether the body has arrived, or is of no use. */

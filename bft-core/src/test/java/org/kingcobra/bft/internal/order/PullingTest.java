@@ -123,4 +123,34 @@ class PullingTest {
         proposeByDigests(1);
         assertEquals(List.of("Want >0"), wants(follower.receive(0, have(1, BYTES))));
     }
+
+    /** Small offers fail quickly, so the doubt about their holder ends soon. */
+    private void failFourTimes(int holder) {
+        for (int failure = 0; failure < 4; failure++) {
+            Message nothing = new Message.Have(Body.decisions(1, Long.MAX_VALUE), 0);
+            assertEquals(List.of("Want >" + holder), wants(follower.receive(holder, nothing)));
+            follower.waitUntil(follower.now + 1_000_000);
+        }
+    }
+
+    @Test
+    void aHolderCannotBuyALongReservationWithQuickFailures() {
+        failFourTimes(3);
+        Message everything = new Message.Have(Body.decisions(1, Long.MAX_VALUE), Integer.MAX_VALUE);
+        assertEquals(List.of("Want >3"), wants(follower.receive(3, everything)));
+
+        proposeByDigests(1);
+        assertEquals(List.of("Want >0"), wants(follower.receive(0, have(1, BYTES))));
+    }
+
+    @Test
+    void theFailuresOfAnAccompliceBuyNoLongReservation() {
+        failFourTimes(3);
+        Message everything = new Message.Have(Body.decisions(1, Long.MAX_VALUE), Integer.MAX_VALUE);
+        assertEquals(List.of("Want >2"), wants(follower.receive(2, everything)));
+
+        proposeByDigests(1);
+        assertEquals(List.of(), wants(follower.receive(0, have(1, BYTES))));
+        assertEquals(List.of("Want >0"), wants(follower.waitUntil(follower.now + 1_000_001)));
+    }
 }
