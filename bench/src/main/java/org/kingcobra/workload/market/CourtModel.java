@@ -274,11 +274,6 @@ final class CourtModel {
         }
     }
 
-    /** The seller of a trade that the test has not taken yet. */
-    Optional<ClientId> seller(RequestId request) {
-        return trade(request).map(trade -> trade.order.seller);
-    }
-
     /** Compares a replica's court with the model. Both have seen the same batches. */
     void compare(BatchExecutor executor) {
         Court court = executor.service(Court.class);

@@ -16,6 +16,7 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.request.MarketEvents;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
@@ -149,7 +150,9 @@ final class MarketInvariants implements Check {
     private void hear(Execution.Answer leaf) {
         String topic = leaf.topic().orElse("");
         if (topic.equals(NamedRequest.topic(Verdict.class, ""))) {
-            event(leaf, Verdict.class).ifPresent(known.model()::heard);
+            event(leaf, Verdict.class).ifPresent(known.model().court()::heard);
+        } else if (topic.startsWith(NamedRequest.topic(Received.class, ""))) {
+            event(leaf, Received.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestOpened.class, ""))) {
             event(leaf, MarketEvents.RequestOpened.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestClosed.class, ""))) {

@@ -11,17 +11,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.court.CourtCommands.Appeal;
-import org.kingcobra.court.CourtCommands.Contest;
-import org.kingcobra.court.CourtCommands.Dispute;
-import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCommands.TradeSettled;
-import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
@@ -29,6 +24,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
+import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
@@ -70,7 +66,7 @@ final class MarketModel implements Model {
     private final Set<EscrowId> withTheCourt = new TreeSet<>();
 
     /** A bond, a fee, a penalty or an order by amount comes from any free coins, also from those that a client has just received. */
-    private final Set<ClientId> courtPayers = new TreeSet<>();
+    private final Set<ClientId> payersByAmount = new TreeSet<>();
 
     private long nowMicros;
 
@@ -106,9 +102,9 @@ final class MarketModel implements Model {
     /** The deals that have ended since the last call. */
     List<Settled> takeSettled() {
         List<Settled> taken = settled.stream()
-                .filter(one -> !courtPayers.contains(one.owner()))
+                .filter(one -> !payersByAmount.contains(one.owner()))
                 .toList();
-        courtPayers.clear();
+        payersByAmount.clear();
         settled.clear();
         return taken;
     }
@@ -228,10 +224,6 @@ final class MarketModel implements Model {
         queue.answered(payload, signer, reply);
         if (reply.isDone()) {
             court.done(payload, signer, reply, nowMicros);
-            if (Stream.of(Join.class, Dispute.class, Contest.class, Appeal.class)
-                    .anyMatch(type -> NamedRequest.decode(payload, type).isPresent())) {
-                courtPayers.add(signer);
-            }
             NamedRequest.decode(payload, PurchaseOrder.class)
                     .ifPresent(order ->
                             ordered(order, NamedRequest.answer(order, reply).orThrow(), signer));
@@ -276,14 +268,14 @@ final class MarketModel implements Model {
     void heard(MarketEvents.RequestOpened event) {
         routing.opened(event.request());
         if (routing.knows(event.request().id())) {
-            courtPayers.add(event.request().buyer());
+            payersByAmount.add(event.request().buyer());
         }
     }
 
-    void heard(Verdict verdict) {
-        court.heard(verdict);
-        if (verdict.outcome().filter(Verdict.Outcome::isForClaimant).isPresent()) {
-            courtPayers.addAll(List.of(verdict.accused(), verdict.victim().orElseThrow()));
+    /** {@link CourtModel} checks how much the court takes. */
+    void heard(Received event) {
+        if (event.payment().to().equals(Money.account(Court.TAG))) {
+            payersByAmount.add(event.payment().from());
         }
     }
 
@@ -294,9 +286,6 @@ final class MarketModel implements Model {
         if (event.isPaidToSeller() && !isForSeller) {
             wrong.add("the court pays a seller that has lost: " + event);
         }
-        court.seller(event.request())
-                .filter(seller -> event.penalty() + event.withheld() > 0)
-                .ifPresent(courtPayers::add);
         EscrowId id = RequestService.escrow(event.request());
         withTheCourt.remove(id);
         if (open.containsKey(id)) {

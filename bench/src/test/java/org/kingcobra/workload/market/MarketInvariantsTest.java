@@ -1,6 +1,7 @@
 package org.kingcobra.workload.market;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ import org.kingcobra.mac.Spend;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent.Executed;
+import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /** Feeds the services and their model different commands, and expects the invariants to notice. */
@@ -178,6 +180,30 @@ class MarketInvariantsTest {
         assertEquals(List.of(), found());
         order(ALICE, RequestedOperation.of(new Money.Release(escrow(held))));
         assertEquals(List.of("I20"), found());
+    }
+
+    /** The model learns of the refund and of the payment together, as it does within one batch. */
+    private List<String> payAllAfterARefund(ClientId payee) {
+        begin();
+        order(ALICE, hold(BOB));
+        harness.advanceTo(DEADLINE);
+        model.onTime(DEADLINE);
+        assertTrue(
+                order(ALICE, RequestedOperation.of(new Money.Pay(payee, 3, ""))).isDone());
+        return findings.list().stream()
+                .map(Violation::toString)
+                .filter(violation -> violation.contains("at the deadline"))
+                .toList();
+    }
+
+    @Test
+    void aRefundedCoinMayGoToTheCourtInTheSameBatch() {
+        assertEquals(List.of(), payAllAfterARefund(Money.account(Court.TAG)));
+    }
+
+    @Test
+    void aRefundedCoinThatIsPaidToTheEscrowsPayeeIsFound() {
+        assertEquals(1, payAllAfterARefund(BOB.id()).size());
     }
 
     @Test
