@@ -4,7 +4,12 @@
 # The archive is code. There, nobody can replace it who could not also replace the jars.
 
 # These commands end before optimized code would pay. An archive fits only one size of pointers, whatever the memory.
-short_options="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UseCompressedOops -Dio.netty.jfr.enabled=false"
+short_options="-XX:TieredStopAtLevel=1 -XX:+UseCompressedOops -Dio.netty.jfr.enabled=false"
+# Java refuses to start with two collectors, so the user's choice wins.
+case " ${KINGCOBRA_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} " in
+    *" -XX:+Use"*"GC "*) ;;
+    *) short_options="$short_options -XX:+UseSerialGC" ;;
+esac
 # Compiling a method costs more than interpreting it a few hundred times.
 short_options="$short_options -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=500"
 short_options="$short_options -XX:Tier3CompileThreshold=5000 -XX:Tier3BackEdgeThreshold=20000"

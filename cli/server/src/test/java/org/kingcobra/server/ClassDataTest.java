@@ -11,17 +11,23 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When the script makes and uses a class-data archive. A script stands in for Java; {@link ArchiveIT} has the real one. */
 @DisabledOnOs(OS.WINDOWS)
 class ClassDataTest {
+    private static final String SETTING = "KINGCOBRA_CLASS_DATA";
     private static final String JAVA = """
             #!/bin/sh
+            [ "$(echo "$* ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" | tr ' ' '\\n' | grep -c 'GC$')" -le 1 ] || exit 1
             for option; do
                 case $option in
                     -XX:DumpLoadedClassList=*) echo java/lang/Object >"${option#*=}"; exit ;;
@@ -38,7 +44,7 @@ class ClassDataTest {
             """;
 
     private final Path home;
-    private String setting = "";
+    private final Map<String, String> environment = new TreeMap<>(Map.of(SETTING, ""));
 
     ClassDataTest(@TempDir Path folder) {
         home = folder.resolve("with space");
@@ -64,7 +70,7 @@ class ClassDataTest {
     private String run(String name) throws IOException {
         ProcessBuilder command = new ProcessBuilder(home + "/bin/kingcobra", name).directory(home.toFile());
         command.environment().put("JAVA_HOME", home.toString());
-        command.environment().put("KINGCOBRA_CLASS_DATA", setting);
+        command.environment().putAll(environment);
         Process process = command.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.onExit().join().exitValue(), output);
@@ -127,13 +133,21 @@ class ClassDataTest {
 
     @Test
     void theSettingOffNeitherMakesNorUsesAnArchive() throws IOException {
-        setting = "off";
+        environment.put(SETTING, "off");
         assertEquals("plain", run("client"));
         assertTrue(Files.notExists(home.resolve("class-data")));
-        setting = "";
+        environment.put(SETTING, "");
         assertEquals("archive 1", run("client"));
-        setting = "off";
+        environment.put(SETTING, "off");
         assertEquals("plain", run("client"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"KINGCOBRA_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS"})
+    void theUsersCollectorReplacesThatOfShortCommands(String variable) throws IOException {
+        environment.put(variable, "-XX:+UseG1GC -Xmx1g");
+        assertEquals("plain", run("status"));
+        assertEquals("archive 1", run("client"));
     }
 
     @Test
