@@ -35,7 +35,11 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: .ci/nightly ${{ matrix.module }}
+      - if: matrix.module != 'bench' && matrix.module != 'cli/server'
+        run: .ci/nightly ${{ matrix.module }}
+      # HostsIT and DeployedIT make namespaces and cgroups.
+      - if: matrix.module == 'bench' || matrix.module == 'cli/server'
+        run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" KINGCOBRA_PRIVILEGED=true .ci/nightly ${{ matrix.module }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Runs a script that needs tools or privileges. Its exit status 77 skips the test, with its output as the reason. */
+/**
+ * Runs a script that needs tools or privileges. Its exit status 77 skips the test, with its output as the reason. Where
+ * {@code KINGCOBRA_PRIVILEGED} is set, the machine should have both, so that status fails the test.
+ */
 public final class PrivilegedScript {
     private static final int SKIPPED = 77;
     private static final int MINUTES_MAX = 30;
@@ -27,7 +30,7 @@ public final class PrivilegedScript {
             String output = Files.readString(log);
             System.out.print(output);
             assertTrue(hasEnded, output);
-            assumeTrue(process.exitValue() != SKIPPED, output);
+            assumeTrue(process.exitValue() != SKIPPED || System.getenv("KINGCOBRA_PRIVILEGED") != null, output);
             assertEquals(0, process.exitValue(), output);
             assertTrue(output.contains("\nPASS"), output);
             return output;
