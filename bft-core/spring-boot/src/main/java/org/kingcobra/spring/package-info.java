@@ -1,4 +1,8 @@
-/** The Spring Boot starter. See docs/how-to/use-spring-boot.md. */
+/**
+ * The Spring Boot starter. See docs/how-to/use-spring-boot.md.
+ *
+ * <p>Stability: <b>stable</b>.
+ */
 @NullMarked
 package org.kingcobra.spring;
 
