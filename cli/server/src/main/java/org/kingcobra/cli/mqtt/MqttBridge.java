@@ -57,6 +57,9 @@ public final class MqttBridge implements AutoCloseable {
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
 
+    /** No session starts within a burst of messages. Otherwise its first ones would be refused, and come after the others. */
+    private final Object sessionStart = new Object();
+
     /** How many filters this session has subscribed to. For the connecting thread only. */
     private int subscribed;
 
@@ -149,10 +152,12 @@ public final class MqttBridge implements AutoCloseable {
                 log.accept("the connection to the MQTT broker has ended, so readings are lost until it is back");
             }
             subscribed = 0;
-            await(broker.connectWith()
-                    .cleanSession(true)
-                    .keepAlive(KEEP_ALIVE_SECONDS)
-                    .send());
+            synchronized (sessionStart) {
+                await(broker.connectWith()
+                        .cleanSession(true)
+                        .keepAlive(KEEP_ALIVE_SECONDS)
+                        .send());
+            }
         }
         for (; subscribed < filters.size(); subscribed++) {
             WatchedFilter watched = filters.get(subscribed);
@@ -174,14 +179,18 @@ public final class MqttBridge implements AutoCloseable {
     }
 
     private void send(List<Output> messages) {
-        await(CompletableFuture.allOf(messages.stream()
-                .map(message -> broker.publishWith()
-                        .topic(message.topic())
-                        .payload(message.json().getBytes(StandardCharsets.UTF_8))
-                        .qos(MqttQos.AT_LEAST_ONCE)
-                        .retain(true)
-                        .send())
-                .toArray(CompletableFuture<?>[]::new)));
+        CompletableFuture<?>[] acknowledgements;
+        synchronized (sessionStart) {
+            acknowledgements = messages.stream()
+                    .map(message -> broker.publishWith()
+                            .topic(message.topic())
+                            .payload(message.json().getBytes(StandardCharsets.UTF_8))
+                            .qos(MqttQos.AT_LEAST_ONCE)
+                            .retain(true)
+                            .send())
+                    .toArray(CompletableFuture<?>[]::new);
+        }
+        await(CompletableFuture.allOf(acknowledgements));
     }
 
     private static void await(CompletableFuture<?> answer) {
