@@ -14,6 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.Simulation;
@@ -33,6 +34,7 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;
+import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
@@ -43,6 +45,16 @@ class DrawnSchedulesTest {
     private static final Set<Mark> BY_UPGRADE = EnumSet.of(
             Mark.VERSION_SWITCHED, Mark.VERSION_ORDERED, Mark.RELEASE_ROLLED_BACK, Mark.STOPPED_WITHOUT_VERSION);
     private static final int RARE_WITHIN = 5_000;
+
+    /** The first seed draws batches of one envelope. The second draws clocks that pass days between two readings. */
+    @ParameterizedTest
+    @CsvSource({"-1720966435334075438, 5", "-3259211009955499865, 4"})
+    @Tag("full")
+    void theClocksOfADistantGroupFitItsCapacityAndItsChannels(long seed, int replicas) {
+        Scenario scenario =
+                Simulation.generate(seed, replicas, Workloads.named("market"), Geography.of("drawn", seed, replicas));
+        assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
+    }
 
     @Test
     @Tag("full")

@@ -31,6 +31,10 @@ public final class Simulation {
     private static final int READINGS_WHERE_TIME_IS_NEEDED = 10;
 
     private static final int ROUND_TRIPS_PER_TIMEOUT = 3;
+
+    /** Ordering takes up to two round trips, and clock readings may use half of the group's capacity. */
+    private static final int ROUND_TRIPS_PER_READING = 4;
+
     private static final int ONE_IN_SIGNS_FOR_REAL = 100;
     private static final int ONE_IN_HAS_EMPTY_FOLDERS = 4;
 
@@ -66,7 +70,7 @@ public final class Simulation {
 
     /**
      * As {@link #generate(long, int, Workload)}, in a geography. The leader timeout is at least three round trips, and
-     * the phase of faults grows with it.
+     * the phase of faults grows with it. Clock readings are so rare that they leave capacity for the clients.
      */
     public static Scenario generate(long seed, int replicas, Workload workload, Geography geography) {
         RandomStream random = RandomStream.named(seed, "scenario");
@@ -89,8 +93,7 @@ public final class Simulation {
                         .withInstances(RandomStream.named(seed, "instances").pick(INSTANCES)))
                 .healAtMicros(swarm.healAtMicros())
                 .plan(plan)
-                .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload)
-                        .in(geography))
+                .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload, geography))
                 .build();
         if (drawn.deployment().hasEmptyFolders()) {
             drawn = drawn.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));
@@ -104,15 +107,21 @@ public final class Simulation {
     }
 
     /** Draws a deployment. Clock readings cost messages and real signatures cost time, so most runs have neither. */
-    private static Deployment deployment(RandomStream random, Swarm swarm, Workload workload) {
+    private static Deployment deployment(RandomStream random, Swarm swarm, Workload workload, Geography geography) {
         Durability durability = random.pick(List.of(
                 Durability.DURABLE, Durability.DURABLE, Durability.DURABLE, Durability.ASYNC, Durability.MEMORY));
         long rarely = swarm.healAtMicros() / 3;
         long clockMicros = random.pick(List.of(0L, 0L, 0L, 0L, rarely, rarely / 2));
         long often = swarm.healAtMicros() / READINGS_WHERE_TIME_IS_NEEDED;
+        long periodMicros = workload.needsTime() ? often : clockMicros;
+        // A drawn batch may hold a single reading.
+        long leastMicros = ROUND_TRIPS_PER_READING
+                * geography.roundTripMicrosMax()
+                * swarm.replicas()
+                / swarm.settings().window();
         return new Deployment(
                 durability,
-                workload.needsTime() ? often : clockMicros,
+                periodMicros == 0 ? 0 : Math.max(periodMicros, leastMicros),
                 random.below(ONE_IN_SIGNS_FOR_REAL) == 0,
                 random.pick(List.of(
                         Scenario.Formats.FORMAT1,
@@ -122,7 +131,7 @@ public final class Simulation {
                 0,
                 0,
                 random.below(ONE_IN_HAS_EMPTY_FOLDERS) == 0 && !workload.isUpgraded(),
-                Geography.NONE);
+                geography);
     }
 
     private static ClientLoad load(RandomStream random, Swarm swarm) {

@@ -1,6 +1,7 @@
 package org.kingcobra.workload.market;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.primitives.Longs;
 import java.time.Duration;
 import java.time.Instant;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
@@ -16,6 +17,9 @@ final class MarketClock {
 
     private static final int ROUNDS_PER_READING = 4;
     private static final int PERIOD_MILLIS_MIN = 25;
+
+    /** A grace of two readings is then the longest that a channel may have. */
+    private static final long PERIOD_MILLIS_MAX = Duration.ofDays(7).toMillis() / (2 * ROUNDS_PER_READING);
 
     private final Setting setting;
     private final long rate;
@@ -36,7 +40,8 @@ final class MarketClock {
 
     /** A few sensor rounds lie between two clock readings, and each waits for two more readings. */
     CloseRule rounds() {
-        Duration period = Duration.ofMillis(Math.max(PERIOD_MILLIS_MIN, readingMicros() / 1_000 / ROUNDS_PER_READING));
+        Duration period = Duration.ofMillis(Longs.constrainToRange(
+                readingMicros() / 1_000 / ROUNDS_PER_READING, PERIOD_MILLIS_MIN, PERIOD_MILLIS_MAX));
         return new CloseRule(period, period.multipliedBy(2L * ROUNDS_PER_READING));
     }
 
