@@ -214,11 +214,17 @@ public final class RecordCodec<T> implements Codec<T> {
      */
     public T copy(T value, int version) {
         checkArgument(value != null, "expected a %s, got null", name);
-        if (!isMutable && version >= newestVersion) {
-            return value;
-        }
+        return !isMutable && version >= newestVersion ? value : readBack(encode(value, version));
+    }
+
+    /**
+     * Decodes bytes that this codec has just encoded.
+     *
+     * @throws IllegalArgumentException if the constructor refuses the decoded fields
+     */
+    public T readBack(ByteString encoded) {
         try {
-            return decode(encode(value, version));
+            return decode(encoded);
         } catch (MalformedStateException e) {
             throw new IllegalArgumentException(
                     "expected the constructor of " + name

@@ -3,27 +3,52 @@ package org.kingcobra.bft.service;
 import com.google.protobuf.ByteString;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 
 /** One replicated value of a typed service. {@link Definition#cell} makes it. */
 public final class ServiceCell<V> {
+    /**
+     * A constructor may change its fields, so a decoded value can differ from the written one. A restored replica has only the
+     * bytes. Every replica therefore keeps the bytes, and the value that it has decoded from them.
+     */
+    private record Content<V>(ByteString bytes, V value) {}
+
+    private record ContentCodec<V>(RecordCodec<V> values) implements Codec<Content<V>> {
+        @Override
+        public ByteString encode(Content<V> content) {
+            return content.bytes();
+        }
+
+        @Override
+        public Content<V> decode(ByteString bytes) throws MalformedStateException {
+            return new Content<>(bytes, values.decode(bytes));
+        }
+    }
+
     private final ServiceState state;
     private final String name;
     private final int since;
     private final RecordCodec<V> codec;
-    private final ReplicatedCell<V> cell;
+    private final ReplicatedCell<Content<V>> cell;
 
     ServiceCell(ServiceState state, String name, int since, RecordCodec<V> codec, V initial) {
         this.state = state;
         this.name = name;
         this.since = since;
         this.codec = codec;
-        this.cell = state.space().cell(name, codec, codec.copy(initial, since));
-        state.settings().fill(name, since, codec.encode(initial, since));
+        ByteString encoded = codec.encode(initial, since);
+        this.cell = state.space().cell(name, new ContentCodec<>(codec), contentOf(encoded));
+        state.settings().fill(name, since, encoded);
+    }
+
+    private Content<V> contentOf(ByteString encoded) {
+        return new Content<>(encoded, codec.readBack(encoded));
     }
 
     public V get() {
-        return cell.get();
+        return cell.get().value();
     }
 
     /**
@@ -38,7 +63,7 @@ public final class ServiceCell<V> {
             if (state.isDefining()) {
                 state.settings().fill(name, since, encoded);
             }
-            cell.set(codec.copy(value, version));
+            cell.set(contentOf(encoded));
         }
     }
 

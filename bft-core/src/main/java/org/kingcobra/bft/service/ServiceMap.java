@@ -47,7 +47,6 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     private final RecordCodec<K> keys;
     private final RecordCodec<V> values;
     private final boolean hasElements;
-    private final DecodedValues<V> decoded = new DecodedValues<>();
     private final KeyCodec<K> keyCodec;
     private final RunMap entries;
     private final List<ServiceIndex<?, K, V>> indexes = new ArrayList<>();
@@ -193,7 +192,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         V kept = values.copy(value, version);
         int elementSteps = hasElements ? StoredValue.elementSteps(values.shape(), kept) : 0;
         work().spend(elementSteps); // So a value that could be written can be read.
-        return StoredValue.of(values, new StoredValue.Header(account, version, elementSteps), encoded, kept);
+        return StoredValue.of(values, new StoredValue.Header(account, version, elementSteps), encoded);
     }
 
     /** The entry under a key; null if there is none. A lookup that reads no block is free. */
@@ -204,7 +203,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         if (work().stepsLeft() != stepsBefore) {
             work().spend(0);
         }
-        return bytes == null ? null : decoded.known(key, parse(bytes));
+        return bytes == null ? null : parse(bytes);
     }
 
     StoredValue<V> parse(ByteString bytes) {
@@ -215,7 +214,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     private void write(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next, boolean keepsAccount) {
         int before = old == null ? 0 : StorageQuota.chargedBytes(key.size() + old.valueBytes());
         int after = next == null ? 0 : StorageQuota.chargedBytes(key.size() + next.valueBytes());
-        if (old != null && !indexes.isEmpty()) {
+        if (old != null) { // This holds also without an index, because a later release may declare one.
             work().spend(old.readSteps());
         }
         List<Runnable> indexWrites = new ArrayList<>(indexes.size());
@@ -234,9 +233,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         entries.write(
                 key,
                 old == null ? null : old.bytes(),
-                next == null
-                        ? null
-                        : decoded.known(key, next.chargedTo(account)).bytes());
+                next == null ? null : next.chargedTo(account).bytes());
     }
 
     /** An entry passes to the writer's account only when it grows, so nobody can enlarge another client's charge. */

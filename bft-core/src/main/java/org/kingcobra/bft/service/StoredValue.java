@@ -15,7 +15,8 @@ import org.kingcobra.bft.state.MalformedStateException;
 
 /**
  * The bytes under a key of a {@link ServiceMap}: a {@link Header} of eight bytes and two varints, and the encoded value.
- * The value is decoded when it is first needed.
+ * A constructor may change its fields, so a decoded value can differ from the written one. The value therefore always comes
+ * from the bytes, when it is first needed.
  */
 final class StoredValue<V> {
     /** Decoding costs a step for this many bytes. */
@@ -45,7 +46,7 @@ final class StoredValue<V> {
         }
     }
 
-    static <V> StoredValue<V> of(RecordCodec<V> codec, Header header, ByteString encoded, @Nullable V value) {
+    static <V> StoredValue<V> of(RecordCodec<V> codec, Header header, ByteString encoded) {
         byte[] bytes = new byte
                 [Long.BYTES
                         + CodedOutputStream.computeUInt32SizeNoTag(header.version)
@@ -60,9 +61,7 @@ final class StoredValue<V> {
         } catch (IOException e) {
             throw new IllegalStateException("expected an array of the right size", e);
         }
-        StoredValue<V> stored = new StoredValue<>(codec, UnsafeByteOperations.unsafeWrap(bytes));
-        stored.value = value;
-        return stored;
+        return new StoredValue<>(codec, UnsafeByteOperations.unsafeWrap(bytes));
     }
 
     ByteString bytes() {
@@ -131,6 +130,6 @@ final class StoredValue<V> {
     StoredValue<V> chargedTo(long payer) {
         return payer == account()
                 ? this
-                : of(codec, new Header(payer, version(), header.elementSteps), bytes.substring(headerBytes), value);
+                : of(codec, new Header(payer, version(), header.elementSteps), bytes.substring(headerBytes));
     }
 }
