@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.backup;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Range;
 import com.google.common.util.concurrent.RateLimiter;
@@ -71,6 +72,16 @@ public final class BackupTaker {
     public interface Donors {
         /** The future fails, or never completes, if the replica is out of reach. */
         CompletableFuture<BackupResponse> ask(int replica, BackupRequest.Builder request);
+
+        /** The clock by which their answers are timed. */
+        default Ticker ticker() {
+            return Ticker.systemTicker();
+        }
+
+        /** Lets time pass on that clock, before they are asked again. */
+        default void pause(Duration duration) throws InterruptedException {
+            Thread.sleep(duration.toMillis());
+        }
     }
 
     /** One attempt has failed for a reason that may be temporary. */
@@ -109,7 +120,7 @@ public final class BackupTaker {
         if (Files.exists(file)) {
             throw new IOException(file + " exists, and no backup replaces a file: choose another name");
         }
-        Stopwatch failing = Stopwatch.createUnstarted();
+        Stopwatch failing = Stopwatch.createUnstarted(donors.ticker());
         while (true) {
             try {
                 return attempt(file);
@@ -120,7 +131,7 @@ public final class BackupTaker {
                 if (failing.elapsed().compareTo(timeout) >= 0) {
                     throw new IOException(e.getMessage(), e);
                 }
-                Thread.sleep(GRACE.toMillis());
+                donors.pause(GRACE);
             }
         }
     }
@@ -387,14 +398,14 @@ public final class BackupTaker {
     private <T> List<T> fetch(String piece, BackupRequest.Builder request, Function<BackupResponse, List<T>> valid)
             throws InterruptedException, Unavailable {
         for (int round = 0; round < ROUNDS; round++) {
-            Thread.sleep(round == 0 ? 0 : PAUSE.toMillis());
+            donors.pause(round == 0 ? Duration.ZERO : PAUSE);
             for (int donor : waitedNanos.entrySet().stream()
                     .sorted(Map.Entry.comparingByValue())
                     .map(Map.Entry::getKey)
                     .toList()) {
-                long startNanos = System.nanoTime();
+                long startNanos = donors.ticker().read();
                 BackupResponse response = await(donors.ask(donor, request));
-                waitedNanos.merge(donor, System.nanoTime() - startNanos, Long::sum);
+                waitedNanos.merge(donor, donors.ticker().read() - startNanos, Long::sum);
                 List<T> pieces = valid.apply(response);
                 if (!pieces.isEmpty()) {
                     var unused = bytes.acquire(response.getSerializedSize());

@@ -79,23 +79,17 @@ public final class ClientCore<C> {
             boolean verifiesAll) {}
 
     /** The services that the shell provides to the client. */
-    public interface ClientIo<C> {
+    public interface ClientIo<C> extends ReplicaKeys {
         Genesis genesis();
 
         /** The history whose answers count; empty until the client has learned it. */
         Optional<Digest> history();
-
-        /** The newest configuration that the client has verified. */
-        Configuration configuration();
 
         /**
          * An operation number at which a client with nothing in flight can continue, even if the group has forgotten
          * it. The batches that cannot hold this number are past.
          */
         long freshOperation();
-
-        /** Checks a reply against the replicas' keys. */
-        Decoded<Verified> verify(SignedReply reply);
 
         /** Whether there is a link to the replica, as far as the shell knows. */
         boolean isLinked(int replica);

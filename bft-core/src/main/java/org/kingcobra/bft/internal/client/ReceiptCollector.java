@@ -25,11 +25,11 @@ final class ReceiptCollector<C> {
     private final ByteString envelope;
     private final Digest digest;
     private final C caller;
-    private final ClientCore.ClientIo<?> io;
+    private final ReplicaKeys io;
     private final Map<Integer, Signed> byReplica = new TreeMap<>();
     private int signers;
 
-    ReceiptCollector(ByteString envelope, C caller, ClientCore.ClientIo<?> io) {
+    ReceiptCollector(ByteString envelope, C caller, ReplicaKeys io) {
         this.envelope = envelope;
         this.digest = Digest.of(envelope);
         this.caller = caller;

@@ -21,14 +21,14 @@ import org.kingcobra.bft.model.Digest;
  */
 public final class RelayedEnvelope {
     private final Envelope envelope;
-    private final ClientCore.ClientIo<?> io;
+    private final ReplicaKeys io;
     private final ReceiptCollector<Digest> collector;
     private final Map<Integer, Verdict> verdicts = new TreeMap<>();
     private final Set<Integer> servedInRound = new TreeSet<>();
     private Optional<List<ByteString>> receipt = Optional.empty();
     private boolean isAdmitted;
 
-    public RelayedEnvelope(Envelope envelope, ClientCore.ClientIo<?> io) {
+    public RelayedEnvelope(Envelope envelope, ReplicaKeys io) {
         this.envelope = envelope;
         this.io = io;
         this.collector = new ReceiptCollector<>(envelope.bytes(), envelope.digest(), io);

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.history;
 
+import com.google.common.base.Ticker;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -26,13 +27,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Appends a replica's batches to its history folder, on the replica's thread. It syncs them before a checkpoint may cut the log,
  * so after a crash the log brings back whatever the folder lacks. A failed write never stops the replica: it leaves a hole, which
- * {@link HistoryKeeper} reports and fills.
+ * {@link HistoryUpkeep} reports and fills.
  */
 public final class HistoryWriter {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
 
-    /** A file ends with the entry that makes it larger than this. */
-    private static final int FILE_BYTES = 2 << 20;
+    /** A file ends with the entry that makes it larger than this many pages of the state, which is 2 MiB at most. */
+    private static final int FILE_PAGES = 32;
 
     /** A restart executes the log again. Batches that are in this many newest files are not written twice. */
     private static final int RECENT_FILES_MAX = 16;
@@ -52,6 +53,8 @@ public final class HistoryWriter {
 
     private final HistoryFolder folder;
     private final int replicaId;
+    private final int fileBytes;
+    private final Ticker ticker;
     private final Set<Digest> recentHeads = new HashSet<>();
     private final List<Path> closed;
     private Optional<ChainPoint> executed = Optional.empty();
@@ -61,7 +64,9 @@ public final class HistoryWriter {
     private Optional<HistoryCheckpointProto> unwritten = Optional.empty();
     private OptionalLong failedAtNanos = OptionalLong.empty();
 
-    HistoryWriter(HistoryFolder folder, int replicaId) throws IOException {
+    HistoryWriter(HistoryFolder folder, int replicaId, int pageBytes, Ticker ticker) throws IOException {
+        this.fileBytes = FILE_PAGES * pageBytes;
+        this.ticker = ticker;
         this.folder = folder;
         this.replicaId = replicaId;
         closed = new ArrayList<>(folder.files());
@@ -115,9 +120,9 @@ public final class HistoryWriter {
     }
 
     private void write(ChainPoint before, ByteString entry) {
-        if (failedAtNanos.isPresent() && System.nanoTime() - failedAtNanos.getAsLong() < RETRY_NANOS) {
+        if (failedAtNanos.isPresent() && ticker.read() - failedAtNanos.getAsLong() < RETRY_NANOS) {
             return;
-        } else if (openBytes >= FILE_BYTES) {
+        } else if (openBytes >= fileBytes) {
             closeFile();
         }
         try {
@@ -156,7 +161,7 @@ public final class HistoryWriter {
                     folder.path(),
                     cause.toString());
         }
-        failedAtNanos = OptionalLong.of(System.nanoTime());
+        failedAtNanos = OptionalLong.of(ticker.read());
     }
 
     /** Nothing is appended to a closed file, so no entry ever follows a torn one. */

@@ -3,15 +3,15 @@ package org.kingcobra.bft.internal.remote;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.history.HistoryKeeper;
+import org.kingcobra.bft.internal.history.HistoryUpkeep;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 
-/** Joins a {@link HistoryKeeper} to its replica. It fetches batches as a backup does, on links that exist only while there is a hole. */
-final class HistoryLinks implements HistoryKeeper.Host {
+/** Joins a {@link HistoryUpkeep} to its replica. It fetches batches as a backup does, on links that exist only while there is a hole. */
+final class HistoryLinks implements HistoryUpkeep.Host {
     private final ReplicaEndpoint endpoint;
     private @Nullable ClientEndpoint links;
     private long configuration;

@@ -1,0 +1,238 @@
+package org.kingcobra.bft.internal.history;
+
+import com.google.common.base.Ticker;
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.order.PeerRateLimit;
+import org.kingcobra.bft.internal.util.FolderLock;
+import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Digest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after a replica's history folder. It checks each closed file, compacts it, fills holes and serves the peers. It has no
+ * thread and no clock of its own, so the simulator runs it too. One thread may call {@link #turn}, and another {@link #answer}.
+ */
+public final class HistoryUpkeep implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryUpkeep.class);
+    private static final long WARNING_MICROS = 60_000_000;
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    /** Each response holds one file at most, so an asker gets about 16 MiB a second. */
+    private static final int RESPONSES_PER_SECOND = 8;
+
+    /** The replica around a history folder. One thread at a time calls it. */
+    public interface Host {
+        int replicaId();
+
+        ConfigurationChain configurations();
+
+        /** Asks a peer's {@link HistoryUpkeep#answer}, and opens links if there are none. */
+        Future<ByteString> ask(int peer, HistoryRequestProto request);
+
+        /** Closes those links, if they are open. */
+        void hangUp();
+
+        void suspect(int peer, String reason);
+
+        /** Reports the size of the newest hole; 0 if there is none. */
+        void lacks(long batches);
+    }
+
+    private final HistoryFolder folder;
+    private final long start;
+    private final Host host;
+    private final FolderLock lock;
+    private final HistoryWriter writer;
+    private final StretchIndex<Path> index = new StretchIndex<>(HistoryFolder::read);
+    private final HoleFilling filling;
+    private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
+    private final Ticker ticker;
+    private volatile boolean isStopping;
+
+    /** The last batch of each intact file that still holds decisions. */
+    private final Map<Path, Long> uncompacted = new TreeMap<>();
+
+    private Optional<ChainPoint> completeTo = Optional.empty();
+    private OptionalLong warnedAtMicros = OptionalLong.empty();
+
+    /**
+     * Opens the history's subfolder.
+     *
+     * @throws IOException if the folder cannot be made, or another replica uses it
+     */
+    public HistoryUpkeep(Path parent, GroupConfig group, Digest history, Host host, Ticker ticker) throws IOException {
+        this.ticker = ticker;
+        this.host = host;
+        filling = new HoleFilling(
+                () -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(history));
+        folder = HistoryFolder.in(parent, group.genesis().groupId(), history);
+        start = ChainPoint.startOf(group).sequence();
+        Files.createDirectories(folder.path());
+        HistoryFolder.sync(parent);
+        writer = new HistoryWriter(folder, host.replicaId(), group.rules().pageBytes(), ticker);
+        lock = FolderLock.take(folder.path(), "lock", "replica");
+    }
+
+    public HistoryWriter writer() {
+        return writer;
+    }
+
+    /** Works until the folder is complete and compact, or no peer can be asked now. */
+    public void turn() throws IOException, InterruptedException {
+        boolean hasMore = true;
+        while (hasMore && !isStopping) {
+            HistoryWriter.Progress progress = writer.takeProgress();
+            progress.closed().stream()
+                    .takeWhile(file -> !isStopping)
+                    .forEach(file -> add(file, HistoryFolder.read(file)));
+            Optional<StretchIndex.Hole> hole = findHole(progress.reach());
+            compactUpTo(progress.checkpoint());
+            hasMore = hole.isPresent() && !progress.isFailing() && fetch(hole.get());
+        }
+    }
+
+    private void add(Path file, Stretch stretch) {
+        index.add(file, stretch.start(), stretch.end());
+        if (stretch.isDamaged() && !isStopping) {
+            LOG.warn(
+                    "replica {} cannot read {} after batch {}, and takes later batches from its log or its peers",
+                    host.replicaId(),
+                    file,
+                    stretch.end().sequence());
+        } else if (stretch.hasDecisions()) {
+            uncompacted.put(file, stretch.end().sequence());
+        }
+    }
+
+    private Optional<StretchIndex.Hole> findHole(Optional<ChainPoint> reach) {
+        if (reach.equals(completeTo)) {
+            return Optional.empty();
+        }
+        Optional<StretchIndex.Hole> hole =
+                index.route(start, reach.orElseThrow()).hole();
+        host.lacks(hole.map(found -> found.end().sequence() - found.after()).orElse(0L));
+        if (hole.isPresent()) {
+            warn(
+                    "lacks " + hole.get()
+                            + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder, and restart it");
+        } else {
+            if (completeTo.isEmpty() || warnedAtMicros.isPresent()) {
+                LOG.info("replica {} has a complete history in {}", host.replicaId(), folder.path());
+            }
+            warnedAtMicros = OptionalLong.empty();
+            completeTo = reach;
+            host.hangUp();
+        }
+        return hole;
+    }
+
+    void warn(String what) {
+        if (!isStopping && (warnedAtMicros.isEmpty() || nowMicros() - warnedAtMicros.getAsLong() >= WARNING_MICROS)) {
+            warnedAtMicros = OptionalLong.of(nowMicros());
+            LOG.warn("replica {} {}", host.replicaId(), what);
+        }
+    }
+
+    private void compactUpTo(long checkpoint) throws IOException {
+        for (Path file : List.copyOf(
+                Maps.filterValues(uncompacted, last -> last <= checkpoint).keySet())) {
+            Stretch stretch = HistoryFolder.read(file);
+            if (!stretch.isDamaged()) {
+                folder.write(file, StretchCodec.compact(stretch));
+            }
+            uncompacted.remove(file);
+        }
+    }
+
+    /** Returns false if no peer can be asked now. */
+    private boolean fetch(StretchIndex.Hole hole) throws IOException, InterruptedException {
+        Optional<Integer> peer = filling.nextPeer(
+                Sets.filter(host.configurations().newest().members().keySet(), id -> id != host.replicaId()),
+                nowMicros());
+        if (peer.isEmpty()) {
+            return false;
+        }
+        try {
+            ByteString response =
+                    host.ask(peer.get(), HoleFilling.request(hole)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            Optional<Stretch> proven = filling.onResponse(peer.get(), hole, response, nowMicros());
+            if (proven.isPresent()) {
+                Path file = folder.newFile(proven.get().start());
+                folder.write(file, StretchCodec.encode(proven.get()));
+                add(file, proven.get());
+            } else if (!response.isEmpty()) {
+                host.suspect(peer.get(), "it sent batches that are not in the group's history");
+            }
+        } catch (ExecutionException | TimeoutException e) {
+            filling.onSilence(peer.get(), nowMicros());
+        }
+        return true;
+    }
+
+    /**
+     * The last batches that lead to the requested head. The response is empty if the folder lacks them, or the asker exceeds its
+     * quota. The caller has checked that the asker may read all data.
+     */
+    public ByteString answer(int asker, HistoryRequestProto request) {
+        return responses.take(asker, 1, nowMicros()) ? find(request) : ByteString.EMPTY;
+    }
+
+    private ByteString find(HistoryRequestProto request) {
+        ChainPoint end;
+        try {
+            end = ChainPoint.decode(request.getEnd());
+        } catch (IllegalArgumentException e) {
+            return ByteString.EMPTY;
+        }
+        return Stream.concat(
+                        index.holding(end.sequence()).stream().map(StretchIndex.Piece::file),
+                        writer.openFile().stream())
+                .map(HistoryFolder::read)
+                .filter(stretch -> stretch.passes(end) && !stretch.start().equals(end))
+                .findFirst()
+                .map(stretch -> StretchCodec.encode(stretch.between(request.getAfter(), end.sequence())))
+                .orElse(ByteString.EMPTY);
+    }
+
+    private long nowMicros() {
+        return TimeUnit.NANOSECONDS.toMicros(ticker.read());
+    }
+
+    /** Lets a running turn end soon. Any thread may call this. */
+    void stop() {
+        isStopping = true;
+    }
+
+    /** The replica's thread and the last turn must have ended. */
+    @Override
+    public void close() {
+        host.hangUp();
+        writer.closeFile();
+        try {
+            lock.close();
+        } catch (IOException e) {
+            LOG.warn("replica {} cannot unlock {}", host.replicaId(), folder.path(), e);
+        }
+    }
+}
