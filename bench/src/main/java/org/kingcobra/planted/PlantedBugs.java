@@ -16,6 +16,7 @@ public final class PlantedBugs {
             .addAll(RecoveryBugs.catchingUp())
             .addAll(RecoveryBugs.restoring())
             .addAll(StoreBugs.all())
+            .addAll(StoreBugs.typed())
             .addAll(OperationBugs.reconfiguration())
             .addAll(OperationBugs.logCuts())
             .addAll(OperationBugs.reads())

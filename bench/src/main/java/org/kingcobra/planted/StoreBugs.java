@@ -50,4 +50,31 @@ final class StoreBugs {
                                 "return need(own.checkpoint(), atMicros);",
                                 "return tick(atMicros);")));
     }
+
+    static List<PlantedBug> typed() {
+        String map = "org.kingcobra.bft.service.ServiceMap";
+        return List.of(
+                bug(
+                        "later-index-costs-work",
+                        "a write costs more in a release that declares an index for a later version",
+                        new Edit(
+                                map,
+                                "work().spend(old.readSteps());",
+                                "if (!indexes.isEmpty()) { work().spend(old.readSteps()); }")),
+                bug(
+                        "written-value-cached",
+                        "a map answers from the written object until a read displaces it, so a reader chooses which replica diverges",
+                        new Edit(
+                                map,
+                                "private long writes;",
+                                "private long writes; private final Map<ByteString, V> cache = new java.util.HashMap<>();"),
+                        new Edit(
+                                map,
+                                "work().spend(elementSteps);",
+                                "work().spend(elementSteps); cache.put(encoded, kept);"),
+                        new Edit(
+                                map,
+                                "V value = stored.value();",
+                                "V cached = cache.remove(stored.bytes().substring(stored.bytes().size() - stored.valueBytes())); V value = cached == null ? stored.value() : cached;")));
+    }
 }

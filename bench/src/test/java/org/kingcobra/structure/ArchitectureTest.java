@@ -159,8 +159,8 @@ class ArchitectureTest {
 
     @Test
     void pureCodeHasNoThreadAndNoClock() {
-        // GroupOptions names the default clock.
-        DescribedPredicate<JavaClass> pure = PURE.and(not(called(REAL_FILES + " GroupOptions")));
+        // GroupOptions names the default clock, and ConsortiumWorkload passes an interrupt on.
+        DescribedPredicate<JavaClass> pure = PURE.and(not(called(REAL_FILES + " GroupOptions ConsortiumWorkload")));
         forbid(
                 pure,
                 describe(
@@ -188,7 +188,10 @@ class ArchitectureTest {
     void pureCodeOpensNoFileAndNoSocket() {
         String foldersOfUsers = "KeyFiles Backups ClientFolder FolderLock GroupOptions GroupConfig ReplicaOptions "
                 + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PublicNote PartyCard Consent Consortium Succession";
-        DescribedPredicate<JavaClass> pure = PURE.and(not(called(REAL_FILES + " " + foldersOfUsers)));
+        String simulatedParties =
+                "ConsortiumWorkload ConsortiumLife PartyGroup PartyMachine HistoryChecks BackupChecks";
+        DescribedPredicate<JavaClass> pure =
+                PURE.and(not(called(String.join(" ", REAL_FILES, foldersOfUsers, simulatedParties))));
         forbid(pure, resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net.."));
         forbid(
                 pure.and(in("bft.. " + SERVICES)),

@@ -127,6 +127,7 @@ class DrawnSchedulesTest {
         Marks reconfigured = reconfigure(schedules);
         Marks upgraded = upgrade(schedules);
         reached.reach(Mark.STANDBY_TOOK_OVER, takeOvers(schedules));
+        accidents(schedules, reached);
         for (Mark mark : Mark.values()) {
             Marks special = BY_AUTHORITY.contains(mark) ? reconfigured : upgraded;
             boolean isSpecial = BY_AUTHORITY.contains(mark) || BY_UPGRADE.contains(mark);
@@ -158,6 +159,19 @@ class DrawnSchedulesTest {
             report.marks().counts().keySet().forEach(reached::reach);
         }
         return reached;
+    }
+
+    /** Only accidents with more than f folders give a group several histories. They run until both marks of that are reached. */
+    private static void accidents(int schedules, Marks reached) {
+        for (long seed = 0;
+                seed < schedules
+                        && !(reached.has(Mark.FIRST_BOOT_WITHDRAWN)
+                                && reached.has(Mark.STOPPED_BESIDE_ANOTHER_HISTORY));
+                seed++) {
+            SimReport report = Simulation.run(Simulation.generate(seed, 4, "accidents"));
+            assertEquals(List.of(), report.violations(), report.scenario()::toString);
+            reached.addAll(report.marks());
+        }
     }
 
     /** Groups of four with a standby. At least eight schedules run, and more until a standby has taken over. */

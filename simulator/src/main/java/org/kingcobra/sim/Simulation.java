@@ -4,11 +4,11 @@ import java.util.List;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.FaultPlan;
-import org.kingcobra.sim.internal.core.CoreRun;
 import org.kingcobra.sim.internal.group.FaultFreeRuns;
 import org.kingcobra.sim.internal.group.SimRun;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.internal.workload.MapWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
@@ -58,9 +58,14 @@ public final class Simulation {
      * @throws IllegalArgumentException if no workload has this name
      */
     public static Scenario generate(long seed, int replicas, String workloadName) {
-        return workloadName.equals(CoreRun.WORKLOAD)
-                ? CoreRun.scenario(seed, replicas)
-                : generate(seed, replicas, Workloads.named(workloadName));
+        return StandaloneWorkload.named(workloadName)
+                .map(own -> Scenario.builder()
+                        .replicas(replicas)
+                        .seed(seed)
+                        .workload(workloadName)
+                        .load(new ClientLoad(1, own.length(), 1, 0))
+                        .build())
+                .orElseGet(() -> generate(seed, replicas, Workloads.named(workloadName)));
     }
 
     /** As {@link #generate(long, int)}, for a workload of the caller's own. */
@@ -150,11 +155,11 @@ public final class Simulation {
         return run(scenario, event -> {});
     }
 
-    /** As {@link #run(Scenario)}, and passes each event to an observer. The workload {@code core} has no events. */
+    /** As {@link #run(Scenario)}, and passes each event to an observer. A workload with a group of its own has no events. */
     public static SimReport run(Scenario scenario, Observer observer) {
-        return scenario.workload().equals(CoreRun.WORKLOAD)
-                ? new CoreRun(scenario).run()
-                : run(scenario, Workloads.named(scenario.workload()), observer);
+        return StandaloneWorkload.named(scenario.workload())
+                .map(own -> own.run(scenario))
+                .orElseGet(() -> run(scenario, Workloads.named(scenario.workload()), observer));
     }
 
     /** Runs a scenario with a workload of the caller's own, resized to the scenario's load. */

@@ -1,6 +1,8 @@
 package org.kingcobra.cli.sim;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -18,8 +20,8 @@ import org.kingcobra.bft.Statuses;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
-import org.kingcobra.sim.internal.core.CoreRun;
 import org.kingcobra.sim.internal.model.CoreRefusal;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
@@ -35,8 +37,8 @@ final class RunStatistics {
     private final TreeMap<Long, Long> timeoutsToEnd = new TreeMap<>();
     private final TreeMap<Long, SimReport> violating = new TreeMap<>();
     private final Set<String> refusals = new TreeSet<>();
-    private long coreSchedules;
-    private long coreCommands;
+    private final Multiset<String> standaloneSchedules = TreeMultiset.create();
+    private final Map<String, Long> standaloneEvents = new TreeMap<>();
     private long schedules;
     private long virtualMicros;
     private long events;
@@ -48,9 +50,11 @@ final class RunStatistics {
         if (!report.isClean()) {
             violating.put(number, report);
         }
-        if (report.scenario().workload().equals(CoreRun.WORKLOAD)) {
-            coreSchedules++;
-            coreCommands += report.events();
+        report.marks().counts().keySet().forEach(mark -> marks.merge(mark, 1L, Math::addExact));
+        String workload = report.scenario().workload();
+        if (StandaloneWorkload.ALL.containsKey(workload)) {
+            standaloneSchedules.add(workload);
+            standaloneEvents.merge(workload, report.events(), Math::addExact);
         } else {
             addWithNetwork(report);
         }
@@ -63,7 +67,6 @@ final class RunStatistics {
         events += report.events();
         report.faults().forEach((kind, count) -> faults.merge(kind, count, Math::addExact));
         report.behaviours().keySet().forEach(behaviour -> behaviours.merge(behaviour, 1L, Math::addExact));
-        report.marks().counts().keySet().forEach(mark -> marks.merge(mark, 1L, Math::addExact));
         Scenario scenario = report.scenario();
         long happened =
                 report.faults().values().stream().mapToLong(Long::longValue).sum();
@@ -87,7 +90,7 @@ final class RunStatistics {
     }
 
     synchronized long schedules() {
-        return schedules + coreSchedules;
+        return schedules + standaloneSchedules.size();
     }
 
     /** By number of the schedule. */
@@ -118,7 +121,11 @@ final class RunStatistics {
         StringBuilder text = new StringBuilder();
         line(text, "schedules", Long.toString(schedules()));
         line(text, "schedules/s", String.format(Locale.ROOT, "%.1f", schedules() / seconds));
-        line(text, "schedules of the core alone", coreSchedules + ", with " + coreCommands + " commands");
+        StandaloneWorkload.ALL.forEach((name, workload) -> line(
+                text,
+                "schedules of workload " + name,
+                standaloneSchedules.count(name) + ", with " + standaloneEvents.getOrDefault(name, 0L) + " "
+                        + workload.unit()));
         line(text, "virtual hours per second", hours(virtualMicros / seconds));
         line(text, "virtual hours", hours((double) virtualMicros));
         line(text, "events", Long.toString(events));
@@ -131,7 +138,7 @@ final class RunStatistics {
             line(text, "misbehaved " + behaviour, told + " schedules, " + share(told));
         }
         for (Mark mark : Mark.values()) {
-            line(text, "reached " + mark, reached(mark) + " schedules, " + share(reached(mark)));
+            line(text, "reached " + mark, reached(mark) + " schedules");
         }
         line(
                 text,

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.sim.fault.FaultKind;
-import org.kingcobra.sim.internal.core.CoreRun;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.scenario.Geography;
 import picocli.CommandLine.Option;
 
@@ -90,8 +90,9 @@ final class ScheduleOptions {
 
     private String geography() throws UsageException {
         try {
-            if (!Geography.of(geography, seed, replicas).isNone() && CoreRun.WORKLOAD.equals(workload)) {
-                throw new UsageException("invalid --geography: the workload core has no network, so choose another");
+            if (!Geography.of(geography, seed, replicas).isNone() && StandaloneWorkload.ALL.containsKey(workload)) {
+                throw new UsageException(
+                        "invalid --geography: the workload " + workload + " brings its own group, so choose another");
             }
             return geography;
         } catch (IllegalArgumentException e) {

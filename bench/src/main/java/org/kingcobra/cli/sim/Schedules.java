@@ -11,12 +11,15 @@ import org.kingcobra.sim.fault.Fault;
 import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.check.StateComparison.Determinism;
-import org.kingcobra.sim.internal.core.CoreRun;
+import org.kingcobra.sim.internal.core.CoreWorkload;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
+import org.kingcobra.sim.internal.start.AccidentsWorkload;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
+import org.kingcobra.workload.consortium.ConsortiumWorkload;
 
 /**
  * The schedules of the default generator. Each depends only on the seed and its number, not on the thread that runs it.
@@ -26,7 +29,7 @@ import org.kingcobra.sim.workload.Workloads;
  *     draws its kind too
  * @param spareReplicas by how many replicas the group grows and shrinks again
  * @param standbys how many standbys the group has beside its replicas
- * @param geography a text for {@link Geography#of}. With one, the workload of the core is not drawn, as it has no network
+ * @param geography a text for {@link Geography#of}. With one, no workload is drawn that brings its own group
  */
 record Schedules(
         long seed,
@@ -42,10 +45,10 @@ record Schedules(
     /** The names that {@code --workload} takes. */
     static final ImmutableSortedSet<String> WORKLOADS = ImmutableSortedSet.<String>naturalOrder()
             .addAll(Workloads.names())
-            .add(CoreRun.WORKLOAD)
+            .addAll(StandaloneWorkload.ALL.keySet())
             .build();
 
-    /** Of this many schedules, one has an upgrade, one has standbys and one a reconfiguration. Six are of the core. */
+    /** Of this many schedules, one has an upgrade, one has standbys and one a reconfiguration. Some bring their own group. */
     private static final int KINDS = 20;
 
     static Schedules of(long seed, int replicas) {
@@ -68,12 +71,15 @@ record Schedules(
             case 0 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0, geography);
             case 1 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
             case 2 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);
-            case 3, 4, 5, 6, 7, 8 ->
-                geography.isEmpty()
-                        ? new Schedules(seed, replicas, kinds, Optional.of(CoreRun.WORKLOAD), 0, 0, "")
-                        : this;
+            case 3, 4, 5, 6, 7, 8 -> standalone(CoreWorkload.NAME);
+            case 9 -> standalone(AccidentsWorkload.NAME);
+            case 10, 11 -> standalone(ConsortiumWorkload.NAME);
             default -> this;
         };
+    }
+
+    private Schedules standalone(String name) {
+        return geography.isEmpty() ? new Schedules(seed, replicas, kinds, Optional.of(name), 0, 0, "") : this;
     }
 
     private Scenario scenarioOf(long own) {

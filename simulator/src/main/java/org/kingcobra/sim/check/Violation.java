@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A breach of an invariant.
  *
- * @param invariant I1 to I29, or I0 for a bug in the library that stopped a replica
+ * @param invariant I1 to I30, or I0 for a bug in the library that stopped a replica
  * @param atMicros the virtual time of the breach
  * @param node the replica or client at which it was seen; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it concerns; 0 if it concerns none
@@ -20,7 +20,7 @@ public record Violation(String invariant, long atMicros, int node, long sequence
     public static final int NOWHERE = -1;
 
     /** The number of the last invariant. */
-    public static final int LAST_INVARIANT = 29;
+    public static final int LAST_INVARIANT = 30;
 
     private record Rule(String name, String statement) {}
 
@@ -75,16 +75,21 @@ public record Violation(String invariant, long atMicros, int node, long sequence
                     "each core command has the answer and the effect that its sender's role and the group's state allow"),
             new Rule(
                     "bounded-traffic",
-                    "with timely links and no faulty node, replicas send at most n - 1 bytes for each byte that they order"));
+                    "with timely links and no faulty node, replicas send at most n - 1 bytes for each byte that they order"),
+            new Rule(
+                    "true-records",
+                    "a history or a backup gives what the group has executed, and an altered one gives nothing false"));
 
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException unless the invariant is one of I0 to I29
+     * @throws IllegalArgumentException unless the invariant is one of I0 to I30
      */
     public Violation {
         checkArgument(
-                invariant.matches("I([0-9]|1[0-9]|2[0-9])"), "expected an invariant from I0 to I29, got %s", invariant);
+                invariant.matches("I([0-9]|1[0-9]|2[0-9]|30)"),
+                "expected an invariant from I0 to I30, got %s",
+                invariant);
         details = ImmutableList.copyOf(details);
     }
 

@@ -31,18 +31,14 @@ import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;
-import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * One schedule of the workload {@value #WORKLOAD}. It has as many batches as a client of the scenario has operations,
+ * One schedule of the {@link CoreWorkload}. It has as many batches as a client of the scenario has operations,
  * and ignores the scenario's faults. One executor runs them all, and a second is restarted from its own state at times.
  */
-public final class CoreRun {
-    /** The name that replay strings and the command line use. */
-    public static final String WORKLOAD = "core";
-
-    private static final int BATCHES = 300;
+final class CoreRun {
+    static final int BATCHES = 300;
     private static final int ONE_IN_IS_OLD = 64;
     /** The group judges replies of 16,384 batches, so an old one begins to forget them within the schedule. */
     private static final int OLD_BATCHES = (1 << 14) - BATCHES / 6;
@@ -83,7 +79,7 @@ public final class CoreRun {
     private final List<Line> lines = new ArrayList<>();
     private BatchExecutor restarted;
 
-    public CoreRun(Scenario scenario) {
+    CoreRun(Scenario scenario) {
         this.scenario = scenario;
         this.random = RandomStream.named(scenario.seed(), "core order");
         this.group = new CoreGroup(scenario.seed(), scenario.replicas());
@@ -100,19 +96,9 @@ public final class CoreRun {
         this.actors = new CoreActors(group, RandomStream.named(scenario.seed(), "core actors"), executor, this::signed);
     }
 
-    /** The scenario of a seed. The group begins with this many voters, or with a few more. */
-    public static Scenario scenario(long seed, int replicas) {
-        return Scenario.builder()
-                .replicas(replicas)
-                .seed(seed)
-                .workload(WORKLOAD)
-                .load(new ClientLoad(1, BATCHES, 1, 0))
-                .build();
-    }
-
     /** Runs the schedule to its end, or to its first violation. Call it once. */
     @SuppressWarnings("IllegalCatch") // A bug in the executor may throw anything.
-    public SimReport run() {
+    SimReport run() {
         try {
             if (random.below(ONE_IN_IS_OLD) == 0) {
                 age();

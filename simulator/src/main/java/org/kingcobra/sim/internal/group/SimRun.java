@@ -6,7 +6,6 @@ import java.util.Optional;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
-import org.kingcobra.sim.internal.start.FolderAccidents;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.report.SimReport.Marks;
@@ -28,8 +27,6 @@ public final class SimRun {
 
     /** Five one-way delays for a write, one to forward it, and two to fetch its batch. */
     private static final int ROUND_TRIPS_PER_OPERATION = 4;
-
-    private static final int GROUPS_WITH_ACCIDENTS = 2;
 
     private final Scenario scenario;
     private final SimGroup group;
@@ -89,22 +86,12 @@ public final class SimRun {
         }
         checks.end();
         upgrade.ifPresent(SimUpgrade::end);
-        if (scenario.deployment().hasEmptyFolders()) {
-            runFolderAccidents();
-        }
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
             if (group.replica(replicaId).hasRejoined()) {
                 group.reach(Mark.MEMBERSHIP_CHANGED);
             }
         }
         return report();
-    }
-
-    private void runFolderAccidents() {
-        for (int number = 0; number < GROUPS_WITH_ACCIDENTS; number++) {
-            FolderAccidents.run(group.random("accidents " + number), group.settings(), group::reach, group.nowMicros())
-                    .ifPresent(group::violate);
-        }
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -263,6 +264,11 @@ public final class SimDisk implements Storage {
     public DiskUse ringUse() {
         Map<String, Writes> ring = Maps.filterKeys(written, VoteRing::holds);
         return new DiskUse(ring.values().stream().mapToLong(Writes::size).sum(), ring.size(), Long.MAX_VALUE);
+    }
+
+    /** The archive files by name, durable or not. */
+    public SortedMap<String, ByteString> archivedFiles() {
+        return new TreeMap<>(archived);
     }
 
     /** How many syncs were asked for. */

@@ -124,13 +124,8 @@ public final class FolderAccidents implements BootSite {
         story.add(voters + " voters and " + (ids.size() - voters) + " standbys, of which " + byzantine + " are faulty");
     }
 
-    /**
-     * Draws a group and its accidents, and runs them. The result is the first breach of I27, with the story as its details.
-     *
-     * @param atMicros the time that the violation gets
-     */
-    public static Optional<Violation> run(
-            RandomStream random, OrderSettings timers, Consumer<Mark> marks, long atMicros) {
+    /** Draws a group and its accidents, and runs them. The result is the first breach of I27, with the story as its details. */
+    public static Optional<Violation> run(RandomStream random, OrderSettings timers, Consumer<Mark> marks) {
         FolderAccidents accidents = new FolderAccidents(random, timers, marks);
         accidents.startAll();
         Accident last = Accident.RESTART;
@@ -142,7 +137,7 @@ public final class FolderAccidents implements BootSite {
             accidents.startAll();
         }
         return accidents.breach.map(
-                what -> new Violation("I27", atMicros, Violation.NOWHERE, 0, what, accidents.story));
+                what -> new Violation("I27", accidents.queue.nowMicros(), Violation.NOWHERE, 0, what, accidents.story));
     }
 
     private IntStream correct() {

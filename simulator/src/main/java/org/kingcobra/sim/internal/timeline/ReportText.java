@@ -6,11 +6,12 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.check.Violation;
-import org.kingcobra.sim.internal.core.CoreRun;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
@@ -44,7 +45,7 @@ public final class ReportText {
     }
 
     private static String replay(Scenario scenario) {
-        return Workloads.isKnown(scenario.workload()) || scenario.workload().equals(CoreRun.WORKLOAD)
+        return Workloads.isKnown(scenario.workload()) || StandaloneWorkload.ALL.containsKey(scenario.workload())
                 ? "kingcobra sim replay '" + scenario + "'"
                 : "@SimTest(replay = \"" + scenario + "\")";
     }
@@ -74,9 +75,10 @@ public final class ReportText {
     private List<String> write() {
         Scenario scenario = report.scenario();
         violations(scenario.replicas());
-        if (scenario.workload().equals(CoreRun.WORKLOAD)) {
-            return lines.add("ran: " + report.events()
-                            + " commands of workload core, in a drawn order and without a network")
+        Optional<StandaloneWorkload> standalone = StandaloneWorkload.named(scenario.workload());
+        if (standalone.isPresent()) {
+            return lines.add("ran: " + report.events() + " " + standalone.get().unit() + " of workload "
+                            + scenario.workload() + ", which draws its own group and faults")
                     .build();
         }
         GroupSize size = scenario.firstSize();

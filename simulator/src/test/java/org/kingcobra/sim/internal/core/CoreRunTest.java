@@ -17,7 +17,7 @@ import org.kingcobra.sim.scenario.Scenario;
 /** The planted bugs show that these schedules can fail. */
 class CoreRunTest {
     private static SimReport clean(long seed) {
-        SimReport report = Simulation.run(Simulation.generate(seed, 4, CoreRun.WORKLOAD));
+        SimReport report = Simulation.run(Simulation.generate(seed, 4, CoreWorkload.NAME));
         assertEquals(List.of(), report.violations(), () -> "kingcobra sim replay '" + report.scenario() + "'");
         return report;
     }

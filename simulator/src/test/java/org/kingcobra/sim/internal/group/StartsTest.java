@@ -27,7 +27,7 @@ class StartsTest {
         for (long seed = 0; seed < GROUPS_LEAST || (seed < GROUPS_MAX && reached.size() < 3); seed++) {
             assertEquals(
                     Optional.empty(),
-                    FolderAccidents.run(RandomStream.named(seed, "a"), OrderSettings.DEFAULT, reached::add, 0),
+                    FolderAccidents.run(RandomStream.named(seed, "a"), OrderSettings.DEFAULT, reached::add),
                     "seed " + seed);
         }
 

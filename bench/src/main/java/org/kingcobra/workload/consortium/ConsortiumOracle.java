@@ -1,0 +1,431 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.TextFormat;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Succession;
+import org.kingcobra.bft.internal.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.PublishedEvent;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.report.SimReport;
+
+/**
+ * Judges each batch and each read.
+ *
+ * <ol>
+ *   <li>When the first replica has executed a batch, a reference executor runs it too. That executor has the newest release,
+ *       never restarts, and gets no reads.
+ *   <li>The models predict each answer and event of the batch. They take only three facts from the reference: agreed time, the
+ *       configuration and the version in force.
+ *   <li>Each replica must then have the reference's chain head, and must have counted the same work.
+ * </ol>
+ */
+final class ConsortiumOracle {
+    private static final int SHOWN_CHARACTERS_MAX = 300;
+
+    /** The true outcome of a batch, and the place of the models' journal after it. */
+    record Outcome(Execution execution, List<HistoryReplay.Call> calls, SortedMap<String, Digest> roots, int mark) {}
+
+    /** The facts after one operation. */
+    private record Facts(long nowMicros, ConfigurationChain chain) {}
+
+    final PartyModel parties;
+    final FactoringModel model;
+
+    private final ModelJournal journal = new ModelJournal();
+    private final SimReport.Marks marks;
+    private final NavigableMap<Long, Outcome> outcomes = new TreeMap<>();
+    private final Map<OperationId, Reply> replies = new LinkedHashMap<>();
+    private BatchExecutor reference;
+    private long nowMicros;
+    private int version;
+    private long answers;
+
+    ConsortiumOracle(GroupConfig group, SimReport.Marks marks) {
+        this.marks = marks;
+        this.parties = new PartyModel(journal, group);
+        this.model = new FactoringModel(journal, parties);
+        this.reference = HistoryReplay.executorOf(group, Factoring.release(Factoring.NEWEST));
+    }
+
+    /** The state after the newest batch. The caller must not change it. */
+    BatchExecutor reference() {
+        return reference;
+    }
+
+    /** The batches since the founding, without those that a recovery has dropped. */
+    NavigableMap<Long, Outcome> outcomes() {
+        return Collections.unmodifiableNavigableMap(outcomes);
+    }
+
+    Optional<Reply> replyTo(OperationId operation) {
+        return Optional.ofNullable(replies.get(operation));
+    }
+
+    int version() {
+        return version;
+    }
+
+    /** The number of answers that the models have predicted. */
+    long answers() {
+        return answers;
+    }
+
+    /** On a recovery: take back the dropped batches, and continue from a new replica's first state. */
+    void recovered(GroupConfig successor, StateImage first) throws MalformedStateException {
+        Succession from = successor.succession().orElseThrow();
+        outcomes.tailMap(from.sequence(), false).clear();
+        journal.undoTo(outcomes.lastEntry().getValue().mark());
+        parties.recovered(successor.chain());
+        model.recovered(from.clockMicros());
+        ArchiveStore archive = reference.archive().store();
+        reference = HistoryReplay.executorOf(successor, Factoring.release(Factoring.NEWEST));
+        reference.archive().keepIn(archive);
+        reference.restore(first.copy());
+        nowMicros = outcomes.values().stream()
+                .flatMap(each -> each.calls().stream())
+                .mapToLong(HistoryReplay.Call::agreedTimeMicros)
+                .max()
+                .orElseThrow();
+        Breach.unless(reference.agreedTimeMicros() == nowMicros, "I16", "a recovery has changed agreed time");
+    }
+
+    void executed(String replica, DecidedBatch batch, Execution execution, Function<ByteString, Envelope> reader) {
+        if (batch.sequence() > reference.sequence()) {
+            new Judging(batch).judge(batch.envelopes().stream().map(reader).toList());
+        }
+        Execution expected = requireNonNull(outcomes.get(batch.sequence())).execution();
+        Breach.unless(
+                execution.chainHead().equals(expected.chainHead()),
+                "I1",
+                "%s has other answers in batch %s than the newest release without restarts and reads",
+                replica,
+                batch.sequence());
+        Breach.unless(
+                execution.steps() == expected.steps(),
+                "I1",
+                "%s counts %s steps in batch %s, and the newest release counts %s",
+                replica,
+                execution.steps(),
+                batch.sequence(),
+                expected.steps());
+    }
+
+    /** Compares a state of any batch. The first state of a recovered group follows no batch, and is checked by its use. */
+    void checkState(BatchExecutor state, String invariant, String what) {
+        Outcome then = outcomes.get(state.sequence());
+        Breach.unless(
+                then == null
+                        || (then.execution().chainHead().equals(state.chainHead())
+                                && then.roots().equals(state.stateRoots())),
+                invariant,
+                "%s differs from the state after batch %s",
+                what,
+                state.sequence());
+    }
+
+    /** Compares a fast read of a state that has the newest batch. */
+    void checkRead(BatchExecutor state, ClientId reader, RequestedOperation query) {
+        ModelCall call = callOf(new OperationId(new ClientInstance(reader, 0), 1), /* hasQuota= */ true);
+        long stepsBefore = model.leastSteps();
+        Reply expected = journal.atomically(() -> predict(query, call, /* isRead= */ true));
+        compare(expected, state.read(reader, query.service(), query.payload()), query, call);
+        checkWork(state.readSteps(), model.leastSteps() - stepsBefore);
+    }
+
+    /** Compares whether a subscriber would get the events of a topic. */
+    void checkSubscriber(BatchExecutor state, ClientId reader, String topic) {
+        boolean may = ModelEvents.mayRead(parties.requester(reader), topic, version);
+        Breach.unless(
+                state.mayRead(reader, topic) == may,
+                "I6",
+                "%s %s the events of %s",
+                parties.requester(reader),
+                may ? "misses" : "gets",
+                topic);
+    }
+
+    private ModelCall callOf(OperationId operation, boolean hasQuota) {
+        return new ModelCall(
+                parties.requester(operation.client()), operation, reference.sequence(), nowMicros, version, hasQuota);
+    }
+
+    private Reply predict(RequestedOperation operation, ModelCall call, boolean isRead) {
+        if (operation.service() == NamedRequest.TAG) {
+            return model.answer(operation.payload(), call, isRead);
+        }
+        HostCommand core = CoreModel.parse(operation.payload());
+        return switch (core.getCommandCase()) {
+            case READ ->
+                predict(
+                        new RequestedOperation(
+                                core.getRead().getService(), core.getRead().getQuery()),
+                        call,
+                        /* isRead= */ true);
+            case AUTHORITY -> model.govern(core.getAuthority(), call);
+            case PROPOSALS_AFTER -> parties.list(core.getProposalsAfter(), call);
+            case ACCUSE -> Reply.done(Codec.LONG.encode(1L)); // A life has one accusation, and it is true.
+            default -> throw new IllegalArgumentException("expected a command that the workload draws, got " + core);
+        };
+    }
+
+    /** The models do not predict the words with which the library explains its own statuses. */
+    private void compare(Reply expected, Reply actual, RequestedOperation operation, ModelCall call) {
+        answers++;
+        boolean knowsResult = expected.isDone() || !expected.result().isEmpty();
+        if (!expected.equals(knowsResult ? actual : new Reply(actual.effective(), actual.status(), ByteString.EMPTY))) {
+            throw new Breach(
+                    "I6",
+                    "in version " + version + ", a client of " + call.party() + " got " + actual.statusName() + " "
+                            + shown(actual.result()) + " instead of " + expected.statusName() + " "
+                            + shown(expected.result()) + " for " + shown(operation.payload()));
+        } else if (!actual.isDone()) {
+            marks.refuse(actual.statusName());
+        }
+    }
+
+    private static String shown(ByteString bytes) {
+        return "'" + Ascii.truncate(TextFormat.escapeBytes(bytes), SHOWN_CHARACTERS_MAX, "...") + "'";
+    }
+
+    private static void checkWork(long counted, long least) {
+        Breach.unless(counted >= least, "I13", "a client is charged %s steps for work of at least %s", counted, least);
+    }
+
+    /** The comparison of one batch with the models. */
+    private final class Judging {
+        private final Map<OperationId, Facts> facts = new LinkedHashMap<>();
+        private final List<HistoryReplay.Call> calls = new ArrayList<>();
+        private final Execution execution;
+        private long steps;
+        private long leastSteps;
+
+        Judging(DecidedBatch batch) {
+            execution = reference.apply(
+                    batch,
+                    (id, operation, reply) ->
+                            facts.put(id, new Facts(reference.agreedTimeMicros(), reference.configurations())));
+        }
+
+        void judge(List<Envelope> envelopes) {
+            for (ServiceFailure failure : execution.failures()) {
+                Breach.unless(failure.thrown() instanceof FactoringApi.PlannedFailure, "I17", "%s", failure);
+            }
+            int eventsBefore = model.events.all().size();
+            for (int i = 0; i < envelopes.size(); i++) {
+                List<Reply> given = EnvelopeAnswer.parse(
+                                execution.leaves().get(i).leaf())
+                        .orElseThrow()
+                        .replies();
+                if (reference
+                        .configurations()
+                        .lastWith(envelopes.get(i).client())
+                        .isPresent()) {
+                    followReplica(envelopes.get(i), Iterables.getFirst(given, Reply.refused(CoreStatus.AHEAD)));
+                } else {
+                    judgeClient(envelopes.get(i), given);
+                }
+            }
+            judgeEvents(
+                    eventsBefore,
+                    execution
+                            .leaves()
+                            .subList(envelopes.size(), execution.leaves().size()));
+            version = reference.services().get(0).versionInForce();
+            if (version > 0) {
+                long bytes = model.storage.totalBytes() + model.events.retainedBytes();
+                Breach.unless(
+                        reference.storage().usedBytes() == bytes,
+                        "I13",
+                        "the services are charged %s bytes instead of %s",
+                        reference.storage().usedBytes(),
+                        bytes);
+                long dueMicros = reference.nextDueMicros();
+                Breach.unless(
+                        dueMicros == model.nextDueMicros(version),
+                        "I20",
+                        "the next work is due at %s instead of %s",
+                        dueMicros,
+                        model.nextDueMicros(version));
+            }
+            outcomes.put(execution.sequence(), new Outcome(execution, calls, reference.stateRoots(), journal.mark()));
+        }
+
+        /** A replica's envelope has one operation, which may advance the time or begin a configuration. */
+        private void followReplica(Envelope envelope, Reply reply) {
+            Facts after = facts.get(envelope.operationId(0));
+            if (after != null && !reply.is(CoreStatus.CONFLICT) && !reply.is(CoreStatus.EXPIRED)) {
+                facts.remove(envelope.operationId(0));
+                parties.follow(after.chain());
+                if (after.nowMicros() > nowMicros) {
+                    nowMicros = after.nowMicros();
+                    model.onTime(callOf(envelope.operationId(0), /* hasQuota= */ false));
+                }
+                record(envelope, 0, reply);
+            }
+        }
+
+        private void record(Envelope envelope, int index, Reply reply) {
+            calls.add(new HistoryReplay.Call(
+                    envelope.operationId(index),
+                    parties.requester(envelope.client()),
+                    nowMicros,
+                    envelope.operations().get(index),
+                    reply));
+        }
+
+        /** @param given ends before the first operation that is AHEAD */
+        private void judgeClient(Envelope envelope, List<Reply> given) {
+            boolean isPermitted = parties.requester(envelope.client()).party().isPresent();
+            long least = -model.leastSteps();
+            for (int i = 0; i < given.size(); i++) {
+                RequestedOperation operation = envelope.operations().get(i);
+                ModelCall call = callOf(envelope.operationId(i), /* hasQuota= */ true);
+                Reply earlier = replies.get(call.cause());
+                if (earlier != null) {
+                    Breach.unless(
+                            earlier.equals(given.get(i)) || given.get(i).is(CoreStatus.EXPIRED),
+                            "I3",
+                            "%s has a second answer",
+                            call.cause());
+                    continue;
+                }
+                journal.put(replies, call.cause(), given.get(i));
+                if (isPermitted) {
+                    compare(
+                            journal.atomically(() -> predict(operation, call, /* isRead= */ false)),
+                            given.get(i),
+                            operation,
+                            call);
+                    least += given.get(i).effective() ? 0 : EnvelopeWork.REFUSAL_STEPS;
+                    record(envelope, i, given.get(i));
+                } else {
+                    compare(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED), given.get(i), operation, call);
+                }
+            }
+            judgeWork(envelope, least + model.leastSteps(), given.size());
+        }
+
+        /** The last command of a share may overdraw it by its answer, and the workload sends a large answer only alone. */
+        private void judgeWork(Envelope envelope, long least, int answered) {
+            boolean isCutShort = answered < envelope.operations().size();
+            EnvelopeWork work = execution.work().stream()
+                    .filter(each -> each.envelope().equals(envelope.digest()))
+                    .findFirst()
+                    .orElseThrow();
+            checkWork(work.steps(), least);
+            steps += work.steps();
+            leastSteps += least;
+            long slack = EnvelopeWork.CLIENT_STEPS_MAX / 64;
+            Breach.unless(
+                    least <= EnvelopeWork.CLIENT_STEPS_MAX + slack
+                            && leastSteps <= EnvelopeWork.BATCH_STEPS_MAX + slack,
+                    "I13",
+                    "a batch has done %s steps of work, %s of them for one client",
+                    leastSteps,
+                    least);
+            Breach.unless(
+                    work.isFinished() != isCutShort,
+                    "I9",
+                    "an envelope stays pending although it is finished, or the reverse");
+            if (isCutShort) {
+                Breach.unless(
+                        steps + mostSteps(envelope, answered) > EnvelopeWork.CLIENT_STEPS_MAX,
+                        "I26",
+                        "a command is put off after only %s steps of its batch",
+                        steps);
+                marks.refuse(CoreStatus.AHEAD.name());
+            }
+        }
+
+        /** An upper bound on the work of an operation. Indexing a costly invoice twice takes half of a share. */
+        private long mostSteps(Envelope envelope, int index) {
+            int mark = journal.mark();
+            long before = model.leastSteps();
+            ModelCall call = callOf(envelope.operationId(index), /* hasQuota= */ true);
+            Reply reply =
+                    journal.atomically(() -> predict(envelope.operations().get(index), call, /* isRead= */ false));
+            journal.undoTo(mark);
+            return reply.is(CoreStatus.TOO_MUCH_WORK)
+                    ? EnvelopeWork.CLIENT_STEPS_MAX
+                    : model.leastSteps() - before + EnvelopeWork.CLIENT_STEPS_MAX * 3 / 4;
+        }
+
+        private void judgeEvents(int first, List<Execution.Answer> leaves) {
+            List<ReadEvents.Event> all = model.events.all();
+            Breach.unless(
+                    leaves.size() == all.size() - first,
+                    "I6",
+                    "the batch has %s events instead of %s",
+                    leaves.size(),
+                    all.size() - first);
+            for (int i = first; i < all.size(); i++) {
+                String topic = all.get(i).topic();
+                long number = all.stream()
+                        .limit(i + 1L)
+                        .filter(each -> each.topic().equals(topic))
+                        .count();
+                PublishedEvent expected = PublishedEvent.newBuilder()
+                        .setTopic(topic)
+                        .setNumber(number)
+                        .setFirst(number == 1)
+                        .setPayload(all.get(i).body())
+                        .build();
+                PublishedEvent actual = eventOf(leaves.get(i - first));
+                Breach.unless(
+                        actual.toBuilder().clearSalt().build().equals(expected)
+                                && actual.getSalt().isEmpty() != ModelEvents.isGuarded(topic, version),
+                        "I6",
+                        "event %s of %s has other contents or another number, or its salt does not fit its guard",
+                        number,
+                        topic);
+            }
+        }
+    }
+
+    private static PublishedEvent eventOf(Execution.Answer answer) {
+        try {
+            return Leaf.parseFrom(answer.leaf()).getEvent();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException("expected a leaf as an executor makes it", e);
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
+
+/**
+ * Runs a {@link ConsortiumLife}. Its group always has four replicas and real signatures. Histories and backups are real files in
+ * a temporary folder, because the shipped readers take paths.
+ */
+public final class ConsortiumWorkload implements StandaloneWorkload {
+    public static final String NAME = "consortium";
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public int length() {
+        return 6;
+    }
+
+    @Override
+    public String unit() {
+        return "answers";
+    }
+
+    @Override
+    public SimReport run(Scenario scenario) {
+        try {
+            Path folder = newFolder();
+            try {
+                return runIn(folder, scenario);
+            } finally {
+                MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot use a temporary folder: name one with space in java.io.tmpdir", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while simulating", e);
+        }
+    }
+
+    /** The shipped writers sync often, so a life is faster on a file system in memory. It takes a few megabytes there. */
+    private static Path newFolder() throws IOException {
+        Path memory = Path.of("/dev/shm");
+        boolean fits = Files.isWritable(memory) && Files.getFileStore(memory).getUsableSpace() > 1 << 30;
+        return fits ? Files.createTempDirectory(memory, "kingcobra-sim-") : Files.createTempDirectory("kingcobra-sim-");
+    }
+
+    private static SimReport runIn(Path folder, Scenario scenario) throws InterruptedException {
+        SimReport.Marks marks = new SimReport.Marks();
+        try (ConsortiumLife life =
+                new ConsortiumLife(scenario.seed(), scenario.load().operationsPerClient(), folder, marks)) {
+            List<Violation> violations = firstBreach(life).stream()
+                    .map(breach -> new Violation(
+                            breach.invariant,
+                            life.nowMicros(),
+                            Violation.NOWHERE,
+                            life.oracle.reference().sequence(),
+                            String.valueOf(breach.getMessage()),
+                            life.story))
+                    .toList();
+            return new SimReport(
+                    scenario,
+                    violations,
+                    life.oracle.reference().chainHead(),
+                    marks,
+                    new TreeMap<>(),
+                    new TreeMap<>(),
+                    life.nowMicros(),
+                    life.oracle.answers());
+        }
+    }
+
+    @SuppressWarnings("IllegalCatch") // A bug in the library may throw anything.
+    private static Optional<Breach> firstBreach(ConsortiumLife life) throws InterruptedException {
+        try {
+            life.live();
+            return Optional.empty();
+        } catch (Breach breach) {
+            return Optional.of(breach);
+        } catch (IOException | MalformedStateException e) {
+            return Optional.of(new Breach("I30", "a true history or backup cannot be written or read: " + e));
+        } catch (RuntimeException | Invariants.BrokenInvariantError e) {
+            Stream.of(e.getStackTrace()).limit(8).forEach(frame -> life.story.add("  at " + frame));
+            return Optional.of(new Breach("I0", "library bug: " + e));
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.random.RandomStream;
+
+/** The parties and their clients from day to day. Every key that has ever existed goes on sending, permitted or not. */
+final class DailyBusiness {
+    private static final int READS = 12;
+
+    /** The present key of each party. */
+    final SortedMap<String, Identity> partyKeys = new TreeMap<>();
+
+    private final List<Identity> everybody = new ArrayList<>();
+    private final RandomStream random;
+    private final ConsortiumOracle oracle;
+    private final RequestDraws draws;
+
+    DailyBusiness(Map<String, Identity> founders, ConsortiumOracle oracle, RandomStream random) {
+        this.oracle = oracle;
+        this.random = random;
+        this.draws = new RequestDraws(random, oracle);
+        partyKeys.putAll(founders);
+        everybody.addAll(founders.values());
+    }
+
+    Identity newKey(PartyGroup group) {
+        everybody.add(group.keys.identity("client"));
+        return Iterables.getLast(everybody);
+    }
+
+    RequestedOperation ofAuthority(AuthorityCommands.Command command) {
+        return new RequestedOperation(
+                AuthorityCommands.TAG,
+                command.in(oracle.reference().configurations().newest().number()));
+    }
+
+    private String partyOf(Identity key) {
+        return Factoring.party(oracle.parties.requester(key.id()));
+    }
+
+    /** Any key, but one that is permitted more often. */
+    private Identity anybody() {
+        Identity key = random.pick(everybody);
+        return partyOf(key).equals(Factoring.NOBODY) ? random.pick(everybody) : key;
+    }
+
+    /** Several keys send at once, then some read at single replicas, and perhaps time passes. */
+    void round(PartyGroup group) {
+        Map<Identity, List<RequestedOperation>> sent = new LinkedHashMap<>();
+        for (int senders = 1 + random.below(4); senders > 0; senders--) {
+            Identity key = anybody();
+            boolean isGreedy = random.below(partyOf(key).equals(group.forger.party) ? 2 : 20) == 0;
+            sent.put(
+                    key,
+                    Stream.generate(() -> isGreedy ? draws.greedy(partyOf(key)) : request(group, key))
+                            .limit(1L + random.below(isGreedy ? 3 : 10))
+                            .toList());
+        }
+        for (int governors = random.below(4); governors > 0; governors--) {
+            Identity key = random.pick(List.copyOf(partyKeys.values()));
+            sent.put(key, List.of(govern(group, key), govern(group, key)));
+        }
+        group.order(sent.entrySet().stream()
+                .map(each -> group.sign(each.getKey(), each.getValue()))
+                .toList());
+        read(group);
+        if (random.below(3) == 0) {
+            group.advanceClocks(
+                    random.below(10) == 0
+                            ? TimeUnit.DAYS.toMicros(random.pick(List.of(4, 7)))
+                            : TimeUnit.SECONDS.toMicros(1L + random.below(8)));
+        }
+    }
+
+    private RequestedOperation request(PartyGroup group, Identity key) {
+        RequestedOperation query = draws.query(partyOf(key));
+        return switch (random.below(24)) {
+            case 0 -> govern(group, key);
+            case 1, 2 -> query;
+            case 3, 4 -> new RequestedOperation(CoreCommands.TAG, CoreCommands.read(query.service(), query.payload()));
+            default -> draws.command(partyOf(key));
+        };
+    }
+
+    /** Honest parties approve decrees and bans. The hostile one also uses up its keys, and proposes to rule alone. */
+    private RequestedOperation govern(PartyGroup group, Identity key) {
+        boolean isHostile = partyOf(key).equals(group.forger.party);
+        List<Proposal> open = oracle.parties.open(oracle.reference().agreedTimeMicros()).stream()
+                .filter(each ->
+                        each.command().request().isPresent() || !each.command().dismisses(ClientId.AUTHORITY))
+                .sorted(Comparator.comparingInt(each -> -each.approvals().size()))
+                .limit(2)
+                .toList();
+        return switch (random.below(open.isEmpty() ? 8 : 16)) {
+            case 0, 1 -> RequestDraws.named(draws.decree());
+            case 2 ->
+                ofAuthority(AuthorityCommands.permit(
+                        (isHostile && everybody.size() < 24 ? newKey(group) : random.pick(everybody)).id()));
+            case 3 ->
+                ofAuthority(AuthorityCommands.permit(random.pick(List.of(
+                        random.pick(everybody).id(),
+                        random.pick(group.machines).key.id(),
+                        ClientId.AUTHORITY))));
+            case 4 ->
+                ofAuthority(AuthorityCommands.revoke(random.pick(everybody).id()));
+            case 5 -> new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.proposalsAfter(random.below(4)));
+            case 6 ->
+                isHostile
+                        ? ofAuthority(AuthorityCommands.transferTo(
+                                Authority.ofParties(Map.of(group.forger.party, key.id()), 1)))
+                        : draws.command(partyOf(key));
+            case 7 ->
+                random.below(3) == 0
+                        ? ofAuthority(AuthorityCommands.retract())
+                        : new RequestedOperation(
+                                AuthorityCommands.TAG,
+                                AuthorityCommands.request(NamedRequest.payloadOf(draws.decree()))
+                                        .approving(random.below(3))
+                                        .in(random.below(3)));
+            default -> {
+                Proposal proposal = random.pick(open);
+                yield ofAuthority(proposal.command().approving(random.below(8) == 0 ? 0 : proposal.number()));
+            }
+        };
+    }
+
+    /** A reader chooses its replica, so a read must leave no trace there. */
+    private void read(PartyGroup group) {
+        List<PartyMachine> current =
+                group.machines.stream().filter(PartyMachine::isCurrent).toList();
+        for (int i = 0; i < READS && !current.isEmpty(); i++) {
+            BatchExecutor state = random.pick(current).state();
+            Identity reader = anybody();
+            oracle.checkRead(
+                    state,
+                    reader.id(),
+                    i == 0
+                            ? new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.proposalsAfter(0))
+                            : draws.query(partyOf(reader)));
+            oracle.checkSubscriber(state, reader.id(), draws.topic(partyOf(reader)));
+        }
+    }
+
+    void relay(PartyGroup group) {
+        Identity signer = random.below(8) == 0 ? random.pick(group.machines).key : anybody();
+        RelayChecks.relay(group, signer, draws.command(partyOf(signer)));
+    }
+}

@@ -1,0 +1,348 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceIndex;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.Leases;
+import org.kingcobra.workload.consortium.FactoringApi.Access;
+import org.kingcobra.workload.consortium.FactoringApi.Annotate;
+import org.kingcobra.workload.consortium.FactoringApi.Book;
+import org.kingcobra.workload.consortium.FactoringApi.Bound;
+import org.kingcobra.workload.consortium.FactoringApi.Browse;
+import org.kingcobra.workload.consortium.FactoringApi.Bulletin;
+import org.kingcobra.workload.consortium.FactoringApi.Changed;
+import org.kingcobra.workload.consortium.FactoringApi.Compute;
+import org.kingcobra.workload.consortium.FactoringApi.Debt;
+import org.kingcobra.workload.consortium.FactoringApi.Decree;
+import org.kingcobra.workload.consortium.FactoringApi.Desk;
+import org.kingcobra.workload.consortium.FactoringApi.Dismiss;
+import org.kingcobra.workload.consortium.FactoringApi.Excerpt;
+import org.kingcobra.workload.consortium.FactoringApi.Invoice;
+import org.kingcobra.workload.consortium.FactoringApi.InvoiceId;
+import org.kingcobra.workload.consortium.FactoringApi.Meddle;
+import org.kingcobra.workload.consortium.FactoringApi.Occupy;
+import org.kingcobra.workload.consortium.FactoringApi.Offer;
+import org.kingcobra.workload.consortium.FactoringApi.Overview;
+import org.kingcobra.workload.consortium.FactoringApi.Purge;
+import org.kingcobra.workload.consortium.FactoringApi.Reason;
+import org.kingcobra.workload.consortium.FactoringApi.Remark;
+import org.kingcobra.workload.consortium.FactoringApi.Remind;
+import org.kingcobra.workload.consortium.FactoringApi.Reminder;
+import org.kingcobra.workload.consortium.FactoringApi.Selection;
+import org.kingcobra.workload.consortium.FactoringApi.Settle;
+import org.kingcobra.workload.consortium.FactoringApi.Settled;
+import org.kingcobra.workload.consortium.FactoringApi.Show;
+import org.kingcobra.workload.consortium.FactoringApi.Summarize;
+import org.kingcobra.workload.consortium.FactoringApi.Vacate;
+import org.kingcobra.workload.consortium.FactoringApi.Withdraw;
+
+/**
+ * The service of the consortium, in three releases. Version 2 adds a map, a map's first indexes and a migration. Version 3 adds a
+ * unique index over old duplicates, and a migration that changes an index. Its limits are so small that a short run meets them.
+ */
+final class Factoring {
+    static final String NAME = "factoring";
+    static final int NEWEST = 3;
+
+    /** The party of the authority, and of a client whose permit has ended before its timer. */
+    static final String NOBODY = "nobody";
+
+    static final Leases.Terms DESK_TERMS = new Leases.Terms(3, 2, 30_000_000, 4_000_000);
+
+    /** The listener refuses the lapse of this desk. */
+    static final int FRONT_DESK = 0;
+
+    static final InvoiceId FIRST_DRAFT = new InvoiceId(NOBODY, 0);
+
+    private static final long COSTLY_INDEX_STEPS = 1 << 19;
+    private static final long COSTLY_TIMER_STEPS = 1 << 20;
+
+    private final Map<Book, ServiceMap<InvoiceId, Invoice>> books = new EnumMap<>(Book.class);
+    private final Map<Book, ServiceIndex<Debt, InvoiceId, Invoice>> byDebt = new EnumMap<>(Book.class);
+    private final Definition service;
+    private final int release;
+    private final ServiceCell<Remark> motto;
+    private final Optional<ServiceCell<Long>> settled;
+
+    static List<Mount> release(int release) {
+        return release(release, StampOffice.Hotfix.NONE);
+    }
+
+    static List<Mount> release(int release, StampOffice.Hotfix hotfix) {
+        return List.of(
+                Services.mount(1, NAME, service -> new Factoring(service, release))
+                        .withVersions(1, release),
+                Services.mount(2, "stamps", service -> new StampOffice(service, hotfix)));
+    }
+
+    static long capacityBytes(int version) {
+        return version == 1 ? 32 << 10 : 48 << 10;
+    }
+
+    static int retainedEvents(int version) {
+        return version == 1 ? 40 : 16;
+    }
+
+    static int retainedBytes(int version) {
+        return version == NEWEST ? 4 << 10 : 32 << 10;
+    }
+
+    static String party(Requester requester) {
+        return requester.party().orElse(NOBODY);
+    }
+
+    private Factoring(Definition service, int release) {
+        this.service = service;
+        this.release = release;
+        motto = service.cell("motto", Remark.class, new Remark("none"));
+        settled = since(2).map(later -> later.cell("settled", Long.class, 0L));
+        // The order of declarations must not matter, so it changes with each release.
+        List<Book> all = List.of(Book.values());
+        (release % 2 == 0 ? Lists.reverse(all) : all).forEach(this::declareBook);
+        book(Book.DRAFTS).put(FIRST_DRAFT, Invoice.blank(FIRST_DRAFT, "acme"));
+        IntStream.rangeClosed(1, release).forEach(this::declareVersion);
+        service.event(Changed.class, (party, reader) -> reader.isOf(party));
+        service.event(Bulletin.class);
+        since(2).ifPresent(later -> later.event(Settled.class));
+        since(3).ifPresent(later ->
+                later.event(Bulletin.class, (subject, reader) -> reader.party().isPresent()));
+        handleInvoices();
+        handleReminders();
+        handleDesks();
+        handleOthers();
+    }
+
+    /** Empty if this release lacks the version. */
+    private Optional<Definition> since(int version) {
+        return version <= release ? Optional.of(service.since(version)) : Optional.empty();
+    }
+
+    private void declareBook(Book book) {
+        if (book.since > release) {
+            return;
+        }
+        ServiceMap<InvoiceId, Invoice> map =
+                service.since(book.since).map(book.mapName(), InvoiceId.class, Invoice.class);
+        books.put(book, map);
+        since(book.byReferenceSince)
+                .ifPresent(later -> later.index(map, "reference", String.class, Invoice::reference)
+                        .unique(Reason.TAKEN));
+        since(book.byDebtSince)
+                .ifPresent(later -> byDebt.put(book, later.index(map, "debt", Debt.class, Invoice::debt)));
+        since(2).ifPresent(later -> later.index(map, "costly", Boolean.class, invoice -> {
+            service.spend(invoice.isCostly() ? COSTLY_INDEX_STEPS : 0);
+            return invoice.isCostly();
+        }));
+        if (book == Book.INVOICES) {
+            since(2).ifPresent(later -> later.migrate(map, Invoice::inCents));
+            since(3).ifPresent(later -> later.migrate(map, Invoice::afterMerger, requireNonNull(byDebt.get(book))));
+        }
+    }
+
+    private void declareVersion(int version) {
+        Definition later = service.since(version);
+        later.capacity(capacityBytes(version));
+        later.retainEvents(retainedEvents(version), retainedBytes(version));
+        later.query(
+                Summarize.class,
+                query -> new Overview(
+                        version,
+                        service.version(),
+                        motto.get().text(),
+                        settled.map(ServiceCell::get).orElse(0L),
+                        Stream.of(Book.values())
+                                .map(book -> books.containsKey(book)
+                                        ? requireNonNull(books.get(book)).size()
+                                        : 0)
+                                .toList(),
+                        Stream.of(Book.values())
+                                .map(book -> byDebt.containsKey(book)
+                                        && requireNonNull(byDebt.get(book)).isReady())
+                                .toList()));
+    }
+
+    private ServiceMap<InvoiceId, Invoice> book(Book book) {
+        RefusedException.unless(book.since == 1 || book.since <= service.version(), Reason.NOT_YOURS);
+        return requireNonNull(books.get(book));
+    }
+
+    private void handleInvoices() {
+        service.command(Offer.class, (offer, call) -> {
+            int written = offer.writeAll(party(call), book(offer.book())::put);
+            call.publish(party(call), new Changed(offer.first(), offer.remark()));
+            offer.ending().happen();
+            return written;
+        });
+        service.command(
+                Annotate.class,
+                (note, call) -> book(note.book())
+                        .update(note.id(), Invoice.blank(note.id(), party(call)), old -> old.annotated(note.remark()))
+                        .amount());
+        service.command(
+                Withdraw.class,
+                (withdraw, call) -> book(withdraw.book()).remove(new InvoiceId(party(call), withdraw.number())));
+        service.query(Show.class, (show, reader) -> {
+            Invoice invoice = book(show.book()).require(show.id(), Reason.NOT_YOURS);
+            RefusedException.unless(invoice.debt().concerns(party(reader)), Reason.NOT_YOURS);
+            return invoice;
+        });
+        service.query(
+                Browse.class,
+                (browse, reader) -> select(browse.selection(), party(reader)).excerpt(browse.limit()));
+        service.command(Purge.class, (purge, call) -> {
+            select(purge.selection(), party(call)).range().clear();
+            purge.ending().happen();
+            return book(purge.selection().book()).size();
+        });
+    }
+
+    /** A range of a map or of an index, with the way from its entries to the invoices. */
+    private record Selected<K, V>(
+            MapRange<K, V> range, Function<Map.Entry<K, V>, Map.Entry<InvoiceId, Invoice>> invoice) {
+        Excerpt excerpt(int limit) {
+            List<Map.Entry<InvoiceId, Invoice>> found = Streams.zip(
+                            range.keys().limit(limit), range.values().limit(limit), Map::entry)
+                    .map(invoice)
+                    .toList();
+            return new Excerpt(
+                    Lists.transform(found, Map.Entry::getKey),
+                    Lists.transform(found, Map.Entry::getValue),
+                    range.size(),
+                    range.isEmpty(),
+                    range.last().map(invoice).map(Map.Entry::getKey));
+        }
+    }
+
+    private Selected<?, ?> select(Selection selection, String party) {
+        Function<Bound, InvoiceId> id = bound -> new InvoiceId(party, bound.number());
+        if (selection.access() == Access.BY_NUMBER) {
+            return new Selected<>(bounded(book(selection.book()).withPrefix(party), selection, id), entry -> entry);
+        }
+        RefusedException.unless(selection.book().byDebtSince <= service.version(), Reason.NOT_YOURS);
+        ServiceIndex<Debt, InvoiceId, Invoice> index = requireNonNull(byDebt.get(selection.book()));
+        if (selection.access() == Access.BY_BANK) {
+            return new Selected<>(
+                    bounded(index.withPrefix(party), selection, bound -> new Debt(party, bound.bank())),
+                    Map.Entry::getValue);
+        }
+        MapRange<InvoiceId, Invoice> ofBank = index.withKey(new Debt(party, selection.bank()));
+        return new Selected<>(
+                bounded(selection.isReversed() ? ofBank.withPrefix(party) : ofBank, selection, id), entry -> entry);
+    }
+
+    private static <K, V> MapRange<K, V> bounded(MapRange<K, V> whole, Selection selection, Function<Bound, K> key) {
+        MapRange<K, V> range = selection.isReversed() ? whole.reversed() : whole;
+        for (Bound bound : selection.bounds()) {
+            range = switch (bound.side()) {
+                case FROM -> range.from(key.apply(bound));
+                case AFTER -> range.after(key.apply(bound));
+                case BEFORE -> range.before(key.apply(bound));
+                case UP_TO -> range.upTo(key.apply(bound));
+            };
+        }
+        return range;
+    }
+
+    private void handleReminders() {
+        service.command(Remind.class, (remind, call) -> {
+            Duration delay = Duration.of(remind.delayMicros(), ChronoUnit.MICROS);
+            return remind.isAbsolute()
+                    ? call.at(call.now().plus(delay), remind.reminder())
+                    : call.after(delay, remind.reminder());
+        });
+        service.action(Dismiss.class, (dismiss, call) -> call.cancel(dismiss.timer()));
+        service.timer(Reminder.class, (reminder, call) -> {
+            service.spend(reminder.isCostly() ? COSTLY_TIMER_STEPS : 0);
+            InvoiceId id = new InvoiceId(party(call), reminder.number());
+            book(Book.DRAFTS).put(id, Invoice.blank(id, party(call)));
+            call.publish(party(call), new Changed(id.number(), "due"));
+            if (reminder.repeats()) {
+                call.after(Duration.ZERO, reminder.repetition());
+            }
+            reminder.end(call.nowMicros());
+        });
+    }
+
+    private void handleDesks() {
+        LeasedMap<Integer, Desk> desks =
+                service.leasedMap("desks", Integer.class, Desk.class, DESK_TERMS, (removed, call) -> {
+                    call.publish(new Bulletin(removed + " by " + call.client()));
+                    call.require(!removed.hasLapsed() || removed.key() != FRONT_DESK, Reason.AS_ASKED);
+                });
+        service.command(Occupy.class, (occupy, call) -> {
+            if (desks.contains(occupy.number())) {
+                desks.replace(occupy.number(), occupy.desk());
+                desks.use(occupy.number(), call);
+            } else {
+                desks.open(occupy.number(), occupy.desk(), call, Reason.TOO_MANY_DESKS, Reason.NO_FREE_DESK);
+            }
+            return desks.owner(occupy.number()).orElseThrow();
+        });
+        service.command(Vacate.class, (vacate, call) -> desks.remove(vacate.number()));
+    }
+
+    private void handleOthers() {
+        service.governed().since(1).command(Decree.class, (decree, call) -> {
+            motto.set(new Remark(decree.motto()));
+            book(Book.DRAFTS)
+                    .update(FIRST_DRAFT, Invoice.blank(FIRST_DRAFT, NOBODY), old -> old.annotated(decree.motto()));
+            call.publish(new Bulletin(decree.motto()));
+            decree.ending().happen();
+            return call.client();
+        });
+        service.guardedBy(call -> call.require(!call.isOf("cedar"), Reason.NOT_YOURS))
+                .since(1)
+                .command(Settle.class, this::settle);
+        service.query(Compute.class, compute -> {
+            service.spend(compute.steps());
+            return "x".repeat(compute.characters());
+        });
+        since(2).ifPresent(later -> later.query(Meddle.class, meddle -> {
+            try {
+                motto.set(new Remark("meddled"));
+                return true;
+            } catch (IllegalStateException e) {
+                return false;
+            }
+        }));
+    }
+
+    /** The newer releases use their additions without asking for the version in force. */
+    private long settle(Settle settle, Invocation call) {
+        long id = call.nextId();
+        try {
+            call.call(settle.stamp());
+        } catch (RefusedException e) {
+            call.require(settle.catchesRefusal(), Reason.AS_ASKED);
+        }
+        settled.ifPresent(count -> {
+            count.update(old -> old + 1);
+            call.publish(new Settled(id));
+            InvoiceId credit = new InvoiceId(party(call), 0);
+            requireNonNull(books.get(Book.CREDITS)).put(credit, Invoice.blank(credit, party(call)));
+        });
+        settle.ending().happen();
+        return id;
+    }
+}

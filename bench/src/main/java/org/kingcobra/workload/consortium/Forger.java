@@ -1,0 +1,360 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
+import com.google.common.io.ByteArrayDataOutput;
+import com.google.common.io.ByteStreams;
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.internal.client.EnvelopeAnswer;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.Certificate;
+import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.transfer.Manifest;
+import org.kingcobra.bft.internal.transfer.TransferCodec;
+import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.internal.wire.BackupRequest;
+import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.CertificateProto;
+import org.kingcobra.bft.internal.wire.HistoryBatchProto;
+import org.kingcobra.bft.internal.wire.HistoryEntryProto;
+import org.kingcobra.bft.internal.wire.Leaf;
+import org.kingcobra.bft.internal.wire.StateSummary;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.workload.consortium.FactoringApi.Summarize;
+
+/**
+ * The forgeries of the hostile party. It writes the formats with code of its own, and mends their checksums. Some forgeries use
+ * a quorum's signatures of another statement, which the party could have collected.
+ */
+final class Forger {
+    /** The ways in which a certificate fails to prove a statement. */
+    private enum Flaw {
+        TOO_FEW_SIGNERS,
+        COPIED_SIGNATURE,
+        OTHER_KIND,
+        OTHER_HISTORY,
+        OTHER_DIGEST,
+        OTHER_SEQUENCE,
+        RETIRED_SIGNER
+    }
+
+    final String party;
+
+    private final PartyGroup group;
+
+    /** Files have random names, so their order may change how often this stream is drawn. The group's own stream must not notice. */
+    private final RandomStream random;
+
+    private Optional<PartyMachine> expelled = Optional.empty();
+
+    Forger(PartyGroup group, String party) {
+        this.group = group;
+        this.party = party;
+        this.random = RandomStream.named(group.random.nextLong(), "forger");
+    }
+
+    boolean runs(PartyMachine machine) {
+        return machine.party.equals(party);
+    }
+
+    /** The party keeps the key of its replica after the expulsion. */
+    void keepKeyOf(PartyMachine machine) {
+        expelled = Optional.of(machine);
+    }
+
+    private Membership membership() {
+        return Membership.first(group.config().chain(), group.keys)
+                .inHistory(group.history())
+                .numbered(group.oracle.reference().membership().id());
+    }
+
+    /** A valid certificate, which only more than f faulty replicas could make. */
+    Certificate byQuorum(SignedKind kind, long sequence, Digest digest) {
+        return signed(membership(), kind, sequence, digest, group.machines);
+    }
+
+    private static Certificate signed(
+            Membership membership, SignedKind kind, long sequence, Digest digest, List<PartyMachine> signers) {
+        return Certificate.of(signers.stream()
+                .limit(membership.size().quorum())
+                .map(each -> membership.sign(each.replicaId, each.key, kind, membership.slot(0, sequence), digest))
+                .toList());
+    }
+
+    /** A certificate that nearly proves the statement. */
+    Certificate flawed(SignedKind kind, long sequence, Digest digest) {
+        Certificate valid = byQuorum(kind, sequence, digest);
+        return switch (random.pick(Flaw.class)) {
+            case TOO_FEW_SIGNERS -> signed(membership(), kind, sequence, digest, group.machines.subList(0, 2));
+            case COPIED_SIGNATURE ->
+                new Certificate(
+                        kind,
+                        valid.slot(),
+                        digest,
+                        Maps.transformValues(
+                                valid.signatures(),
+                                unused -> requireNonNull(valid.signatures().get(0))));
+            case OTHER_KIND ->
+                signed(
+                        random.below(2) == 0 ? membership() : membership().numbered(0),
+                        SignedKind.WRITE,
+                        sequence,
+                        digest,
+                        group.machines);
+            case OTHER_HISTORY -> signed(membership().inHistory(digest), kind, sequence, digest, group.machines);
+            case OTHER_DIGEST -> byQuorum(kind, sequence, Digest.of(digest.bytes()));
+            case OTHER_SEQUENCE -> byQuorum(kind, sequence + 1, digest);
+            case RETIRED_SIGNER ->
+                expelled.map(old -> signed(
+                                membership().numbered(0),
+                                kind,
+                                sequence,
+                                digest,
+                                Stream.concat(
+                                                Stream.of(old),
+                                                group.machines.stream().filter(each -> each.replicaId != old.replicaId))
+                                        .toList()))
+                        .orElseGet(() -> flawed(kind, sequence, digest));
+        };
+    }
+
+    /** An encoded decision of an empty batch. */
+    ByteString decision(long sequence) {
+        return MessageCodec.encode(
+                new Message.Decided(flawed(SignedKind.ACCEPT, sequence, Batch.EMPTY.digest()), Batch.EMPTY),
+                FormatVersion.NEWEST);
+    }
+
+    /** The same batch, in which one answer is a refusal that the group has not given. */
+    Execution withFalseAnswer(Execution batch, int leaf) {
+        List<Execution.Answer> leaves = new ArrayList<>(batch.leaves());
+        Execution.Answer real = leaves.get(leaf);
+        EnvelopeAnswer answer = EnvelopeAnswer.parse(real.leaf()).orElseThrow();
+        Leaf.Builder refusal = Leaf.newBuilder();
+        refusal.getReplyBuilder()
+                .setClient(answer.client())
+                .setFirstOperation(answer.firstOperation())
+                .addResultsBuilder()
+                .setStatus(CoreStatus.UNKNOWN_SERVICE.code());
+        leaves.set(
+                leaf,
+                new Execution.Answer(
+                        real.client(),
+                        real.topic(),
+                        refusal.build().toByteString(),
+                        real.request(),
+                        real.agreedTimeMicros()));
+        return new Execution(
+                batch.sequence(), batch.chainHead(), leaves, Execution.tree(group.id(), batch.sequence(), leaves));
+    }
+
+    ByteString flipped(ByteString bytes) {
+        byte[] changed = bytes.isEmpty() ? new byte[1] : bytes.toByteArray();
+        changed[random.below(changed.length)] ^= (byte) (1 << random.below(Byte.SIZE));
+        return ByteString.copyFrom(changed);
+    }
+
+    CompletableFuture<BackupResponse> backupResponse(BackupRequest request, BackupResponse.Builder response) {
+        if (random.below(8) == 0) {
+            return CompletableFuture.failedFuture(new IOException("no link"));
+        } else if (request.hasDecisionsAfter()) {
+            response.clearDecisions().addDecisions(decision(request.getDecisionsAfter() + 1));
+        } else if (request.hasConfiguration()) {
+            switch (random.below(6)) {
+                case 0 -> response.clear().setRefusal("not today");
+                case 1 -> response.getMarkBuilder().setAccepted(random.below(2) * 1_000_000L);
+                case 2 -> response.setHistory(flipped(response.getHistory()));
+                case 3 -> response.getServicesBuilder(0).setName("other");
+                case 4 -> response.getHeadBuilder().clearChainHead();
+                default ->
+                    response.clearAnswers()
+                            .addAnswers(TransferCodec.encode(new TransferMessage.NewestCheckpoint(Optional.of(byQuorum(
+                                    SignedKind.WRITE, group.oracle.reference().sequence() + 1, group.id())))));
+            }
+        } else if (response.getAnswersCount() > 0) {
+            int index = random.below(response.getAnswersCount());
+            response.setAnswers(index, flipped(response.getAnswers(index)));
+        }
+        return CompletableFuture.completedFuture(response.build());
+    }
+
+    /** The party has a second chance only after a minute, so its first response is never true. */
+    CompletableFuture<ByteString> historyResponse(ByteString batches) {
+        return batches.isEmpty()
+                ? CompletableFuture.failedFuture(new IOException("no link"))
+                : CompletableFuture.completedFuture(alteredHistory(batches));
+    }
+
+    /** A history file in which one entry is changed or missing. */
+    ByteString alteredHistory(ByteString file) {
+        List<HistoryEntryProto.Builder> entries = historyEntries(file);
+        if (entries.isEmpty()) {
+            return file;
+        }
+        int index = random.below(entries.size());
+        HistoryEntryProto.Builder entry = entries.get(index);
+        int way = random.below(4);
+        if (entry.hasCheckpoint()) {
+            entry.getCheckpointBuilder()
+                    .setSummary(flipped(entry.getCheckpoint().getSummary()));
+        } else if (!entry.hasBatch() || way == 0) {
+            entries.remove(index);
+        } else if (way == 1 && entry.getBatch().hasDecision()) {
+            CertificateProto.Builder decision = entry.getBatchBuilder().getDecisionBuilder();
+            decision.setSignatures(0, flipped(decision.getSignatures(0)));
+        } else if (way == 2 && entry.getBatch().getEnvelopesCount() > 0) {
+            entry.getBatchBuilder().setEnvelopes(0, flipped(entry.getBatch().getEnvelopes(0)));
+        } else {
+            entry.getBatchBuilder().setRoot(flipped(entry.getBatch().getRoot()));
+        }
+        return historyFile(entries);
+    }
+
+    /**
+     * A history file with one more batch after the last true one. That batch has no answers, so it would execute as it claims.
+     * It has a flawed decision or checkpoint, or else a valid decision and an envelope that its client has not signed.
+     */
+    ByteString continuedHistory(Execution last) {
+        long sequence = last.sequence() + 1;
+        Digest root = Execution.tree(group.id(), sequence, List.of()).root();
+        HistoryEntryProto.Builder start = HistoryEntryProto.newBuilder();
+        start.getStartBuilder()
+                .setSequence(last.sequence())
+                .setChainHead(last.chainHead().bytes());
+        HistoryEntryProto.Builder next = HistoryEntryProto.newBuilder();
+        HistoryBatchProto.Builder batch = next.getBatchBuilder().setRoot(root.bytes());
+        int way = random.below(5);
+        if (way == 0) {
+            ByteString signed = group.sign(
+                            group.machines.get(0).key,
+                            Limits.operationMax(sequence + 1),
+                            List.of(RequestDraws.named(new Summarize())))
+                    .bytes();
+            ByteString forged =
+                    signed.substring(0, signed.size() - 1).concat(flipped(signed.substring(signed.size() - 1)));
+            batch.addEnvelopes(forged)
+                    .setDecision(MessageCodec.encode(byQuorum(
+                            SignedKind.ACCEPT,
+                            sequence,
+                            Batch.of(List.of(forged)).digest())));
+        } else if (way <= 2) {
+            batch.setDecision(MessageCodec.encode(flawed(SignedKind.ACCEPT, sequence, Batch.EMPTY.digest())));
+        } else {
+            Digest head = Digest.hasher()
+                    .add(last.chainHead())
+                    .add(sequence)
+                    .add(root)
+                    .digest();
+            ByteString summary = StateSummary.newBuilder()
+                    .setSequence(sequence)
+                    .setChainHead(head.bytes())
+                    .build()
+                    .toByteString();
+            HistoryEntryProto.Builder checkpoint = HistoryEntryProto.newBuilder();
+            checkpoint
+                    .getCheckpointBuilder()
+                    .setSummary(summary)
+                    .setCertificate(MessageCodec.encode(
+                            flawed(SignedKind.CHECKPOINT, sequence, new Manifest(summary, 0, List.of()).digest())));
+            return historyFile(List.of(start, next, checkpoint));
+        }
+        return historyFile(List.of(start, next));
+    }
+
+    /** The entries of a history file, up to any damage. */
+    static List<HistoryEntryProto.Builder> historyEntries(ByteString file) {
+        List<HistoryEntryProto.Builder> entries = new ArrayList<>();
+        ByteBuffer rest = file.asReadOnlyByteBuffer();
+        while (rest.remaining() >= 2 * Integer.BYTES) {
+            int length = rest.getInt();
+            int checksum = rest.getInt();
+            ByteString body = ByteString.copyFrom(rest, Ints.constrainToRange(length, 0, rest.remaining()));
+            if (checksum != checksumOf(body)) {
+                break;
+            }
+            try {
+                entries.add(HistoryEntryProto.newBuilder().mergeFrom(body));
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalArgumentException("expected an entry under a valid checksum", e);
+            }
+        }
+        return entries;
+    }
+
+    private static int checksumOf(ByteString body) {
+        return Hashing.crc32c().hashBytes(body.toByteArray()).asInt();
+    }
+
+    private static ByteString historyFile(List<HistoryEntryProto.Builder> entries) {
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        for (HistoryEntryProto.Builder entry : entries) {
+            ByteString body = entry.build().toByteString();
+            out.writeInt(body.size());
+            out.writeInt(checksumOf(body));
+            out.write(body.toByteArray());
+        }
+        return ByteString.copyFrom(out.toByteArray());
+    }
+
+    /** A backup with a false decision after its last batch, a false certificate of its checkpoint, or one changed page. */
+    ByteString alteredBackup(ByteString file, long last) throws InvalidProtocolBufferException {
+        byte decision = 2;
+        byte checkpoint = 3;
+        byte page = 5;
+        ByteBuffer rest = file.substring(0, file.size() - Digest.BYTES).asReadOnlyByteBuffer();
+        ByteArrayDataOutput out = ByteStreams.newDataOutput();
+        out.write(ByteString.copyFrom(rest, Bytes.indexOf(file.toByteArray(), (byte) '\n') + 1)
+                .toByteArray());
+        ListMultimap<Byte, ByteString> entries = LinkedListMultimap.create();
+        while (rest.hasRemaining()) {
+            entries.put(rest.get(), ByteString.copyFrom(rest, rest.getInt()));
+        }
+        switch (entries.containsKey(checkpoint) ? random.below(3) : 0) {
+            case 0 -> entries.put(decision, decision(last + 1));
+            case 1 -> {
+                CertificateProto real =
+                        CertificateProto.parseFrom(entries.get(checkpoint).get(0));
+                entries.get(checkpoint)
+                        .set(
+                                0,
+                                real.toBuilder()
+                                        .setSignatures(0, flipped(real.getSignatures(0)))
+                                        .build()
+                                        .toByteString());
+            }
+            default -> {
+                int index = random.below(entries.get(page).size());
+                entries.get(page).set(index, flipped(entries.get(page).get(index)));
+            }
+        }
+        entries.forEach((kind, payload) -> {
+            out.writeByte(kind);
+            out.writeInt(payload.size());
+            out.write(payload.toByteArray());
+        });
+        ByteString body = ByteString.copyFrom(out.toByteArray());
+        return body.concat(Digest.of(body).bytes());
+    }
+}

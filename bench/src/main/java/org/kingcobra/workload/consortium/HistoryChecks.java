@@ -1,0 +1,216 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Multimap;
+import com.google.common.collect.TreeMultimap;
+import com.google.common.io.MoreFiles;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.history.HistoryException;
+import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.wire.HistoryEntryProto;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.random.RandomStream;
+
+/** I30 for histories: one replica's folder gives every batch, and no other files or release give a false result. */
+final class HistoryChecks {
+    private static final int TURNS_MAX = 200;
+    private static final int ALTERATIONS = 3;
+
+    private final PartyGroup group;
+    private final List<Path> predecessors;
+    private final RandomStream random;
+
+    /** @param predecessors a history folder of each lost group */
+    HistoryChecks(PartyGroup group, List<Path> predecessors) {
+        this.group = group;
+        this.predecessors = predecessors;
+        this.random = RandomStream.named(group.random.nextLong(), "history");
+    }
+
+    /** Waits until every replica has filled its holes. A replica notices a hole only when it executes a batch. */
+    void awaitComplete() throws IOException, InterruptedException {
+        for (int turn = 0; turn < TURNS_MAX; turn++) {
+            group.awaitRest();
+            boolean isComplete = true;
+            for (PartyMachine machine : group.machines) {
+                isComplete &= machine.keepHistory();
+            }
+            if (isComplete) {
+                return;
+            } else if (turn % 8 == 0) {
+                group.advanceClocks(1);
+            }
+            group.pass(TimeUnit.SECONDS.toMicros(1));
+        }
+        throw new Breach("I30", "a replica never completes its history, although its peers have all batches");
+    }
+
+    /** One file is lost, cut off, or has a flipped bit. */
+    void damage(Path folder) throws IOException {
+        Path file = random.pick(filesIn(folder));
+        ByteString bytes = read(file);
+        switch (random.below(3)) {
+            case 0 -> Files.delete(file);
+            case 1 ->
+                Files.write(
+                        file,
+                        bytes.substring(0, random.below(Math.max(1, bytes.size())))
+                                .toByteArray());
+            default -> Files.write(file, group.forger.flipped(bytes).toByteArray());
+        }
+    }
+
+    /** The names have a random part, so files with the same first batch are sorted by their contents. */
+    private static List<Path> filesIn(Path folder) throws IOException {
+        Multimap<String, Path> sorted = TreeMultimap.create();
+        for (Path file : MoreFiles.fileTraverser().breadthFirst(folder)) {
+            if (MoreFiles.getFileExtension(file).equals("batches")) {
+                sorted.put(
+                        MoreFiles.getNameWithoutExtension(file).replaceFirst("-.*", "") + Digest.of(read(file)), file);
+            }
+        }
+        return List.copyOf(sorted.values());
+    }
+
+    private static ByteString read(Path file) throws IOException {
+        return ByteString.copyFrom(Files.readAllBytes(file));
+    }
+
+    private Path copyOf(Path folder) throws IOException {
+        Path copy = group.newPath();
+        for (Path file : filesIn(folder)) {
+            Path target = copy.resolve(folder.relativize(file));
+            MoreFiles.createParentDirectories(target);
+            Files.copy(file, target);
+        }
+        return copy;
+    }
+
+    void audit() throws IOException, InterruptedException {
+        awaitComplete();
+        Path folder = random.pick(group.machines).historyFolder;
+        long end = group.oracle.reference().sequence();
+        Path damaged = copyOf(random.pick(group.machines).historyFolder);
+        damage(damaged);
+        HistoryReplay.Result whole = replay(
+                random.below(3) == 0 ? List.of(damaged, folder) : List.of(folder),
+                random.pick(List.of(group.config(), group.founding())),
+                HistoryReplay.TO_THE_END,
+                StampOffice.Hotfix.NONE);
+        Breach.unless(
+                whole.executor().sequence() == end
+                        && whole.shortfall().isEmpty()
+                        && whole.notes().size() == predecessors.size(),
+                "I30",
+                "a complete history of %s batches is proven up to %s: %s %s",
+                end,
+                whole.executor().sequence(),
+                whole.shortfall(),
+                whole.notes());
+        requireRefused(folder, end + 1, StampOffice.Hotfix.NONE, "a batch after the last");
+        switch (random.below(4)) {
+            case 0 ->
+                requireRefused(
+                        folder, HistoryReplay.TO_THE_END, StampOffice.Hotfix.OF_STATE, "a release with another state");
+            case 1 ->
+                requireRefused(
+                        folder,
+                        HistoryReplay.TO_THE_END,
+                        StampOffice.Hotfix.OF_ANSWERS,
+                        "a release with other answers");
+            default -> {
+                long last = random.pick(List.copyOf(group.oracle.outcomes().keySet()));
+                long reached = replay(List.of(folder), group.config(), last, StampOffice.Hotfix.NONE)
+                        .executor()
+                        .sequence();
+                Breach.unless(reached == last, "I30", "a replay up to batch %s ends with batch %s", last, reached);
+            }
+        }
+        for (int i = 0; i < ALTERATIONS; i++) {
+            auditAltered(copyOf(folder), i == 0);
+        }
+    }
+
+    private void requireRefused(Path folder, long last, StampOffice.Hotfix hotfix, String what) throws IOException {
+        Breach.unless(tryReplay(folder, last, hotfix).isEmpty(), "I30", "an audit accepts %s", what);
+    }
+
+    /** Nobody can tell that the end of a history is missing. But an audit must say so if it leaves out a file's batches. */
+    private void auditAltered(Path copy, boolean isContinued) throws IOException {
+        List<Path> files = filesIn(copy);
+        if (isContinued) {
+            Execution last = group.oracle.outcomes().lastEntry().getValue().execution();
+            Files.write(
+                    files.get(0)
+                            .resolveSibling(String.format(Locale.ROOT, "%018d-00000000.batches", last.sequence() + 1)),
+                    group.forger.continuedHistory(last).toByteArray());
+        } else if (random.below(3) == 0) {
+            damage(copy);
+        } else {
+            Path file = random.below(2) == 0 ? Iterables.getLast(files) : random.pick(files);
+            Files.write(file, group.forger.alteredHistory(read(file)).toByteArray());
+        }
+        Optional<HistoryReplay.Result> unqualified = tryReplay(copy, HistoryReplay.TO_THE_END, StampOffice.Hotfix.NONE)
+                .filter(result -> result.shortfall().isEmpty());
+        for (Path file : unqualified.isEmpty() ? List.<Path>of() : filesIn(copy)) {
+            List<HistoryEntryProto.Builder> entries = Forger.historyEntries(read(file));
+            long batches =
+                    entries.stream().filter(HistoryEntryProto.Builder::hasBatch).count();
+            long proven = unqualified.orElseThrow().executor().sequence();
+            Breach.unless(
+                    batches == 0
+                            || !entries.get(0).hasStart()
+                            || entries.get(0).getStart().getSequence() + batches <= proven,
+                    "I30",
+                    "an audit leaves out the batches after %s without a word",
+                    proven);
+        }
+    }
+
+    /** Empty if the history is refused. */
+    private Optional<HistoryReplay.Result> tryReplay(Path folder, long last, StampOffice.Hotfix hotfix)
+            throws IOException {
+        try {
+            return Optional.of(replay(List.of(folder), group.config(), last, hotfix));
+        } catch (HistoryException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Each reported batch must be the next true one, even if the replay fails later. */
+    private HistoryReplay.Result replay(List<Path> folders, GroupConfig trusted, long last, StampOffice.Hotfix hotfix)
+            throws IOException {
+        Iterator<ConsortiumOracle.Outcome> expected =
+                group.oracle.outcomes().values().iterator();
+        return HistoryReplay.run(
+                ImmutableList.copyOf(Iterables.concat(predecessors, folders)),
+                trusted,
+                Factoring.release(Factoring.NEWEST, hotfix),
+                last,
+                new HistoryReplay.Listener() {
+                    @Override
+                    public void executed(Execution batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
+                        ConsortiumOracle.Outcome next = Iterators.getNext(expected, null);
+                        Breach.unless(
+                                next != null
+                                        && next.execution().chainHead().equals(batch.chainHead())
+                                        && next.calls().equals(calls),
+                                "I30",
+                                "an audit reports a batch %s that the group has not executed so",
+                                batch.sequence());
+                    }
+                });
+    }
+}

@@ -1,0 +1,93 @@
+package org.kingcobra.workload.consortium;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.state.Leases;
+import org.kingcobra.workload.consortium.FactoringApi.Bulletin;
+import org.kingcobra.workload.consortium.FactoringApi.Desk;
+import org.kingcobra.workload.consortium.FactoringApi.Reason;
+
+/** The model of a leased map whose owners have no stake. */
+final class ModelDesks {
+    private static final Leases.Terms TERMS = Factoring.DESK_TERMS;
+
+    private record Lease(int number, Desk desk, ClientId owner, long openedMicros, long usedMicros) {}
+
+    private final ModelJournal journal;
+    private final ModelStorage storage;
+    private final ModelEvents events;
+    private final Map<Integer, Lease> leases = new TreeMap<>();
+
+    ModelDesks(ModelJournal journal, ModelStorage storage, ModelEvents events) {
+        this.journal = journal;
+        this.storage = storage;
+        this.events = events;
+    }
+
+    ClientId occupy(int number, Desk desk, ModelCall call) {
+        long now = call.nowMicros();
+        if (!leases.containsKey(number)) {
+            makeRoom(call);
+        }
+        Lease old = leases.getOrDefault(number, new Lease(number, desk, call.client(), now, now));
+        boolean isUseRecorded = now - old.usedMicros() > TERMS.idleMicros() / 64;
+        storage.write(number, ModelStorage.chargeFor(number, desk), call);
+        journal.put(
+                leases,
+                number,
+                new Lease(number, desk, old.owner(), old.openedMicros(), isUseRecorded ? now : old.usedMicros()));
+        return old.owner();
+    }
+
+    private void makeRoom(ModelCall call) {
+        long owned = leases.values().stream()
+                .filter(each -> each.owner().equals(call.client()))
+                .count();
+        RefusedException.unless(owned < TERMS.placesPerOwner(), Reason.TOO_MANY_DESKS);
+        if (leases.size() == TERMS.places()) {
+            Lease newestUnused = leases.values().stream()
+                    .filter(each -> each.usedMicros() <= call.nowMicros() - TERMS.graceMicros())
+                    .min(Comparator.comparingLong(each -> -each.openedMicros()))
+                    .orElseThrow(() -> new RefusedException(Reason.NO_FREE_DESK));
+            end(newestUnused, /* hasLapsed= */ false, call);
+        }
+    }
+
+    Optional<Desk> vacate(int number) {
+        Optional<Desk> old = Optional.ofNullable(leases.get(number)).map(Lease::desk);
+        storage.free(number);
+        journal.remove(leases, number);
+        return old;
+    }
+
+    private void end(Lease lease, boolean hasLapsed, ModelCall call) {
+        var removed =
+                new LeasedMap.Removed<>(lease.number(), vacate(lease.number()).orElseThrow(), lease.owner(), hasLapsed);
+        events.publish("", new Bulletin(removed + " by " + call.client()), call);
+    }
+
+    long nextDueMicros() {
+        return leases.values().stream()
+                .mapToLong(each -> each.usedMicros() + TERMS.idleMicros())
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    void lapse(ModelCall reading) {
+        while (nextDueMicros() <= reading.nowMicros()) {
+            Lease oldest = Collections.min(leases.values(), Comparator.comparingLong(Lease::usedMicros));
+            if (oldest.number() == Factoring.FRONT_DESK) {
+                occupy(oldest.number(), oldest.desk(), reading);
+            } else {
+                end(oldest, /* hasLapsed= */ true, reading.as(Requester.of(oldest.owner(), Optional.empty())));
+            }
+        }
+    }
+}

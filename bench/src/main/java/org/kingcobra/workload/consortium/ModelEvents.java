@@ -1,0 +1,129 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.workload.consortium.FactoringApi.Bulletin;
+import org.kingcobra.workload.consortium.FactoringApi.Changed;
+import org.kingcobra.workload.consortium.FactoringApi.Settled;
+
+/** The model of a service's events: who may read them, which are retained, and the pages that a follower gets. */
+final class ModelEvents {
+    private static final String CHANGED = NamedRequest.topic(Changed.class, "");
+    private static final String BULLETIN = NamedRequest.topic(Bulletin.class, "");
+    private static final String SETTLED = NamedRequest.topic(Settled.class, "");
+    private static final int PAGE_BYTES = 16_000;
+    private static final int HEADER_BYTES = 64;
+
+    private final ModelJournal journal;
+    private final List<ReadEvents.Event> all = new ArrayList<>();
+    private final ModelJournal.Cell<Integer> dropped;
+
+    ModelEvents(ModelJournal journal) {
+        this.journal = journal;
+        this.dropped = journal.cell(0);
+    }
+
+    /** All events since the founding, retained or not. */
+    List<ReadEvents.Event> all() {
+        return Collections.unmodifiableList(all);
+    }
+
+    ReadEvents.Position position(int number) {
+        return number == 0 ? ReadEvents.Position.START : all.get(number - 1).position();
+    }
+
+    static boolean isGuarded(String topic, int version) {
+        return topic.startsWith(CHANGED) || (topic.startsWith(BULLETIN) && version >= 3);
+    }
+
+    static boolean mayRead(Requester reader, String topic, int version) {
+        return !isGuarded(topic, version)
+                || reader.party()
+                        .filter(party -> topic.startsWith(BULLETIN) || topic.equals(CHANGED + "/" + party))
+                        .isPresent();
+    }
+
+    void publish(String subject, Object value, ModelCall call) {
+        String topic = NamedRequest.topic(value.getClass(), subject);
+        ByteString body = RecordCodec.ofValue(value).encode(value);
+        Digest.Hasher hash = Digest.hasher()
+                .add(position(all.size()).hash())
+                .add(call.sequence())
+                .add(call.nowMicros())
+                .add(call.client().key())
+                .add(call.cause().instance())
+                .add(call.cause().number());
+        if (subject.isEmpty()) { // Every follower sees the hash, so it covers only public contents.
+            hash.addSized(ByteString.copyFromUtf8(topic))
+                    .add(isGuarded(topic, call.version()) ? ByteString.EMPTY : body);
+        }
+        var event = new ReadEvents.Event(
+                new ReadEvents.Position(
+                        all.size() + 1L,
+                        hash.digest().bytes().asReadOnlyByteBuffer().getLong()),
+                call.nowMicros(),
+                topic,
+                body);
+        journal.add(all, event);
+        // After a version has lowered the retention, each event displaces twice its own size.
+        long leastBytes = retainedBytes() - 2L * ModelStorage.chargeFor(sizeOf(event));
+        while (all.size() - dropped.get() > 1
+                && retainedBytes() > leastBytes
+                && (all.size() - dropped.get() > Factoring.retainedEvents(call.version())
+                        || retainedBytes() > Factoring.retainedBytes(call.version()))) {
+            dropped.set(dropped.get() + 1);
+        }
+    }
+
+    private static int sizeOf(ReadEvents.Event event) {
+        return HEADER_BYTES + event.topic().length() + event.body().size();
+    }
+
+    long retainedBytes() {
+        return all.subList(dropped.get(), all.size()).stream()
+                .mapToLong(event -> ModelStorage.chargeFor(sizeOf(event)))
+                .sum();
+    }
+
+    ReadEvents.Page read(ReadEvents query, ModelCall call) {
+        RefusedException.unless(
+                call.version() >= 2 || !query.topics().stream().allMatch(SETTLED::equals),
+                CoreStatus.MALFORMED_COMMAND);
+        RefusedException.unless(
+                query.topics().stream().allMatch(topic -> mayRead(call.caller(), topic, call.version())),
+                CoreStatus.NOT_A_READER);
+        ReadEvents.Position oldest = position(dropped.get());
+        ReadEvents.Position after = switch (query.start()) {
+            case POSITION -> query.after();
+            case OLDEST -> oldest;
+            case NEWEST -> position(all.size());
+        };
+        if (after.number() < dropped.get()) {
+            return new ReadEvents.Page(ReadEvents.Outcome.BEYOND_RETENTION, List.of(), oldest);
+        } else if (after.number() > all.size()
+                || !position((int) after.number()).equals(after)) {
+            return new ReadEvents.Page(ReadEvents.Outcome.OTHER_HISTORY, List.of(), oldest);
+        }
+        List<ReadEvents.Event> found = new ArrayList<>();
+        int bytes = 0;
+        for (int examined = (int) after.number(); examined < all.size(); examined++) {
+            if (query.topics().contains(all.get(examined).topic())) {
+                bytes += sizeOf(all.get(examined));
+                if (bytes > PAGE_BYTES) {
+                    return new ReadEvents.Page(ReadEvents.Outcome.MORE, found, position(examined));
+                }
+                found.add(all.get(examined));
+            }
+        }
+        return new ReadEvents.Page(ReadEvents.Outcome.CAUGHT_UP, found, position(all.size()));
+    }
+}

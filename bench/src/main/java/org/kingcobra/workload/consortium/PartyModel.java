@@ -1,0 +1,213 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.Codec;
+
+/**
+ * Predicts which party each key belongs to, and the fate of each proposal. It is told when a configuration begins, because the
+ * workload {@code core} checks the endorsements that decide that.
+ */
+final class PartyModel {
+    private static final int LISTED_PROPOSALS_MAX = 16;
+
+    private enum Standing {
+        PERMITTED,
+        REVOKED,
+        BANNED
+    }
+
+    private record Permit(String party, Standing standing) {}
+
+    private final ModelJournal journal;
+    private final int keysPerPartyMax;
+    private final Map<ClientId, Permit> permits = new TreeMap<>();
+    private final Map<Long, Proposal> proposals = new TreeMap<>();
+    private final ModelJournal.Cell<Long> lastProposal;
+    private final ModelJournal.Cell<Long> proposedConfiguration;
+    private ConfigurationChain chain;
+
+    PartyModel(ModelJournal journal, GroupConfig group) {
+        this.journal = journal;
+        this.chain = group.chain();
+        this.keysPerPartyMax = group.rules().clientsMax() / Authority.KEYS_MAX;
+        this.lastProposal = journal.cell(0L);
+        this.proposedConfiguration = journal.cell(0L);
+    }
+
+    void follow(ConfigurationChain ordered) {
+        chain = ordered;
+    }
+
+    /** On a recovery: keep the permits, and forget the proposals. */
+    void recovered(ConfigurationChain first) {
+        chain = first;
+        List.copyOf(proposals.keySet()).forEach(number -> journal.remove(proposals, number));
+        lastProposal.set(0L);
+        proposedConfiguration.set(0L);
+    }
+
+    Requester requester(ClientId key) {
+        Map<ClientId, String> parties = chain.newest().parties();
+        Permit permit = permits.get(key);
+        boolean isPermitted =
+                permit != null && permit.standing() == Standing.PERMITTED && parties.containsValue(permit.party());
+        return Requester.of(
+                key, Optional.ofNullable(isPermitted ? requireNonNull(permit).party() : parties.get(key)));
+    }
+
+    /** The proposals that still have an approval, with those approvals. */
+    List<Proposal> open(long nowMicros) {
+        Instant oldest = instant(nowMicros).minus(Duration.ofDays(7));
+        return proposals.values().stream()
+                .filter(each -> each.configuration() == chain.newest().number())
+                .map(each -> with(
+                        each,
+                        each.approvals().stream()
+                                .filter(approval -> approval.time().isAfter(oldest))))
+                .filter(each -> !each.approvals().isEmpty())
+                .toList();
+    }
+
+    Reply list(long after, ModelCall call) {
+        requireAuthority(call);
+        List<Proposal> next = open(call.nowMicros()).stream()
+                .filter(each -> each.number() > after)
+                .limit(LISTED_PROPOSALS_MAX)
+                .toList();
+        return Reply.done(RecordCodec.of(Proposal.Listing.class).encode(new Proposal.Listing(next)));
+    }
+
+    private void requireAuthority(ModelCall call) {
+        RefusedException.unless(chain.newest().parties().containsKey(call.client()), CoreStatus.NOT_THE_AUTHORITY);
+    }
+
+    /** The command that a plain call of a governed request stands for. */
+    AuthorityCommandProto proposalOf(ByteString request) {
+        return AuthorityCommandProto.newBuilder()
+                .setConfiguration(chain.newest().number())
+                .setRequest(request)
+                .build();
+    }
+
+    /** @param request runs the command's request, if it has one */
+    Reply govern(AuthorityCommandProto command, ModelCall call, Supplier<Reply> request) {
+        requireAuthority(call);
+        RefusedException.unless(
+                command.getConfiguration() == chain.newest().number(), CoreStatus.CONFIGURATION_CHANGED);
+        if (command.hasPermit()) {
+            permit(new ClientId(command.getPermit()), call.party());
+        } else if (command.hasRevoke() && isOf(new ClientId(command.getRevoke()), call.party())) {
+            journal.put(permits, new ClientId(command.getRevoke()), new Permit(call.party(), Standing.REVOKED));
+        } else if (command.hasRetract()) {
+            open(call.nowMicros())
+                    .forEach(each -> journal.put(proposals, each.number(), with(each, ofOthers(each, call))));
+        } else {
+            return approve(command, call, request);
+        }
+        return Reply.DONE;
+    }
+
+    private boolean isOf(ClientId key, String party) {
+        Permit permit = permits.get(key);
+        return permit != null && permit.party().equals(party) && permit.standing() != Standing.BANNED;
+    }
+
+    private void permit(ClientId key, String party) {
+        boolean isUnused = !permits.containsKey(key)
+                && !key.equals(ClientId.AUTHORITY)
+                && chain.newestFirst().noneMatch(each -> each.isAuthorityKey(key) || each.replicaIdOf(key) >= 0);
+        long used = permits.values().stream()
+                .filter(each -> each.party().equals(party))
+                .count();
+        RefusedException.unless(
+                isOf(key, party) || (isUnused && used < keysPerPartyMax), CoreStatus.RECONFIGURATION_REFUSED);
+        journal.put(permits, key, new Permit(party, Standing.PERMITTED));
+    }
+
+    /** A request joins another party's proposal only by its number. A change of the group joins any equal one. */
+    private Reply approve(AuthorityCommandProto command, ModelCall call, Supplier<Reply> request) {
+        ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
+        Optional<Proposal> joined = open(call.nowMicros()).stream()
+                .filter(each -> each.encoded().equals(encoded))
+                .filter(each -> command.getProposal() != 0
+                        ? each.number() == command.getProposal()
+                        : !command.hasRequest() || each.approvers().contains(call.client()))
+                .findFirst();
+        RefusedException.unless(joined.isPresent() || command.getProposal() == 0, CoreStatus.PROPOSAL_REFUSED);
+        Supplier<Reply> effect = command.hasRequest() ? request : changeOf(command);
+        Proposal before =
+                joined.orElse(new Proposal(lastProposal.get() + 1, command.getConfiguration(), encoded, List.of()));
+        Proposal after = with(
+                before,
+                Stream.concat(
+                        ofOthers(before, call),
+                        Stream.of(new Proposal.Approval(call.client(), instant(call.nowMicros())))));
+        if (after.approvals().size() < chain.newest().authority().orElseThrow().threshold()) {
+            RefusedException.unless(encoded.size() <= 8 << 10, CoreStatus.PROPOSAL_REFUSED);
+            lastProposal.set(Math.max(lastProposal.get(), after.number()));
+            journal.put(proposals, after.number(), after);
+            return Reply.ended(CoreStatus.APPROVAL_RECORDED, ByteString.EMPTY);
+        }
+        open(call.nowMicros()).stream()
+                .filter(each -> command.hasRequest()
+                        ? each.number() == after.number()
+                        : each.command().request().isEmpty())
+                .forEach(each -> journal.remove(proposals, each.number()));
+        return effect.get();
+    }
+
+    /** Refuses a change that does not fit, or returns its effect. The workload draws only well-formed configurations. */
+    private Supplier<Reply> changeOf(AuthorityCommandProto command) {
+        if (command.hasRevoke()) {
+            ClientId key = new ClientId(command.getRevoke());
+            RefusedException.unless(permits.containsKey(key), CoreStatus.RECONFIGURATION_REFUSED);
+            return () -> {
+                journal.put(
+                        permits,
+                        key,
+                        new Permit(requireNonNull(permits.get(key)).party(), Standing.BANNED));
+                return Reply.DONE;
+            };
+        }
+        long next = chain.newest().number() + 1;
+        RefusedException.unless(proposedConfiguration.get() < next, CoreStatus.RECONFIGURATION_UNDER_WAY);
+        return () -> {
+            proposedConfiguration.set(next);
+            return Reply.done(Codec.LONG.encode(next));
+        };
+    }
+
+    private static Stream<Proposal.Approval> ofOthers(Proposal proposal, ModelCall call) {
+        return proposal.approvals().stream().filter(each -> !each.key().equals(call.client()));
+    }
+
+    private static Proposal with(Proposal proposal, Stream<Proposal.Approval> approvals) {
+        return new Proposal(proposal.number(), proposal.configuration(), proposal.encoded(), approvals.toList());
+    }
+
+    private static Instant instant(long micros) {
+        return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+    }
+}

@@ -1,0 +1,144 @@
+package org.kingcobra.workload.consortium;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.RelayedEnvelope;
+import org.kingcobra.bft.internal.client.ReplicaKeys;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.replica.RelayOffers;
+import org.kingcobra.bft.internal.wire.LinkRelayOffer;
+import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Decoded;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.bft.verify.Proven;
+
+/** Relays one envelope with the shipped rules of both ends. The hostile replica gives false verdicts, and signs a false answer. */
+final class RelayChecks implements ReplicaKeys {
+    private static final ClientInstance RELAY = new ClientInstance(ClientId.AUTHORITY, 1);
+
+    private final PartyGroup group;
+    private final Envelope envelope;
+    private final RelayedEnvelope relayed;
+
+    private RelayChecks(PartyGroup group, Envelope envelope) {
+        this.group = group;
+        this.envelope = envelope;
+        this.relayed = new RelayedEnvelope(envelope, this);
+    }
+
+    /** An open envelope must get a true receipt, and only once. Any other must be declined for the right reason. */
+    static void relay(PartyGroup group, Identity signer, RequestedOperation operation) {
+        group.awaitRest();
+        Envelope envelope = group.sign(signer, List.of(operation));
+        if (group.oracle.parties.requester(signer.id()).party().isEmpty()) {
+            new RelayChecks(group, envelope).expectRefusal(LinkRelayReply.Verdict.NOT_PERMITTED);
+            return;
+        }
+        long tooHigh = Limits.operationMax(group.oracle.reference().sequence() + 1) + 1;
+        new RelayChecks(group, group.sign(signer, tooHigh, List.of(operation)))
+                .expectRefusal(LinkRelayReply.Verdict.NUMBER_TOO_HIGH);
+        new RelayChecks(group, envelope).expectReceipt();
+        new RelayChecks(group, envelope).expectRefusal(LinkRelayReply.Verdict.NUMBER_SPENT);
+    }
+
+    private void offer() {
+        LinkRelayOffer offer = relayed.beginRound();
+        for (PartyMachine machine : group.machines) {
+            LinkRelayReply.Verdict verdict = RelayOffers.judge(offer, machine.state());
+            if (verdict == LinkRelayReply.Verdict.OPEN) {
+                machine.offers().add(RELAY, offer);
+            }
+            relayed.receive(
+                    machine.replicaId,
+                    LinkRelayReply.newBuilder()
+                            .setVerdictValue(group.forger.runs(machine) ? group.random.below(4) : verdict.getNumber())
+                            .build());
+        }
+    }
+
+    private void expectRefusal(LinkRelayReply.Verdict reason) {
+        offer();
+        Breach.unless(
+                relayed.refusal().equals(Optional.of(reason))
+                        && relayed.takeReceivers().isEmpty(),
+                "I6",
+                "a relay ends with %s instead of %s",
+                relayed.refusal(),
+                reason);
+    }
+
+    private void expectReceipt() {
+        Set<PartyMachine> witnesses = new LinkedHashSet<>();
+        group.machines.forEach(machine -> machine.onExecuted(batch -> {
+            answer(machine, batch);
+            if (batch.leaves().stream()
+                    .anyMatch(leaf -> leaf.request().equals(envelope.digest().bytes()))) {
+                witnesses.add(machine);
+            }
+        }));
+        group.await("a relayed envelope", () -> group.oracle.reference().isSpent(envelope), () -> {
+            offer();
+            relayed.takeReceivers().stream()
+                    .map(group.machines::get)
+                    .filter(machine -> machine.offers().expects(RELAY, envelope.bytes()))
+                    .forEach(machine -> machine.input((node, now) -> node.submit(envelope.bytes(), now)));
+        });
+        group.awaitRest();
+        group.machines.forEach(machine -> machine.onExecuted(batch -> {}));
+        if (relayed.receipt().isEmpty() && witnesses.size() < group.machines.size()) {
+            return; // A replica has skipped the batch by a state transfer, so it cannot sign the answer.
+        }
+        Optional<Proven> proven = relayed.receipt()
+                .map(parts -> ProofFile.of(
+                                ProofFile.Kind.RECEIPT, group.config().chain(), parts)
+                        .encode())
+                .flatMap(
+                        file -> ProofFile.verify(file, group.founding().chain()).toOptional());
+        Breach.unless(
+                proven.orElse(null) instanceof Proven.Answered answered
+                        && answered.request().equals(envelope.operations().get(0))
+                        && group.oracle.replyTo(answered.operation()).equals(Optional.of(answered.reply()))
+                        && answered.history().equals(group.history())
+                        && answered.agreedTimeMicros()
+                                == group.oracle.reference().agreedTimeMicros(),
+                "I6",
+                "the receipt of a relayed envelope proves %s",
+                proven);
+    }
+
+    private void answer(PartyMachine machine, Execution batch) {
+        for (int leaf = 0; leaf < batch.leaves().size(); leaf++) {
+            if (!machine.offers()
+                    .take(batch.leaves().get(leaf), batch.waitingOn())
+                    .isEmpty()) {
+                Execution claimed = group.forger.runs(machine) ? group.forger.withFalseAnswer(batch, leaf) : batch;
+                relayed.receive(
+                        machine.replicaId,
+                        LinkRelayReply.newBuilder()
+                                .setAnswer(machine.sign(claimed, leaf))
+                                .build());
+            }
+        }
+    }
+
+    @Override
+    public Configuration configuration() {
+        return group.oracle.reference().configuration();
+    }
+
+    @Override
+    public Decoded<SignedReplies.Verified> verify(SignedReply reply) {
+        return SignedReplies.verify(reply, group.id(), configuration(), group.keys);
+    }
+}

@@ -1,0 +1,51 @@
+package org.kingcobra.workload;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.workload.consortium.ConsortiumWorkload;
+
+class ConsortiumWorkloadTest {
+    private static Scenario life(long seed) {
+        return Simulation.generate(seed, 4, ConsortiumWorkload.NAME);
+    }
+
+    @Test
+    @Tag("full")
+    void aFewLivesMeetEachLimitAndViolateNothing() {
+        Set<CoreStatus> missing = EnumSet.of(
+                CoreStatus.AHEAD,
+                CoreStatus.TOO_MUCH_WORK,
+                CoreStatus.STORAGE_QUOTA_EXHAUSTED,
+                CoreStatus.INDEX_NOT_READY,
+                CoreStatus.NOT_A_READER,
+                CoreStatus.KEY_TOO_LONG,
+                CoreStatus.CLIENT_NOT_PERMITTED);
+        for (long seed = 0; seed < 3 || (seed < 20 && !missing.isEmpty()); seed++) {
+            SimReport report = Simulation.run(life(seed));
+            assertEquals(List.of(), report.violations(), report.scenario()::toString);
+            missing.removeIf(status -> report.marks().refusals().contains(status.name()));
+        }
+        assertEquals(Set.of(), missing);
+    }
+
+    @Test
+    @Tag("full")
+    void aShortLifeReplaysExactlyAlthoughItUsesRealFiles() {
+        Scenario scenario = life(100).with(life(100).load().withOperations(1));
+        SimReport first = Simulation.run(scenario);
+
+        assertEquals(List.of(), first.violations(), scenario::toString);
+        assertEquals(
+                first.trace(),
+                Simulation.run(Scenario.parse(scenario.toString())).trace());
+    }
+}

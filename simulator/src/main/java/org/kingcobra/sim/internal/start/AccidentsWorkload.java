@@ -1,0 +1,46 @@
+package org.kingcobra.sim.internal.start;
+
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.plan.Swarm;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
+
+/** Drawn groups under {@link FolderAccidents}, one after the other. */
+public final class AccidentsWorkload implements StandaloneWorkload {
+    public static final String NAME = "accidents";
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public int length() {
+        return 4;
+    }
+
+    @Override
+    public String unit() {
+        return "groups";
+    }
+
+    @Override
+    public SimReport run(Scenario scenario) {
+        RandomStream random = RandomStream.named(scenario.seed(), NAME);
+        SimReport.Marks marks = new SimReport.Marks();
+        Optional<Violation> found = Optional.empty();
+        int groups = 0;
+        for (; groups < scenario.load().operationsPerClient() && found.isEmpty(); groups++) {
+            found = FolderAccidents.run(
+                    random, Swarm.draw(random, scenario.replicas(), 0).settings(), marks::reach);
+        }
+        Digest trace = Digest.hasher().add(random.nextLong()).digest(); // Every message has taken a draw.
+        return new SimReport(
+                scenario, found.stream().toList(), trace, marks, new TreeMap<>(), new TreeMap<>(), 0, groups);
+    }
+}
