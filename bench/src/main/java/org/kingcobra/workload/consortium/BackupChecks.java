@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.BackupTaker;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
@@ -26,6 +27,7 @@ import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.random.RandomStream;
@@ -77,8 +79,14 @@ final class BackupChecks {
     }
 
     /** Takes a backup with the {@code group.yaml} of the first day, and checks it and some altered copies. */
-    Path takeBackup() throws IOException, InterruptedException, MalformedStateException {
+    Path takeBackup(Identity operator) throws IOException, InterruptedException, MalformedStateException {
         Path file = group.newPath();
+        RequestedOperation query = RequestDraws.named(new ListStamps());
+        group.call(operator, query);
+        boolean isQuiet = random.below(2) == 0;
+        if (isQuiet) {
+            group.awaitRest();
+        }
         long answered = group.oracle.reference().sequence();
         Backups.Backup backup = new BackupTaker(
                         GroupRecord.of(group.founding()),
@@ -93,6 +101,20 @@ final class BackupChecks {
                 backup,
                 answered);
         checkSource(file, backup.sequence());
+        long checkpoint =
+                new StoredGroup(file).restoreCheckpoint(mounts).executor().sequence();
+        if (isQuiet
+                && group.oracle.outcomes().subMap(checkpoint, false, answered, true).values().stream()
+                        .flatMap(each -> each.calls().stream())
+                        .anyMatch(call -> call.request().equals(query))) {
+            Breach.unless(
+                    new StoredGroup(file)
+                            .restore(Factoring.release(Factoring.NEWEST, Hotfix.OF_ANSWERS))
+                            .differingSequence()
+                            .isPresent(),
+                    "I30",
+                    "a backup is restored with other answers, and without a warning");
+        }
         ByteString bytes = ByteString.copyFrom(Files.readAllBytes(file));
         requireRefused(group.forger.flipped(bytes), group.history(), "a damaged backup");
         requireRefused(bytes, Digest.of(bytes), "a backup of another history");
@@ -178,6 +200,7 @@ final class BackupChecks {
                                 .toByteArray());
             }
             if (i == 0) {
+                checkSource(folder, machine.state().sequence());
                 business.run();
             }
         }

@@ -16,8 +16,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
@@ -69,6 +71,7 @@ final class ConsortiumLife implements AutoCloseable {
         BACKUP,
         CRASH,
         LOST_DISK,
+        UNWRITABLE_HISTORY,
         RELAY
     }
 
@@ -147,10 +150,11 @@ final class ConsortiumLife implements AutoCloseable {
                 case KEY_RENEWAL -> renewKey();
                 case EXPULSION -> expel();
                 case RECOVERY -> recover();
-                case BACKUP -> new BackupChecks(group).takeBackup();
+                case BACKUP -> new BackupChecks(group).takeBackup(honestKeys().get(0));
                 case CRASH ->
                     outage(random.pick(List.of(DiskOutcome.KILLED, DiskOutcome.SYNCED_PREFIX, DiskOutcome.TORN)));
                 case LOST_DISK -> outage(DiskOutcome.LOST_DIRECTORY);
+                case UNWRITABLE_HISTORY -> unmountHistory();
                 case RELAY -> IntStream.range(0, 3).forEach(unused -> business.relay(group));
             }
             awaitRest();
@@ -160,6 +164,7 @@ final class ConsortiumLife implements AutoCloseable {
                 Lists.transform(oracle.reference().faultRecord().convictions(), Conviction::party);
         Breach.unless(
                 convicted.equals(List.of(hostile)), "I24", "the record convicts %s instead of %s", convicted, hostile);
+        tryUnfitReleases();
         tell("audit");
         new HistoryChecks(group, lostHistories).audit();
     }
@@ -245,6 +250,26 @@ final class ConsortiumLife implements AutoCloseable {
         release = next;
     }
 
+    private void tryUnfitReleases() throws MalformedStateException {
+        oracle.checkUnfit(group.config(), Factoring.release(release - 1), "an older release");
+        oracle.checkUnfit(group.config(), Factoring.release(release).subList(0, 2), "a release that lacks a service");
+        for (Hotfix hotfix : Hotfix.values()) {
+            if (hotfix.changesDeclarations() && random.below(3) == 0) {
+                oracle.checkUnfit(group.config(), Factoring.release(release, hotfix), "the hotfix " + hotfix);
+            }
+        }
+    }
+
+    /** A replica cannot create history files for a while. It must go on, and fill the hole later. */
+    private void unmountHistory() throws IOException {
+        Path folder = random.pick(group.machines).historyFolder;
+        Path away = Files.move(folder, group.newPath());
+        trade();
+        Files.move(away, folder);
+        group.pass(TimeUnit.SECONDS.toMicros(1));
+        group.advanceClocks(1);
+    }
+
     private void restart(PartyMachine machine, int installed) throws IOException {
         machine.crash();
         machine.disk.apply(DiskOutcome.KILLED);
@@ -277,10 +302,15 @@ final class ConsortiumLife implements AutoCloseable {
         group.await("a replica to rejoin", machine::isVoting, () -> group.advanceClocks(1));
     }
 
-    private void renewKey() {
+    private void renewKey() throws IOException, InterruptedException {
+        HistoryChecks histories = new HistoryChecks(group, lostHistories);
+        Optional<Path> earlier = random.below(4) == 0 ? Optional.of(histories.completeCopy()) : Optional.empty();
         SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
         next.put(random.pick(List.copyOf(next.keySet())), business.newKey(group));
         handOver(next);
+        if (earlier.isPresent()) {
+            histories.auditOutdated(earlier.get());
+        }
     }
 
     private void handOver(SortedMap<String, Identity> next) {
@@ -344,9 +374,14 @@ final class ConsortiumLife implements AutoCloseable {
     /** The group is lost some time after a copy was made. The honest parties found its successor on that copy. */
     private void recover() throws IOException, InterruptedException, MalformedStateException {
         BackupChecks backups = new BackupChecks(group);
-        Path source = random.below(2) == 0 ? backups.takeBackup() : backups.copyFolders(this::trade);
+        Path source = random.below(2) == 0 ? backups.takeBackup(honestKeys().get(0)) : backups.copyFolders(this::trade);
         trade();
-        new HistoryChecks(group, lostHistories).awaitComplete();
+        HistoryChecks histories = new HistoryChecks(group, lostHistories);
+        histories.awaitComplete();
+        if (random.below(3) == 0
+                && oracle.reference().sequence() > 2L * group.founding().rules().checkpointInterval()) {
+            histories.audit();
+        }
         lostHistories.add(random.pick(group.machines).historyFolder);
         group.close();
         Instant now = Instant.EPOCH.plus(oracle.reference().agreedTimeMicros(), ChronoUnit.MICROS);

@@ -3,7 +3,6 @@ package org.kingcobra.workload.consortium;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ascii;
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
@@ -19,10 +18,12 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -30,6 +31,7 @@ import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.ReadEvents;
@@ -40,12 +42,16 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.state.ArchiveStore;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.workload.consortium.FactoringApi.Book;
+import org.kingcobra.workload.consortium.FactoringApi.Reminder;
 
 /**
  * Judges each batch and each read.
@@ -171,6 +177,41 @@ final class ConsortiumOracle {
         checkWork(state.readSteps(), model.leastSteps() - stepsBefore);
     }
 
+    /** Compares the drafts and timers that a tool lists from a state with the newest batch. */
+    void checkListing(BatchExecutor state) {
+        Service service = requireNonNull(state.servicesInForce().get(Factoring.NAME));
+        ModelBook drafts = model.book(Book.DRAFTS);
+        List<StateEntry> expected = drafts.ids().stream()
+                .map(id -> new StateEntry(
+                        Book.DRAFTS.mapName(),
+                        Optional.of(id),
+                        drafts.get(id, version).orElseThrow()))
+                .toList();
+        Breach.unless(
+                Services.entries(service)
+                                .filter(entry -> entry.collection().equals(Book.DRAFTS.mapName()))
+                                .limit(expected.size())
+                                .toList()
+                                .equals(expected)
+                        && Services.timers(service).stream()
+                                        .filter(entry -> entry.value() instanceof Reminder)
+                                        .count()
+                                == model.timers.ids().size(),
+                "I30",
+                "a tool lists other drafts or timers than the service has");
+    }
+
+    /** I23: a replica must refuse the newest state if it has such a release. */
+    void checkUnfit(GroupConfig group, List<Mount> release, String what) throws MalformedStateException {
+        try {
+            HistoryReplay.executorOf(group, release)
+                    .restore(reference.snapshot().copy());
+        } catch (UnfitServicesException e) {
+            return;
+        }
+        throw new Breach("I23", "a replica would start with " + what);
+    }
+
     /** Compares whether a subscriber would get the events of a topic. */
     void checkSubscriber(BatchExecutor state, ClientId reader, String topic) {
         boolean may = ModelEvents.mayRead(parties.requester(reader), topic, version);
@@ -226,6 +267,11 @@ final class ConsortiumOracle {
         return "'" + Ascii.truncate(TextFormat.escapeBytes(bytes), SHOWN_CHARACTERS_MAX, "...") + "'";
     }
 
+    private void checkCharge(String part, long expected) {
+        long bytes = requireNonNull(reference.storage().usage().get(part)).bytes();
+        Breach.unless(bytes == expected, "I13", "%s is charged %s bytes instead of %s", part, bytes, expected);
+    }
+
     private static void checkWork(long counted, long least) {
         Breach.unless(counted >= least, "I13", "a client is charged %s steps for work of at least %s", counted, least);
     }
@@ -247,7 +293,13 @@ final class ConsortiumOracle {
 
         void judge(List<Envelope> envelopes) {
             for (ServiceFailure failure : execution.failures()) {
-                Breach.unless(failure.thrown() instanceof FactoringApi.PlannedFailure, "I17", "%s", failure);
+                Breach.unless(
+                        failure.thrown() instanceof FactoringApi.PlannedFailure
+                                || (failure.service().equals(CarelessService.NAME)
+                                        && failure.thrown() instanceof RuntimeException),
+                        "I17",
+                        "%s",
+                        failure);
             }
             int eventsBefore = model.events.all().size();
             for (int i = 0; i < envelopes.size(); i++) {
@@ -259,7 +311,7 @@ final class ConsortiumOracle {
                         .configurations()
                         .lastWith(envelopes.get(i).client())
                         .isPresent()) {
-                    followReplica(envelopes.get(i), Iterables.getFirst(given, Reply.refused(CoreStatus.AHEAD)));
+                    followReplica(envelopes.get(i), given.isEmpty() ? Reply.refused(CoreStatus.AHEAD) : given.get(0));
                 } else {
                     judgeClient(envelopes.get(i), given);
                 }
@@ -271,13 +323,8 @@ final class ConsortiumOracle {
                             .subList(envelopes.size(), execution.leaves().size()));
             version = reference.services().get(0).versionInForce();
             if (version > 0) {
-                long bytes = model.storage.totalBytes() + model.events.retainedBytes();
-                Breach.unless(
-                        reference.storage().usedBytes() == bytes,
-                        "I13",
-                        "the services are charged %s bytes instead of %s",
-                        reference.storage().usedBytes(),
-                        bytes);
+                checkCharge(Factoring.NAME, model.storage.totalBytes());
+                checkCharge(Factoring.NAME + "/events", model.events.retainedBytes());
                 long dueMicros = reference.nextDueMicros();
                 Breach.unless(
                         dueMicros == model.nextDueMicros(version),

@@ -1,6 +1,5 @@
 package org.kingcobra.workload.consortium;
 
-import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -42,8 +41,9 @@ final class DailyBusiness {
     }
 
     Identity newKey(PartyGroup group) {
-        everybody.add(group.keys.identity("client"));
-        return Iterables.getLast(everybody);
+        Identity key = group.keys.identity("client");
+        everybody.add(key);
+        return key;
     }
 
     RequestedOperation ofAuthority(AuthorityCommands.Command command) {
@@ -155,7 +155,12 @@ final class DailyBusiness {
                     i == 0
                             ? new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.proposalsAfter(0))
                             : draws.query(partyOf(reader)));
-            oracle.checkSubscriber(state, reader.id(), draws.topic(partyOf(reader)));
+            oracle.checkSubscriber(
+                    state,
+                    reader.id(),
+                    i == 0
+                            ? NamedRequest.topic(CarelessService.Secret.class, partyOf(reader))
+                            : draws.topic(partyOf(reader)));
         }
     }
 

@@ -31,7 +31,6 @@ import org.kingcobra.workload.consortium.FactoringApi.Book;
 import org.kingcobra.workload.consortium.FactoringApi.Bound;
 import org.kingcobra.workload.consortium.FactoringApi.Browse;
 import org.kingcobra.workload.consortium.FactoringApi.Bulletin;
-import org.kingcobra.workload.consortium.FactoringApi.Changed;
 import org.kingcobra.workload.consortium.FactoringApi.Compute;
 import org.kingcobra.workload.consortium.FactoringApi.Debt;
 import org.kingcobra.workload.consortium.FactoringApi.Decree;
@@ -39,6 +38,7 @@ import org.kingcobra.workload.consortium.FactoringApi.Desk;
 import org.kingcobra.workload.consortium.FactoringApi.Dismiss;
 import org.kingcobra.workload.consortium.FactoringApi.Excerpt;
 import org.kingcobra.workload.consortium.FactoringApi.Invoice;
+import org.kingcobra.workload.consortium.FactoringApi.InvoiceChanged;
 import org.kingcobra.workload.consortium.FactoringApi.InvoiceId;
 import org.kingcobra.workload.consortium.FactoringApi.Meddle;
 import org.kingcobra.workload.consortium.FactoringApi.Occupy;
@@ -86,14 +86,15 @@ final class Factoring {
     private final Optional<ServiceCell<Long>> settled;
 
     static List<Mount> release(int release) {
-        return release(release, StampOffice.Hotfix.NONE);
+        return release(release, Hotfix.NONE);
     }
 
-    static List<Mount> release(int release, StampOffice.Hotfix hotfix) {
+    static List<Mount> release(int release, Hotfix hotfix) {
         return List.of(
                 Services.mount(1, NAME, service -> new Factoring(service, release))
                         .withVersions(1, release),
-                Services.mount(2, "stamps", service -> new StampOffice(service, hotfix)));
+                Services.mount(2, "stamps", service -> new StampOffice(service, hotfix)),
+                Services.mount(3, CarelessService.NAME, service -> new CarelessService(service, hotfix)));
     }
 
     static long capacityBytes(int version) {
@@ -122,9 +123,10 @@ final class Factoring {
         (release % 2 == 0 ? Lists.reverse(all) : all).forEach(this::declareBook);
         book(Book.DRAFTS).put(FIRST_DRAFT, Invoice.blank(FIRST_DRAFT, "acme"));
         IntStream.rangeClosed(1, release).forEach(this::declareVersion);
-        service.event(Changed.class, (party, reader) -> reader.isOf(party));
+        service.event(InvoiceChanged.class, (party, reader) -> reader.isOf(party));
         service.event(Bulletin.class);
         since(2).ifPresent(later -> later.event(Settled.class));
+        since(2).ifPresent(later -> later.timer(Settled.class, (timer, call) -> {}));
         since(3).ifPresent(later ->
                 later.event(Bulletin.class, (subject, reader) -> reader.party().isPresent()));
         handleInvoices();
@@ -190,7 +192,7 @@ final class Factoring {
     private void handleInvoices() {
         service.command(Offer.class, (offer, call) -> {
             int written = offer.writeAll(party(call), book(offer.book())::put);
-            call.publish(party(call), new Changed(offer.first(), offer.remark()));
+            call.publish(party(call), new InvoiceChanged(offer.first(), offer.remark()));
             offer.ending().happen();
             return written;
         });
@@ -276,7 +278,7 @@ final class Factoring {
             service.spend(reminder.isCostly() ? COSTLY_TIMER_STEPS : 0);
             InvoiceId id = new InvoiceId(party(call), reminder.number());
             book(Book.DRAFTS).put(id, Invoice.blank(id, party(call)));
-            call.publish(party(call), new Changed(id.number(), "due"));
+            call.publish(party(call), new InvoiceChanged(id.number(), "due"));
             if (reminder.repeats()) {
                 call.after(Duration.ZERO, reminder.repetition());
             }
@@ -328,7 +330,7 @@ final class Factoring {
         }));
     }
 
-    /** The newer releases use their additions without asking for the version in force. */
+    /** The newer releases use their additions also before version 2, where that must have no effect. */
     private long settle(Settle settle, Invocation call) {
         long id = call.nextId();
         try {
@@ -339,6 +341,9 @@ final class Factoring {
         settled.ifPresent(count -> {
             count.update(old -> old + 1);
             call.publish(new Settled(id));
+            if (service.version() < 2) {
+                call.after(Duration.ZERO, new Settled(id));
+            }
             InvoiceId credit = new InvoiceId(party(call), 0);
             requireNonNull(books.get(Book.CREDITS)).put(credit, Invoice.blank(credit, party(call)));
         });

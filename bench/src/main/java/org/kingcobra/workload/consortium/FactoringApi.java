@@ -59,7 +59,7 @@ final class FactoringApi {
         }
     }
 
-    /** The only exception that the services may throw. */
+    /** The exception that a handler throws when it is asked to. */
     static final class PlannedFailure extends RuntimeException {
         PlannedFailure() {
             super(null, null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
@@ -244,7 +244,7 @@ final class FactoringApi {
     record Meddle() implements Query<Boolean> {}
 
     /** Its subject is a party, which alone may read it. The other service refuses it if its remark is {@link #VOID}. */
-    record Changed(int number, String remark) {
+    record InvoiceChanged(int number, String remark) {
         static final String VOID = "void";
     }
 

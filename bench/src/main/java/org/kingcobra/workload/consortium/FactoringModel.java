@@ -29,13 +29,13 @@ import org.kingcobra.workload.consortium.FactoringApi.Annotate;
 import org.kingcobra.workload.consortium.FactoringApi.Book;
 import org.kingcobra.workload.consortium.FactoringApi.Browse;
 import org.kingcobra.workload.consortium.FactoringApi.Bulletin;
-import org.kingcobra.workload.consortium.FactoringApi.Changed;
 import org.kingcobra.workload.consortium.FactoringApi.Compute;
 import org.kingcobra.workload.consortium.FactoringApi.Decree;
 import org.kingcobra.workload.consortium.FactoringApi.Dismiss;
 import org.kingcobra.workload.consortium.FactoringApi.Ending;
 import org.kingcobra.workload.consortium.FactoringApi.Excerpt;
 import org.kingcobra.workload.consortium.FactoringApi.Invoice;
+import org.kingcobra.workload.consortium.FactoringApi.InvoiceChanged;
 import org.kingcobra.workload.consortium.FactoringApi.InvoiceId;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 import org.kingcobra.workload.consortium.FactoringApi.Meddle;
@@ -172,7 +172,7 @@ final class FactoringModel {
             ModelBook book = book(offer.book(), call);
             int written = offer.writeAll(call.party(), (id, invoice) -> book.put(id, invoice, call));
             offer.ending().happen();
-            changed(new Changed(offer.first(), offer.remark()), call);
+            changed(new InvoiceChanged(offer.first(), offer.remark()), call);
             return written;
         });
         handle(Annotate.class, this::annotate);
@@ -217,10 +217,10 @@ final class FactoringModel {
         return next.amount();
     }
 
-    private void changed(Changed event, ModelCall call) {
+    private void changed(InvoiceChanged event, ModelCall call) {
         events.publish(call.party(), event, call);
         heard.set(heard.get() + 1);
-        RefusedException.unless(!event.remark().equals(Changed.VOID), Reason.AS_ASKED);
+        RefusedException.unless(!event.remark().equals(InvoiceChanged.VOID), Reason.AS_ASKED);
     }
 
     private void handleOthers() {
@@ -247,6 +247,10 @@ final class FactoringModel {
             RefusedException.unless(compute.steps() < EnvelopeWork.CLIENT_STEPS_MAX, CoreStatus.TOO_MUCH_WORK);
             leastSteps += compute.steps();
             return "x".repeat(compute.characters());
+        });
+        handle(CarelessService.Blunder.class, (blunder, call) -> {
+            CoreStatus status = blunder.mistake().status;
+            throw new RefusedException(status == CoreStatus.REFUSED ? Reason.AS_ASKED : status);
         });
         handle(Meddle.class, (meddle, call) -> false);
         handle(
@@ -288,7 +292,7 @@ final class FactoringModel {
         timers.fire(reading.nowMicros(), (client, reminder) -> {
             ModelCall call = reading.as(parties.requester(client));
             putBlank(Book.DRAFTS, reminder.number(), call);
-            changed(new Changed(reminder.number(), "due"), call);
+            changed(new InvoiceChanged(reminder.number(), "due"), call);
             if (reminder.repeats()) {
                 timers.set(0, reminder.repetition(), call);
             }

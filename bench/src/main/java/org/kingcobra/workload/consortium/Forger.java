@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.common.io.ByteArrayDataOutput;
@@ -49,14 +50,12 @@ import org.kingcobra.workload.consortium.FactoringApi.Summarize;
  * a quorum's signatures of another statement, which the party could have collected.
  */
 final class Forger {
-    /** The ways in which a certificate fails to prove a statement. */
+    /** The ways in which a certificate is invalid. */
     private enum Flaw {
         TOO_FEW_SIGNERS,
         COPIED_SIGNATURE,
         OTHER_KIND,
         OTHER_HISTORY,
-        OTHER_DIGEST,
-        OTHER_SEQUENCE,
         RETIRED_SIGNER
     }
 
@@ -91,7 +90,7 @@ final class Forger {
     }
 
     /** A valid certificate, which only more than f faulty replicas could make. */
-    Certificate byQuorum(SignedKind kind, long sequence, Digest digest) {
+    private Certificate byQuorum(SignedKind kind, long sequence, Digest digest) {
         return signed(membership(), kind, sequence, digest, group.machines);
     }
 
@@ -104,7 +103,15 @@ final class Forger {
     }
 
     /** A certificate that nearly proves the statement. */
-    Certificate flawed(SignedKind kind, long sequence, Digest digest) {
+    private Certificate flawed(SignedKind kind, long sequence, Digest digest) {
+        return switch (random.below(6)) {
+            case 0 -> byQuorum(kind, sequence, Digest.of(digest.bytes()));
+            case 1 -> byQuorum(kind, sequence + 1, digest);
+            default -> invalid(kind, sequence, digest);
+        };
+    }
+
+    private Certificate invalid(SignedKind kind, long sequence, Digest digest) {
         Certificate valid = byQuorum(kind, sequence, digest);
         return switch (random.pick(Flaw.class)) {
             case TOO_FEW_SIGNERS -> signed(membership(), kind, sequence, digest, group.machines.subList(0, 2));
@@ -124,8 +131,6 @@ final class Forger {
                         digest,
                         group.machines);
             case OTHER_HISTORY -> signed(membership().inHistory(digest), kind, sequence, digest, group.machines);
-            case OTHER_DIGEST -> byQuorum(kind, sequence, Digest.of(digest.bytes()));
-            case OTHER_SEQUENCE -> byQuorum(kind, sequence + 1, digest);
             case RETIRED_SIGNER ->
                 expelled.map(old -> signed(
                                 membership().numbered(0),
@@ -136,7 +141,7 @@ final class Forger {
                                                 Stream.of(old),
                                                 group.machines.stream().filter(each -> each.replicaId != old.replicaId))
                                         .toList()))
-                        .orElseGet(() -> flawed(kind, sequence, digest));
+                        .orElseGet(() -> invalid(kind, sequence, digest));
         };
     }
 
@@ -190,8 +195,10 @@ final class Forger {
                 case 4 -> response.getHeadBuilder().clearChainHead();
                 default ->
                     response.clearAnswers()
-                            .addAnswers(TransferCodec.encode(new TransferMessage.NewestCheckpoint(Optional.of(byQuorum(
-                                    SignedKind.WRITE, group.oracle.reference().sequence() + 1, group.id())))));
+                            .addAnswers(TransferCodec.encode(new TransferMessage.NewestCheckpoint(Optional.of(invalid(
+                                    SignedKind.CHECKPOINT,
+                                    group.oracle.reference().sequence() + 1,
+                                    group.id())))));
             }
         } else if (response.getAnswersCount() > 0) {
             int index = random.below(response.getAnswersCount());
@@ -340,7 +347,8 @@ final class Forger {
                         .set(
                                 0,
                                 real.toBuilder()
-                                        .setSignatures(0, flipped(real.getSignatures(0)))
+                                        .clearSignatures()
+                                        .addAllSignatures(Lists.reverse(real.getSignaturesList()))
                                         .build()
                                         .toByteString());
             }

@@ -98,6 +98,21 @@ final class HistoryChecks {
         return copy;
     }
 
+    Path completeCopy() throws IOException, InterruptedException {
+        awaitComplete();
+        return copyOf(random.pick(group.machines).historyFolder);
+    }
+
+    /** The newest {@code group.yaml} shows that a copy from before its configuration is not the whole history. */
+    void auditOutdated(Path copy) throws IOException {
+        Breach.unless(
+                replay(List.of(copy), group.config(), HistoryReplay.TO_THE_END, Hotfix.NONE)
+                        .shortfall()
+                        .isPresent(),
+                "I30",
+                "an audit takes an outdated history for the whole one");
+    }
+
     void audit() throws IOException, InterruptedException {
         awaitComplete();
         Path folder = random.pick(group.machines).historyFolder;
@@ -108,7 +123,7 @@ final class HistoryChecks {
                 random.below(3) == 0 ? List.of(damaged, folder) : List.of(folder),
                 random.pick(List.of(group.config(), group.founding())),
                 HistoryReplay.TO_THE_END,
-                StampOffice.Hotfix.NONE);
+                Hotfix.NONE);
         Breach.unless(
                 whole.executor().sequence() == end
                         && whole.shortfall().isEmpty()
@@ -119,20 +134,15 @@ final class HistoryChecks {
                 whole.executor().sequence(),
                 whole.shortfall(),
                 whole.notes());
-        requireRefused(folder, end + 1, StampOffice.Hotfix.NONE, "a batch after the last");
+        group.oracle.checkListing(whole.executor());
+        requireRefused(folder, end + 1, Hotfix.NONE, "a batch after the last");
         switch (random.below(4)) {
-            case 0 ->
-                requireRefused(
-                        folder, HistoryReplay.TO_THE_END, StampOffice.Hotfix.OF_STATE, "a release with another state");
+            case 0 -> requireRefused(folder, HistoryReplay.TO_THE_END, Hotfix.OF_STATE, "a release with another state");
             case 1 ->
-                requireRefused(
-                        folder,
-                        HistoryReplay.TO_THE_END,
-                        StampOffice.Hotfix.OF_ANSWERS,
-                        "a release with other answers");
+                requireRefused(folder, HistoryReplay.TO_THE_END, Hotfix.OF_ANSWERS, "a release with other answers");
             default -> {
                 long last = random.pick(List.copyOf(group.oracle.outcomes().keySet()));
-                long reached = replay(List.of(folder), group.config(), last, StampOffice.Hotfix.NONE)
+                long reached = replay(List.of(folder), group.config(), last, Hotfix.NONE)
                         .executor()
                         .sequence();
                 Breach.unless(reached == last, "I30", "a replay up to batch %s ends with batch %s", last, reached);
@@ -143,7 +153,7 @@ final class HistoryChecks {
         }
     }
 
-    private void requireRefused(Path folder, long last, StampOffice.Hotfix hotfix, String what) throws IOException {
+    private void requireRefused(Path folder, long last, Hotfix hotfix, String what) throws IOException {
         Breach.unless(tryReplay(folder, last, hotfix).isEmpty(), "I30", "an audit accepts %s", what);
     }
 
@@ -159,10 +169,10 @@ final class HistoryChecks {
         } else if (random.below(3) == 0) {
             damage(copy);
         } else {
-            Path file = random.below(2) == 0 ? Iterables.getLast(files) : random.pick(files);
+            Path file = random.below(2) == 0 ? files.get(files.size() - 1) : random.pick(files);
             Files.write(file, group.forger.alteredHistory(read(file)).toByteArray());
         }
-        Optional<HistoryReplay.Result> unqualified = tryReplay(copy, HistoryReplay.TO_THE_END, StampOffice.Hotfix.NONE)
+        Optional<HistoryReplay.Result> unqualified = tryReplay(copy, HistoryReplay.TO_THE_END, Hotfix.NONE)
                 .filter(result -> result.shortfall().isEmpty());
         for (Path file : unqualified.isEmpty() ? List.<Path>of() : filesIn(copy)) {
             List<HistoryEntryProto.Builder> entries = Forger.historyEntries(read(file));
@@ -180,8 +190,7 @@ final class HistoryChecks {
     }
 
     /** Empty if the history is refused. */
-    private Optional<HistoryReplay.Result> tryReplay(Path folder, long last, StampOffice.Hotfix hotfix)
-            throws IOException {
+    private Optional<HistoryReplay.Result> tryReplay(Path folder, long last, Hotfix hotfix) throws IOException {
         try {
             return Optional.of(replay(List.of(folder), group.config(), last, hotfix));
         } catch (HistoryException e) {
@@ -190,7 +199,7 @@ final class HistoryChecks {
     }
 
     /** Each reported batch must be the next true one, even if the replay fails later. */
-    private HistoryReplay.Result replay(List<Path> folders, GroupConfig trusted, long last, StampOffice.Hotfix hotfix)
+    private HistoryReplay.Result replay(List<Path> folders, GroupConfig trusted, long last, Hotfix hotfix)
             throws IOException {
         Iterator<ConsortiumOracle.Outcome> expected =
                 group.oracle.outcomes().values().iterator();

@@ -142,7 +142,7 @@ final class ModelBook {
         if (access != Access.BY_NUMBER) {
             RefusedException.unless(book.byDebtSince <= call.version(), Reason.NOT_YOURS);
             RefusedException.unless(isByDebtReady(call.version()), CoreStatus.INDEX_NOT_READY);
-            found.forEach(id -> get(id, call.version()).orElseThrow()); // An index tries each pending migration.
+            found.forEach(id -> get(id, call.version())); // An index tries each pending migration.
         }
         return selection.isReversed() ? Lists.reverse(found) : found;
     }

@@ -12,12 +12,12 @@ import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.workload.consortium.FactoringApi.Bulletin;
-import org.kingcobra.workload.consortium.FactoringApi.Changed;
+import org.kingcobra.workload.consortium.FactoringApi.InvoiceChanged;
 import org.kingcobra.workload.consortium.FactoringApi.Settled;
 
 /** The model of a service's events: who may read them, which are retained, and the pages that a follower gets. */
 final class ModelEvents {
-    private static final String CHANGED = NamedRequest.topic(Changed.class, "");
+    private static final String CHANGED = NamedRequest.topic(InvoiceChanged.class, "");
     private static final String BULLETIN = NamedRequest.topic(Bulletin.class, "");
     private static final String SETTLED = NamedRequest.topic(Settled.class, "");
     private static final int PAGE_BYTES = 16_000;
@@ -46,6 +46,9 @@ final class ModelEvents {
     }
 
     static boolean mayRead(Requester reader, String topic, int version) {
+        if (topic.startsWith(NamedRequest.topic(CarelessService.Secret.class, ""))) {
+            return false;
+        }
         return !isGuarded(topic, version)
                 || reader.party()
                         .filter(party -> topic.startsWith(BULLETIN) || topic.equals(CHANGED + "/" + party))
@@ -98,6 +101,10 @@ final class ModelEvents {
         RefusedException.unless(
                 call.version() >= 2 || !query.topics().stream().allMatch(SETTLED::equals),
                 CoreStatus.MALFORMED_COMMAND);
+        String first = query.topics().get(0); // The only hash that is drawn is that of InvoiceChanged.
+        RefusedException.unless(
+                query.hashes().isEmpty() || first.startsWith(CHANGED) || (first.equals(SETTLED) && call.version() < 2),
+                CoreStatus.TYPES_DIFFER);
         RefusedException.unless(
                 query.topics().stream().allMatch(topic -> mayRead(call.caller(), topic, call.version())),
                 CoreStatus.NOT_A_READER);

@@ -18,13 +18,13 @@ import org.kingcobra.workload.consortium.FactoringApi.Book;
 import org.kingcobra.workload.consortium.FactoringApi.Bound;
 import org.kingcobra.workload.consortium.FactoringApi.Browse;
 import org.kingcobra.workload.consortium.FactoringApi.Bulletin;
-import org.kingcobra.workload.consortium.FactoringApi.Changed;
 import org.kingcobra.workload.consortium.FactoringApi.Compute;
 import org.kingcobra.workload.consortium.FactoringApi.Decree;
 import org.kingcobra.workload.consortium.FactoringApi.Desk;
 import org.kingcobra.workload.consortium.FactoringApi.Dismiss;
 import org.kingcobra.workload.consortium.FactoringApi.Ending;
 import org.kingcobra.workload.consortium.FactoringApi.Invoice;
+import org.kingcobra.workload.consortium.FactoringApi.InvoiceChanged;
 import org.kingcobra.workload.consortium.FactoringApi.InvoiceId;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 import org.kingcobra.workload.consortium.FactoringApi.Meddle;
@@ -71,7 +71,7 @@ final class RequestDraws {
 
     RequestedOperation command(String party) {
         return sometimesBroken(
-                switch (random.below(20)) {
+                switch (random.below(21)) {
                     case 0, 1, 2, 3, 4, 5, 6 -> offer(party, 1 + random.below(oneIn(3) ? 12 : 3), remark());
                     case 7, 8, 9 -> {
                         Book book = book();
@@ -89,6 +89,7 @@ final class RequestDraws {
                                 : new Dismiss(random.pick(oracle.model.timers.ids()));
                     case 16, 17 -> new Occupy(random.below(5), new Desk(Collections.nCopies(random.below(12), party)));
                     case 18 -> new Settle(stamp(), oneIn(2), ending());
+                    case 19 -> new CarelessService.Blunder(random.pick(CarelessService.Mistake.class));
                     default -> oneIn(4) ? stamp() : new Compute(random.below(1_000_000), 1);
                 });
     }
@@ -124,9 +125,9 @@ final class RequestDraws {
         return switch (random.below(8)) {
             case 0, 1 -> NamedRequest.topic(Bulletin.class, "");
             case 2 -> NamedRequest.topic(Settled.class, "");
-            case 3 -> NamedRequest.topic(Changed.class, random.pick(BANKS));
-            case 4 -> NamedRequest.topic(Changed.class, oneIn(4) ? "x/" + party : party);
-            default -> NamedRequest.topic(Changed.class, party);
+            case 3 -> NamedRequest.topic(InvoiceChanged.class, random.pick(BANKS));
+            case 4 -> NamedRequest.topic(InvoiceChanged.class, oneIn(4) ? "x/" + party : party);
+            default -> NamedRequest.topic(InvoiceChanged.class, party);
         };
     }
 
@@ -197,7 +198,7 @@ final class RequestDraws {
 
     private String remark() {
         return switch (random.below(16)) {
-            case 0 -> Changed.VOID;
+            case 0 -> InvoiceChanged.VOID;
             case 1, 2, 3 -> "r".repeat(Remark.CHARACTERS_MAX - 1) + " is cut after the space";
             default -> "r".repeat(random.below(100));
         };
@@ -219,7 +220,8 @@ final class RequestDraws {
         ReadEvents query = new ReadEvents(
                 oneIn(2) ? ReadEvents.Start.POSITION : random.pick(ReadEvents.Start.class),
                 after,
-                Stream.generate(() -> topic(party)).limit(1L + random.below(2)).toList());
+                Stream.generate(() -> topic(party)).limit(1L + random.below(2)).toList(),
+                oneIn(8) ? List.of(RecordCodec.of(InvoiceChanged.class).hashes()) : List.of());
         return new RequestedOperation(
                 NamedRequest.TAG,
                 new NamedRequest(

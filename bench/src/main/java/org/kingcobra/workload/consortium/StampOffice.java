@@ -11,7 +11,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
-import org.kingcobra.workload.consortium.FactoringApi.Changed;
+import org.kingcobra.workload.consortium.FactoringApi.InvoiceChanged;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 import org.kingcobra.workload.consortium.FactoringApi.Reason;
 import org.kingcobra.workload.consortium.FactoringApi.Stamp;
@@ -19,12 +19,6 @@ import org.kingcobra.workload.consortium.FactoringApi.StampList;
 
 /** The second service. {@link Factoring} calls it, and it hears that service's events. Its log gives backups an archive. */
 final class StampOffice implements ReplicatedCollection, Journal.Undoable {
-    /** A change without a new version. An audit with such a release must fail. */
-    enum Hotfix {
-        NONE,
-        OF_ANSWERS,
-        OF_STATE
-    }
 
     private final MerkleLog stamps;
 
@@ -34,9 +28,9 @@ final class StampOffice implements ReplicatedCollection, Journal.Undoable {
         service.space().add("stamps", this);
         ServiceCell<Long> heard = service.cell("heard", Long.class, 0L);
         long sign = hotfix == Hotfix.OF_STATE ? -1 : 1;
-        service.on(Changed.class, (changed, call) -> {
+        service.on(InvoiceChanged.class, (changed, call) -> {
             heard.update(old -> old + sign);
-            call.require(!changed.remark().equals(Changed.VOID), Reason.AS_ASKED);
+            call.require(!changed.remark().equals(InvoiceChanged.VOID), Reason.AS_ASKED);
         });
         service.action(Stamp.class, (stamp, call) -> {
             call.require(call.caller().isPresent(), Reason.NOT_YOURS);
