@@ -67,11 +67,25 @@
                         <include>com/example/*.java</include>
                         <include>org/kingcobra/shop/Inventory.java</include>
                     </includes>
+                    <testIncludes>
+                        <testInclude>org/kingcobra/spring/**/*.java</testInclude>
+                        <testInclude>org/kingcobra/testing/ChildJvm.java</testInclude>
+                        <testInclude>org/kingcobra/testing/FreeAddresses.java</testInclude>
+                    </testIncludes>
                     <testExcludes>
                         <testExclude>**/*Test.java</testExclude>
                     </testExcludes>
                 </configuration>
                 <executions>
+                    <execution>
+                        <id>default-testCompile</id>
+                        <configuration>
+                            <compileSourceRoots>
+                                <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
+                                <compileSourceRoot>${kingcobra.sources}/.mvn/test-support/java</compileSourceRoot>
+                            </compileSourceRoots>
+                        </configuration>
+                    </execution>
                     <execution>
                         <id>default-compile</id>
                         <configuration>

@@ -34,9 +34,9 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.launcher.Launcher;
+import org.kingcobra.testing.FreeAddresses;
 
 /** The commands of the page on disputes print the documented output, on four replicas with TLS and files. */
 @Timeout(300)
@@ -99,7 +99,7 @@ class ArbitrationIT {
         assertTrue(judge.toFile().setExecutable(true));
         assertEquals(
                 0,
-                CommandRun.of("init", "--dir=" + folder, "--hosts=" + FreeHosts.four())
+                CommandRun.of("init", "--dir=" + folder, "--hosts=" + FreeAddresses.hosts(4))
                         .status());
         GroupConfig config = GroupConfig.load(folder.resolve(GroupConfig.FILE_NAME));
         Mount[] mounts = StandardServices.mounts(config.services()).toArray(Mount[]::new);
@@ -108,7 +108,7 @@ class ArbitrationIT {
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> run("status").out().contains("5 of 5 arbiters are silent"));
 
-        gateway = FreeHosts.of(1);
+        gateway = FreeAddresses.hosts(1);
         for (MatchResult step : STEP.matcher(page).results().toList()) {
             if (step.group().contains(GATEWAY)) {
                 startProcess(step.group(3));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.awaitility.Awaitility;
+import org.kingcobra.testing.FreeAddresses;
 
 /** A broker on a free port of loopback. Its sessions survive a restart. */
 final class Mosquitto implements AutoCloseable {
@@ -25,7 +26,7 @@ final class Mosquitto implements AutoCloseable {
     Mosquitto(Path folder, String... settings) throws IOException {
         assumeInstalled();
         this.folder = folder;
-        port = TutorialsIT.firstFreePort();
+        port = FreeAddresses.next().port();
         List<String> lines = new ArrayList<>(List.of(
                 "user " + System.getProperty("user.name"),
                 "persistence true",

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.FreeHosts;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Starts, calls and changes a group with the command line. {@link TutorialsIT} does that with processes. */
 class SeveralMachinesIT {
@@ -21,7 +21,7 @@ class SeveralMachinesIT {
     void theCommandsRunAndChangeAGroup(@TempDir Path folder) throws IOException, InterruptedException {
         ExecutorService background = Executors.newCachedThreadPool();
         try {
-            expect(0, folder, "init --replicas 4 --dir group --hosts " + FreeHosts.four());
+            expect(0, folder, "init --replicas 4 --dir group --hosts " + FreeAddresses.hosts(4));
             for (int id = 0; id < 4; id++) {
                 String replica = "replica --config group/group.yaml --id " + id;
                 background.execute(() -> {

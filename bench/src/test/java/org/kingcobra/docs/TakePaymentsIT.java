@@ -21,9 +21,9 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Follows the page on payments in a shell. Gateways, shop and customer are processes, and the four replicas run in this one. */
 class TakePaymentsIT {
@@ -51,7 +51,7 @@ class TakePaymentsIT {
         try (Terminal terminal = new Terminal(folder, environment, folder)) {
             assumeTrue(!terminal.type("curl --json {} --version").failed(), "the page needs curl 7.82 or later");
             startGroup(folder.resolve("group"));
-            int port = TutorialsIT.firstFreePort();
+            int port = FreeAddresses.firstOfPorts(2);
             TutorialPage.follow(
                     Files.readString(Path.of("../docs/how-to/take-payments.md"))
                             .replaceAll("\\b7680\\b", Integer.toString(port))
@@ -63,7 +63,7 @@ class TakePaymentsIT {
     private void startGroup(Path group) throws IOException, UsageException {
         assertEquals(
                 0,
-                CommandRun.of("init", "--dir=" + group, "--hosts=" + FreeHosts.four())
+                CommandRun.of("init", "--dir=" + group, "--hosts=" + FreeAddresses.hosts(4))
                         .status());
         Path file = group.resolve(GroupConfig.FILE_NAME);
         GroupConfig config = GroupConfig.load(file);

@@ -23,8 +23,8 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.shop.Inventory.Restock;
+import org.kingcobra.testing.FreeAddresses;
 
 /** A group of processes in which replica 3 runs the example {@code TamperedInventory}. {@link TutorialsIT} is the short form. */
 @Tag("nightly")
@@ -52,7 +52,7 @@ class TamperedReplicaIT {
                 folder.resolve("kingcobra"),
                 "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.launcher.Launcher \"$@\"\n");
         assertTrue(launcher.toFile().setExecutable(true));
-        String script = String.join("\n", lines).replace("--port 7410", "--hosts " + FreeHosts.of(5));
+        String script = String.join("\n", lines).replace("--port 7410", "--hosts " + FreeAddresses.hosts(5));
         ProcessBuilder builder = new ProcessBuilder(
                         "bash", "-ec", "trap 'kill $(jobs -p); wait' EXIT\n" + script + "\ntouch typed; read -r unused")
                 .directory(folder.toFile())

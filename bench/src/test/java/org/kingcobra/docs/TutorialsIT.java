@@ -4,23 +4,19 @@ import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
-import com.google.common.io.Closer;
 import java.io.File;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.testing.FreeAddresses;
 
 /**
  * Follows the tutorials in a shell: it writes their files, runs their commands, and compares the output that they
@@ -88,7 +84,7 @@ class TutorialsIT {
                                 + System.getenv("PATH"),
                 "JAVA_HOME", System.getProperty("java.home"),
                 "KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        int firstPort = firstFreePort();
+        int firstPort = FreeAddresses.firstOfPorts(PORTS.size());
         Pattern ports = Pattern.compile("\\b(" + String.join("|", PORTS) + ")\\b");
         try (Terminal terminal = new Terminal(Files.createDirectory(home.resolve("checkout")), environment, home)) {
             TutorialPage.follow("```sh\n" + SET_UP + "```", terminal);
@@ -112,22 +108,5 @@ class TutorialsIT {
                                 .map(entry -> Path.of(entry).toUri().toString())
                                 .collect(joining(" ")));
         new JarOutputStream(Files.newOutputStream(jar), manifest).close();
-    }
-
-    /** The first of enough consecutive free ports. They are below the ephemeral ones, so they stay free during a restart. */
-    static int firstFreePort() throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            int first = ThreadLocalRandom.current().nextInt(20_000, 30_000);
-            try (Closer held = Closer.create()) {
-                for (int port = first; port < first + PORTS.size(); port++) {
-                    held.register(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
-                }
-                return first;
-            } catch (BindException e) {
-                if (attempt == 100) {
-                    throw e;
-                }
-            }
-        }
     }
 }

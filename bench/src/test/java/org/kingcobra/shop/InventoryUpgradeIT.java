@@ -43,7 +43,6 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.formats.SourceCompiler;
 import org.kingcobra.server.KingCobra;
 import org.kingcobra.shop.Inventory.Confirm;
@@ -52,6 +51,7 @@ import org.kingcobra.shop.Inventory.Reserve;
 import org.kingcobra.shop.Inventory.Restock;
 import org.kingcobra.shop.Inventory.Stock;
 import org.kingcobra.shop.Inventory.StockOf;
+import org.kingcobra.testing.FreeAddresses;
 
 /** The inventory gains a command, a map and a field in a rolling upgrade, while a client of the first release buys tea. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
@@ -215,7 +215,7 @@ class InventoryUpgradeIT {
     @Test
     @Tag("nightly") // It starts eight JVMs.
     void fourProcessesAreUpgradedUnderLoadThroughTheCommandLine() throws Exception {
-        run(0, "init", "--dir", folder.toString(), "--heap-mb", "512", "--hosts", FreeHosts.four());
+        run(0, "init", "--dir", folder.toString(), "--heap-mb", "512", "--hosts", FreeAddresses.hosts(4));
         Path first = release(1);
         for (int id = 0; id < REPLICAS; id++) {
             start(id, first);

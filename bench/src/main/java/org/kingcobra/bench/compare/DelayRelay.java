@@ -14,6 +14,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.concurrent.TimeUnit;
+import org.kingcobra.bench.peer.LoopbackPorts;
 
 /** Relays TCP connections on loopback, and delays the bytes of both directions by a fixed time. It keeps their order. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes its channel, and then the other side

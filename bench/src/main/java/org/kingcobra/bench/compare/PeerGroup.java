@@ -10,6 +10,7 @@ import org.kingcobra.bench.measure.ClosedLoop;
 import org.kingcobra.bench.measure.Load;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.peer.BareGroup;
+import org.kingcobra.bench.peer.LoopbackPorts;
 
 /** A group of another library, which replicates a {@link ValueTable}. */
 final class PeerGroup implements MeasuredGroup {

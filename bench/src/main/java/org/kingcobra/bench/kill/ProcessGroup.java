@@ -6,8 +6,6 @@ import com.google.common.base.Splitter;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -16,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -24,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.peer.LoopbackPorts;
 import org.kingcobra.bench.peer.TemporaryFolder;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
@@ -46,8 +44,6 @@ public final class ProcessGroup implements AutoCloseable {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POLL_PERIOD = Duration.ofMillis(400);
     private static final int LOG_LINES_SHOWN = 12;
-    private static final int PORT_MIN = 10_000;
-    private static final int PORT_MAX = 32_000;
 
     private final TemporaryFolder folder = TemporaryFolder.create();
     private final Map<Integer, Process> processes = new ConcurrentHashMap<>();
@@ -66,23 +62,10 @@ public final class ProcessGroup implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
-    /** The ports lie below those that systems hand out, so that no connection takes one while its replica is down. */
     private static List<Address> freeAddresses() {
-        return new SplittableRandom()
-                .ints(PORT_MAX - PORT_MIN, PORT_MIN, PORT_MAX)
-                .distinct()
-                .filter(ProcessGroup::isFree)
-                .limit(REPLICAS)
-                .mapToObj(port -> new Address(InetAddress.getLoopbackAddress().getHostAddress(), port))
+        return LoopbackPorts.free(REPLICAS).stream()
+                .map(port -> new Address(LoopbackPorts.HOST, port))
                 .toList();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     public GroupConfig config() {

@@ -66,11 +66,13 @@ public final class BareGroup implements AutoCloseable {
     }
 
     private static HostsConfig freePorts() {
-        try {
-            return Ports.free(REPLICAS);
-        } catch (IOException e) {
-            throw new LoadFailedException("no ports for the bare artifact: " + e.getMessage(), e);
+        // The artifact listens for clients on the given port, and for replicas on the next.
+        List<Integer> ports = LoopbackPorts.free(2 * REPLICAS);
+        HostsConfig hosts = new HostsConfig();
+        for (int replica = 0; replica < REPLICAS; replica++) {
+            hosts.add(replica, LoopbackPorts.HOST, ports.get(2 * replica));
         }
+        return hosts;
     }
 
     /** The replicas start in turn, because each dials the earlier ones and waits long if they do not listen yet. */

@@ -8,13 +8,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.testing.FreeAddresses;
 
 class DelayRelayIT {
     @Test
     void bytesArriveInOrderInBothDirectionsAndBeforeTheClose() throws IOException {
         byte[] bytes = new byte[30_000];
         new Random(1).nextBytes(bytes);
-        int port = LoopbackPorts.free(1).get(0);
+        int port = FreeAddresses.next().port();
         try (DelayRelay relay = new DelayRelay(20);
                 ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             relay.forward(port, server.getLocalPort());

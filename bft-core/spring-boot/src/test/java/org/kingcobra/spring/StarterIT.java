@@ -5,13 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
-import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,7 +37,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Consortium;
@@ -59,6 +55,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.http.HttpGateway;
+import org.kingcobra.testing.FreeAddresses;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -226,17 +223,11 @@ class StarterIT {
 
     /** A group of one replica, with the settings that {@code kingcobra init} writes. */
     private void createGroup() throws IOException {
-        GroupConfig config = GroupConfig.create(folder, List.of(freeAddress()));
+        GroupConfig config = GroupConfig.create(folder, FreeAddresses.of(1));
         Identity shop = Identities.generate();
         config.saveIdentity("shop", shop);
         config.withServices(Map.of("authority", hex(config.identity("authority"))))
                 .save(folder.resolve(GroupConfig.FILE_NAME));
-    }
-
-    private static Address freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new Address("127.0.0.1", free.getLocalPort());
-        }
     }
 
     private static String hex(Identity identity) {
@@ -366,7 +357,7 @@ class StarterIT {
         Identity voter = Identities.generate();
         keys.saveIdentity("authority", party);
         keys.saveIdentity(KeyFolder.REPLICA, voter);
-        new Consortium(List.of(PartyCard.sign("acme", party, voter, freeAddress(), Instant.now())), 1)
+        new Consortium(List.of(PartyCard.sign("acme", party, voter, FreeAddresses.next(), Instant.now())), 1)
                 .found(GroupConfig.Rules.usual(), Map.of("tally.timesEach", "3"), folder)
                 .save(folder.resolve(GroupConfig.FILE_NAME));
 
@@ -423,16 +414,7 @@ class StarterIT {
 
     @Test
     void aReplicaStartsWithoutItsPeers() throws IOException {
-        List<Address> addresses = new ArrayList<>();
-        try (Closer held = Closer.create()) {
-            while (addresses.size() < 4) {
-                addresses.add(new Address(
-                        "127.0.0.1",
-                        held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
-                                .getLocalPort()));
-            }
-        }
-        GroupConfig.create(folder, addresses).saveIdentity("shop", Identities.generate());
+        GroupConfig.create(folder, FreeAddresses.of(4)).saveIdentity("shop", Identities.generate());
         ConfigurableApplicationContext replica = start(
                 "server.port=0 kingcobra.mode=replica kingcobra.config=FOLDER/group.yaml kingcobra.client.key=shop kingcobra.replica.id=2 kingcobra.engine.confirm-date=2027-01-31",
                 OneService.class);

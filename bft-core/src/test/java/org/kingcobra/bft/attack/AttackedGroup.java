@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -26,10 +25,10 @@ import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Four replicas over TLS and real files, and one honest client. All their connections pass a {@link LinkProxy}. */
 final class AttackedGroup implements AutoCloseable {
@@ -51,10 +50,7 @@ final class AttackedGroup implements AutoCloseable {
 
     /** Three replicas start and order before the fourth exists. */
     AttackedGroup(Path folder) throws IOException {
-        config = GroupConfig.create(
-                folder,
-                Stream.generate(FreeAddresses::next).limit(REPLICAS).toList(),
-                GroupConfig.Rules.forHeap(512 << 20));
+        config = GroupConfig.create(folder, FreeAddresses.of(REPLICAS), GroupConfig.Rules.forHeap(512 << 20));
         for (int node = 0; node <= CLIENT; node++) {
             Map<Integer, Address> routes = new TreeMap<>();
             for (int replicaId = 0; replicaId < REPLICAS; replicaId++) {

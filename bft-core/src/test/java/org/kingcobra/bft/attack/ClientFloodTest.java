@@ -21,7 +21,6 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.net.Connection;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.internal.net.NetworkThreads;
 import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
@@ -30,6 +29,7 @@ import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Each frame of a client may cost a signature check, and votes wait for the frames before them. */
 @Tag("full")

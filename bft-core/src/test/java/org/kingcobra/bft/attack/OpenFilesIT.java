@@ -31,10 +31,10 @@ import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.log.FileStorage;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Processes that may open few files. */
 @DisabledOnOs(OS.WINDOWS)

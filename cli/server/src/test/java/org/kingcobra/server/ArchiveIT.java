@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.FreeHosts;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Unpacks the server's archive and runs a group with nothing else. */
 @Timeout(300)
@@ -111,7 +111,7 @@ class ArchiveIT {
 
     @Test
     void aReplicaOfTheArchiveServesClientsMetricsAndTheConsole() throws IOException, InterruptedException {
-        List<String> hosts = Splitter.on(',').splitToList(FreeHosts.of(2));
+        List<String> hosts = Splitter.on(',').splitToList(FreeAddresses.hosts(2));
         output(kingcobra("init --dir . --replicas 1 --hosts " + hosts.get(0)));
         ProcessBuilder debugged = kingcobra("replica --config group.yaml --id 0 --monitor " + hosts.get(1));
         debugged.environment().put("KINGCOBRA_LOG", "debug");

@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +19,6 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -39,6 +36,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
+import org.kingcobra.testing.FreeAddresses;
 
 /** The replica has the mounts that the Spring starter gives it: the application's service, and request ids. */
 @Timeout(600)
@@ -54,7 +52,7 @@ class BootJarRecoveryIT {
         String jar = bootJar().toString();
         Path old = folder.resolve("old/group.yaml");
         Path backup = folder.resolve("backup");
-        GroupConfig config = GroupConfig.create(folder.resolve("old"), List.of(freeAddress()))
+        GroupConfig config = GroupConfig.create(folder.resolve("old"), FreeAddresses.of(1))
                 .withServices(StandardServices.settings(StandardServices.ARBITERS.stream()
                         .map(name -> Identities.wellKnown(name).id())
                         .toList()));
@@ -144,11 +142,5 @@ class BootJarRecoveryIT {
             }
         }
         return bytes.toByteArray();
-    }
-
-    private static Address freeAddress() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new Address("127.0.0.1", free.getLocalPort());
-        }
     }
 }

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +13,6 @@ import java.util.SortedMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
@@ -29,6 +25,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Four replicas in this JVM, with TLS over loopback and a folder each. A faulty replica uses its own links. */
 final class FaultyTlsGroup implements AutoCloseable {
@@ -42,13 +39,7 @@ final class FaultyTlsGroup implements AutoCloseable {
 
     FaultyTlsGroup(Path folder, Mount mount) {
         this.mount = mount;
-        // Below the ephemeral range, so that no connection takes a port while its replica is down.
-        List<Address> addresses = IntStream.range(30_000, 32_000)
-                .filter(FaultyTlsGroup::isFree)
-                .limit(4)
-                .mapToObj(port -> new Address("localhost", port))
-                .toList();
-        GroupConfig made = GroupConfig.create(folder, addresses);
+        GroupConfig made = GroupConfig.create(folder, FreeAddresses.of(4));
         config = made;
         keys = IntStream.range(0, 4)
                 .mapToObj(replicaId -> made.identity("replica-" + replicaId))
@@ -61,14 +52,6 @@ final class FaultyTlsGroup implements AutoCloseable {
                         Clients.status(made, Duration.ofMinutes(1)).history().orElseThrow()),
                 replicaId -> server(replicaId).snapshot());
         tapped = faults.around(new BySender());
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
     }
 
     void startAll() throws InterruptedException {

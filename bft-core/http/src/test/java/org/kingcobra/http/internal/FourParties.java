@@ -1,9 +1,6 @@
 package org.kingcobra.http.internal;
 
-import com.google.common.io.Closer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -12,7 +9,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
@@ -26,6 +22,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.http.HttpGateway;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Four parties whose replicas run {@link Notes} on loopback. Each party's key is the well-known one of its name. */
 final class FourParties implements AutoCloseable {
@@ -39,15 +36,10 @@ final class FourParties implements AutoCloseable {
     private final Map<String, Client> clients = new HashMap<>();
 
     FourParties(Path folder) throws IOException {
-        List<PartyCard> cards = new ArrayList<>();
-        try (Closer held = Closer.create()) {
-            for (String name : NAMES) {
-                int port = held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
-                        .getLocalPort();
-                cards.add(PartyCard.sign(
-                        name, Identities.wellKnown(name), voter(name), new Address("127.0.0.1", port), Instant.now()));
-            }
-        }
+        List<PartyCard> cards = NAMES.stream()
+                .map(name -> PartyCard.sign(
+                        name, Identities.wellKnown(name), voter(name), FreeAddresses.next(), Instant.now()))
+                .toList();
         config = new Consortium(cards, 3).found(GroupConfig.Rules.usual(), Map.of(), folder);
         for (String name : NAMES) {
             ReplicaOptions options = ReplicaOptions.DEFAULT.withIdentity(voter(name));

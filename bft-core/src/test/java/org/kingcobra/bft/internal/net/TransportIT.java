@@ -47,6 +47,7 @@ import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Two transports on loopback, with a clock and a name service that the test controls. */
 class TransportIT {

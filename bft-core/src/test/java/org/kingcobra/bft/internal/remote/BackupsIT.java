@@ -29,12 +29,12 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Backups of groups on the network, and the groups that are founded on them. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)

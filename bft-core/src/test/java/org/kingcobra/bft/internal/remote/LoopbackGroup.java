@@ -32,11 +32,11 @@ import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Replicas of a {@link Chronicle} in this JVM, with TLS over loopback and a folder each. */
 public final class LoopbackGroup implements AutoCloseable {

@@ -28,11 +28,11 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.model.Usage;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.testing.FreeAddresses;
 
 /** A map in the real files of four replicas. */
 class MapsOnDiskIT {

@@ -34,12 +34,12 @@ import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Replicas on the network start in any order, and come back by themselves. */
 class NetworkRecoveryIT {

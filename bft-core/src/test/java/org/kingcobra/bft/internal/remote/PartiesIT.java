@@ -36,7 +36,6 @@ import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.internal.remote.Registry.Denial;
 import org.kingcobra.bft.internal.remote.Registry.Note;
 import org.kingcobra.bft.internal.remote.Registry.Noted;
@@ -45,6 +44,7 @@ import org.kingcobra.bft.internal.remote.Registry.Show;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Four parties over TLS. Two of them cheat, and one of those with its replica too. */
 class PartiesIT {

@@ -40,10 +40,10 @@ import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractSupport;
-import org.kingcobra.bft.internal.net.FreeAddresses;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.testing.FreeAddresses;
 
 /** The contract of {@link Client} over sockets. The tests share one group, whose replica 3 speaks the oldest format. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -14,7 +14,7 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
-import org.kingcobra.bft.internal.net.FreeAddresses;
+import org.kingcobra.testing.FreeAddresses;
 
 class HeapCheckTest {
     private static HeapCheck withHeap(long mebibytes) {

@@ -8,14 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.base.Splitter;
-import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -43,7 +40,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
@@ -57,7 +53,6 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Enrol;
@@ -66,6 +61,7 @@ import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.server.KingCobra;
+import org.kingcobra.testing.FreeAddresses;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -96,15 +92,7 @@ class ConsoleIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
         folder = temporary;
-        List<Address> addresses = new ArrayList<>();
-        try (Closer held = Closer.create()) {
-            while (addresses.size() < 4) {
-                int port = held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
-                        .getLocalPort();
-                addresses.add(new Address("127.0.0.1", port));
-            }
-        }
-        config = GroupConfig.create(folder, addresses).withClients(Map.of("alice", ConsoleTown.key("alice")));
+        config = GroupConfig.create(folder, FreeAddresses.of(4)).withClients(Map.of("alice", ConsoleTown.key("alice")));
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         config.save(file);
         IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts(id))));
@@ -131,7 +119,7 @@ class ConsoleIT {
                     .isPresent();
         });
 
-        monitor = URI.create("http://" + FreeHosts.of(1));
+        monitor = URI.create("http://" + FreeAddresses.hosts(1));
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out);
         console = new Thread(() -> KingCobra.COMMANDS.run(

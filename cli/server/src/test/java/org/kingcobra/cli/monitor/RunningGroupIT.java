@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
-import com.google.common.io.Closer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -47,6 +45,7 @@ import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.testing.FreeAddresses;
 
 /** Client, gateway and monitor on four replicas with TLS and files. */
 @Timeout(300)
@@ -86,17 +85,9 @@ class RunningGroupIT {
     }
 
     private void start() throws Exception {
-        List<String> hosts = new ArrayList<>();
-        try (Closer held = Closer.create()) {
-            while (hosts.size() < 4) {
-                hosts.add("127.0.0.1:"
-                        + held.register(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()))
-                                .getLocalPort());
-            }
-            String warning = CommandRun.of("init", "--dir=" + folder, "--hosts=" + String.join(",", hosts))
-                    .err();
-            assertTrue(warning.matches("kingcobra: .*authority.p12 has no password of its own.*\\R"), warning);
-        }
+        String warning = CommandRun.of("init", "--dir=" + folder, "--hosts=" + FreeAddresses.hosts(4))
+                .err();
+        assertTrue(warning.matches("kingcobra: .*authority.p12 has no password of its own.*\\R"), warning);
         GroupConfig config = GroupConfig.load(folder.resolve(GroupConfig.FILE_NAME));
         Mount[] mounts = StandardServices.mounts(config.services()).toArray(Mount[]::new);
         IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts)));

@@ -29,12 +29,12 @@ import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.TrailProof;
 import org.kingcobra.server.KingCobra;
+import org.kingcobra.testing.FreeAddresses;
 
 /** An operator's worst day, with the command line and a process for each replica. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -90,7 +90,7 @@ class RecoveryIT {
 
     @Test
     void theLedgerOutlivesAllFourFoldersByABackupAndThreeByTheFourth() throws Exception {
-        run(0, "init", "--dir", file("old"), "--heap-mb", "512", "--hosts", FreeHosts.four());
+        run(0, "init", "--dir", file("old"), "--heap-mb", "512", "--hosts", FreeAddresses.hosts(4));
         GroupConfig old = start("old", 4);
         ClientId alice = old.identity("alice").id();
         AtomicLong acknowledged = new AtomicLong();

@@ -82,8 +82,8 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.FreeHosts;
 import org.kingcobra.cli.StandardServices;
+import org.kingcobra.testing.FreeAddresses;
 
 /** One past for all tests: four parties trade, upgrade, replace two replicas, lose their disks, recover, and trade again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -157,7 +157,7 @@ class HistoryCommandIT {
     }
 
     private static Consortium cards(String era) throws IOException {
-        List<String> hosts = Splitter.on(',').splitToList(FreeHosts.four());
+        List<String> hosts = Splitter.on(',').splitToList(FreeAddresses.hosts(4));
         return new Consortium(
                 IntStream.range(0, 4)
                         .mapToObj(id -> PartyCard.sign(
