@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.kingcobra.testing.ChildJvm;
 
 /**
  * Runs a script that needs tools or privileges. Its exit status 77 skips the test, with its output as the reason. Where
@@ -22,7 +23,7 @@ public final class PrivilegedScript {
     /** Returns the output of a script that has succeeded and printed PASS. The folder gets its log. */
     public static String pass(ProcessBuilder script, Path folder) throws IOException, InterruptedException {
         Path log = folder.resolve("script.log");
-        script.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        script.environment().put("JAVA_HOME", ChildJvm.HOME);
         Process process =
                 script.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {

@@ -36,6 +36,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.launcher.Launcher;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /** The commands of the page on disputes print the documented output, on four replicas with TLS and files. */
@@ -79,14 +80,9 @@ class ArbitrationIT {
 
     /** A gateway ends only with its process. */
     private void startProcess(String line) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Launcher.class.getName()));
-        command.addAll(words(line));
-        processes.add(new ProcessBuilder(command)
+
+        processes.add(ChildJvm.quick()
+                .command(Launcher.class, words(line).toArray())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("gateway.log").toFile())
                 .start());

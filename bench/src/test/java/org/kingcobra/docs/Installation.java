@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.spi.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.testing.ChildJvm;
 
 /** The scripts of the server's archive over this test's class path. The tests of a process share its class-data archive. */
 final class Installation {
@@ -38,7 +39,7 @@ final class Installation {
         }
         addJars(Files.createDirectory(home.resolve("lib")));
         ProcessBuilder firstUse = new ProcessBuilder(bin.resolve("kingcobra").toString(), "client", "--help");
-        firstUse.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        firstUse.environment().put("JAVA_HOME", ChildJvm.HOME);
         Process process = firstUse.redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.onExit().join().exitValue(), output);

@@ -23,6 +23,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /** Follows the page on payments in a shell. Gateways, shop and customer are processes, and the four replicas run in this one. */
@@ -40,7 +41,7 @@ class TakePaymentsIT {
     @Test
     void aShopCountsEachOfAThousandPaymentsOnceAcrossCrashes() throws IOException, UsageException {
         Map<String, String> environment = new TreeMap<>(System.getenv());
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.put("JAVA_HOME", ChildJvm.HOME);
         environment.put("CLASSPATH", System.getProperty("java.class.path"));
         environment.put("PATH", folder + File.pathSeparator + System.getenv("PATH"));
         Path launcher = Files.writeString(folder.resolve("kingcobra"), """

@@ -24,6 +24,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.shop.Inventory.Restock;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /** A group of processes in which replica 3 runs the example {@code TamperedInventory}. {@link TutorialsIT} is the short form. */
@@ -59,11 +60,7 @@ class TamperedReplicaIT {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("output").toFile());
         builder.environment()
-                .putAll(Map.of(
-                        "JAVA_HOME",
-                        System.getProperty("java.home"),
-                        "CLASSPATH",
-                        System.getProperty("java.class.path")));
+                .putAll(Map.of("JAVA_HOME", ChildJvm.HOME, "CLASSPATH", System.getProperty("java.class.path")));
         Process shell = builder.start();
         shells.add(shell);
         Awaitility.await().atMost(WAIT_MAX).until(() -> !shell.isAlive() || Files.exists(folder.resolve("typed")));

@@ -16,6 +16,7 @@ import java.util.jar.Manifest;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /**
@@ -73,17 +74,22 @@ class TutorialsIT {
     static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException {
         writeClassPathJar(home.resolve("class-path.jar"));
         Map<String, String> environment = Map.of(
-                "ROOT", ROOT.toString(),
-                "INSTALLED", Installation.script().toString(),
-                "HOME", home.toString(),
+                "ROOT",
+                ROOT.toString(),
+                "INSTALLED",
+                Installation.script().toString(),
+                "HOME",
+                home.toString(),
                 "PATH",
-                        home.resolve("bin")
-                                + File.pathSeparator
-                                + Path.of(System.getProperty("java.home"), "bin")
-                                + File.pathSeparator
-                                + System.getenv("PATH"),
-                "JAVA_HOME", System.getProperty("java.home"),
-                "KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+                home.resolve("bin")
+                        + File.pathSeparator
+                        + Path.of(ChildJvm.HOME, "bin")
+                        + File.pathSeparator
+                        + System.getenv("PATH"),
+                "JAVA_HOME",
+                ChildJvm.HOME,
+                "KINGCOBRA_JAVA_OPTIONS",
+                ChildJvm.QUICK_OPTIONS);
         int firstPort = FreeAddresses.firstOfPorts(PORTS.size());
         Pattern ports = Pattern.compile("\\b(" + String.join("|", PORTS) + ")\\b");
         try (Terminal terminal = new Terminal(Files.createDirectory(home.resolve("checkout")), environment, home)) {

@@ -7,9 +7,7 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -20,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.client.FuzzedGateway;
+import org.kingcobra.testing.ChildJvm;
 
 /** Every build replays the corpus. The profile {@code fuzz} also lets Jazzer search from it (CONTRIBUTING.md). */
 class FuzzTest {
@@ -61,16 +60,9 @@ class FuzzTest {
                 Files.write(inputs.resolve(Digest.of(selected).toString()), selected.toByteArray());
             }
         }
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC"));
-        only.ifPresent(target -> command.add("-D" + FuzzTarget.PROPERTY + "=" + target));
-        Collections.addAll(
-                command,
-                "-cp",
-                System.getProperty("java.class.path"),
+        ChildJvm jvm = ChildJvm.quick("-Xmx512m");
+        only.ifPresent(target -> jvm.with("-D" + FuzzTarget.PROPERTY + "=" + target));
+        ProcessBuilder command = jvm.command(
                 "com.code_intelligence.jazzer.Jazzer",
                 "--target_class=" + FuzzTarget.class.getName(),
                 "--instrumentation_includes=org.kingcobra.**",
@@ -80,8 +72,7 @@ class FuzzTest {
                 "inputs");
         Path log = folder.resolve("jazzer.log");
 
-        Process jazzer = new ProcessBuilder(command)
-                .directory(folder.toFile())
+        Process jazzer = command.directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

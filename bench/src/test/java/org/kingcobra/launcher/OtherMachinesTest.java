@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.testing.ChildJvm;
 
 /** A run depends only on its scenario, and on nothing that differs between JVMs, such as addresses, seeds or timing. */
 @Tag("nightly")
@@ -35,14 +35,9 @@ class OtherMachinesTest {
     private CommandRun runElsewhere(String option, List<String> arguments) throws IOException, InterruptedException {
         Path out = folder.resolve("out.txt");
         Path err = folder.resolve("err.txt");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                option,
-                "-cp",
-                System.getProperty("java.class.path"),
-                Launcher.class.getName()));
-        command.addAll(arguments);
-        Process machine = new ProcessBuilder(command)
+
+        Process machine = ChildJvm.plain(option)
+                .command(Launcher.class, arguments.toArray())
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .start();

@@ -51,6 +51,7 @@ import org.kingcobra.shop.Inventory.Reserve;
 import org.kingcobra.shop.Inventory.Restock;
 import org.kingcobra.shop.Inventory.Stock;
 import org.kingcobra.shop.Inventory.StockOf;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /** The inventory gains a command, a map and a field in a rolling upgrade, while a client of the first release buys tea. */
@@ -310,16 +311,9 @@ class InventoryUpgradeIT {
     private void start(int id, Path release) throws IOException {
         processes.put(
                 id,
-                new ProcessBuilder(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
-                                "-XX:TieredStopAtLevel=1",
-                                "-XX:+UseSerialGC",
-                                "-Xmx512m",
-                                "-Djava.io.tmpdir=" + folder,
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                KingCobra.class.getName(),
+                ChildJvm.quick("-Xmx512m", "-Djava.io.tmpdir=" + folder)
+                        .command(
+                                KingCobra.class,
                                 "replica",
                                 "--config",
                                 groupFile(),

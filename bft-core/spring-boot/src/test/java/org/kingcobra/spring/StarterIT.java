@@ -55,6 +55,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.http.HttpGateway;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
@@ -392,12 +393,7 @@ class StarterIT {
     void aFailureEndsAnApplicationThatRunsNothingElse(String properties) throws IOException, InterruptedException {
         createGroup();
         Path log = folder.resolve("application.log");
-        ProcessBuilder java = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                FailingApplication.class.getName());
+        ProcessBuilder java = ChildJvm.quick().command(FailingApplication.class);
         Splitter.on(' ').split(properties).forEach(property -> java.command().add("--kingcobra." + property));
         Process process = java.directory(folder.toFile())
                 .redirectErrorStream(true)
@@ -428,8 +424,8 @@ class StarterIT {
 
     @Test
     void theGatewayTakesAnSslBundleAndAToken() throws IOException, InterruptedException, GeneralSecurityException {
-        ProcessBuilder keytool = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+        ProcessBuilder keytool =
+                new ProcessBuilder(Path.of(ChildJvm.HOME, "bin", "keytool").toString());
         keytool.command()
                 .addAll(
                         Splitter.on(' ')

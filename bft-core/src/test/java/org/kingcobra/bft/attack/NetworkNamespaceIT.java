@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.testing.ChildJvm;
 
 /** A group in a network namespace of its own, where the kernel drops packets and nothing closes a connection. */
 class NetworkNamespaceIT {
@@ -27,20 +28,9 @@ class NetworkNamespaceIT {
                 shell("unshare -Urn sh -c '" + SETUP + "'") == 0,
                 "network namespaces are not permitted here, or unshare, ip or tc is missing");
 
-        Process inside = new ProcessBuilder(
-                        "unshare",
-                        "-Urn",
-                        "sh",
-                        "-c",
-                        SETUP + " && exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Inside.class.getName(),
-                        folder.toString())
+        Process inside = ChildJvm.quick()
+                .under("unshare", "-Urn", "sh", "-c", SETUP + " && exec \"$@\"", "sh")
+                .command(Inside.class, folder)
                 .redirectErrorStream(true)
                 .start();
 

@@ -34,6 +34,7 @@ import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.wire.FrameKind;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /** Processes that may open few files. */
@@ -103,20 +104,9 @@ class OpenFilesIT {
     }
 
     private static Process start(Class<?> program, Path folder) throws IOException {
-        return new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        "ulimit -n " + OPEN_FILES_MAX + " && exec \"$@\"",
-                        "sh",
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Djava.io.tmpdir=" + folder,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName(),
-                        folder.toString())
+        return ChildJvm.quick("-Xmx256m", "-Djava.io.tmpdir=" + folder)
+                .under("sh", "-c", "ulimit -n " + OPEN_FILES_MAX + " && exec \"$@\"", "sh")
+                .command(program, folder)
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("output").toFile())
                 .start();

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /** Unpacks the server's archive and runs a group with nothing else. */
@@ -64,7 +65,7 @@ class ArchiveIT {
         ProcessBuilder command =
                 new ProcessBuilder(folder.resolve("kingcobra/bin/kingcobra").toString()).directory(folder.toFile());
         command.command().addAll(Splitter.on(' ').splitToList(arguments));
-        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        command.environment().put("JAVA_HOME", ChildJvm.HOME);
         command.environment().put("KINGCOBRA_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 --limit-modules " + JRE_MODULES);
         return command;
     }

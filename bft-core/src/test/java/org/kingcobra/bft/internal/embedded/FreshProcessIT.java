@@ -27,6 +27,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.contract.Counter;
+import org.kingcobra.testing.ChildJvm;
 
 /** An application in a JVM of its own, with the required dependencies of bft-core and no others. */
 class FreshProcessIT {
@@ -52,14 +53,9 @@ class FreshProcessIT {
                 .collect(Collectors.joining(File.pathSeparator));
         Path temporary = Files.createDirectory(folder.resolve("tmp"));
         Path log = folder.resolve("log");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djava.io.tmpdir=" + temporary,
-                        "-cp",
-                        classPath,
-                        Application.class.getName(),
-                        folder.resolve("group").toString(),
-                        inFolder)
+        Process process = ChildJvm.quick("-Djava.io.tmpdir=" + temporary)
+                .classPath(classPath)
+                .command(Application.class, folder.resolve("group"), inFolder)
                 .directory(temporary.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

@@ -14,6 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.testing.ChildJvm;
 
 /** All replicas at once end with {@code kill -9}, under load, and start again from their folder. */
 class KilledGroupIT {
@@ -43,15 +44,8 @@ class KilledGroupIT {
     }
 
     private void loadUntilKilled(int run) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmx512m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        GroupProcess.class.getName(),
-                        folder.toString(),
-                        Integer.toString(run))
+        Process process = ChildJvm.quick("-Xmx512m")
+                .command(GroupProcess.class, folder, run)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader said = process.inputReader()) {

@@ -4,14 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.testing.ChildJvm;
 
 /** A group with a small heap can run for ever, because its memory does not grow with the executed commands. */
 class SoakIT {
@@ -32,15 +30,11 @@ class SoakIT {
     }
 
     private static void soak(long... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                HEAP,
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Soak.class.getName()));
-        LongStream.of(arguments).mapToObj(Long::toString).forEach(command::add);
-        Process machine = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+        Process machine = ChildJvm.plain(HEAP, "-XX:TieredStopAtLevel=1")
+                .command(Soak.class, LongStream.of(arguments).boxed().toArray())
+                .redirectErrorStream(true)
+                .start();
         String said = new String(machine.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         System.out.print(said);
         assertEquals(0, machine.waitFor(), said);

@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.ClientFolder;
+import org.kingcobra.testing.ChildJvm;
 
 /** On POSIX, closing any descriptor of a file releases the locks that the process holds on it. */
 class FolderLockTest {
@@ -22,14 +23,8 @@ class FolderLockTest {
             assertThrows(IOException.class, () -> FileStorage.open(folder));
             assertThrows(IOException.class, () -> ClientFolder.in(folder.resolve("client")));
 
-            Process other = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            OtherProcess.class.getName(),
-                            folder.resolve("lock").toString(),
-                            folder.resolve("client/signed.lock").toString())
+            Process other = ChildJvm.quick()
+                    .command(OtherProcess.class, folder.resolve("lock"), folder.resolve("client/signed.lock"))
                     .start();
             assertEquals(
                     List.of("locked", "locked"), other.inputReader().lines().toList());

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.testing.ChildJvm;
 
 /** Records that were confirmed as synced survive {@code kill -9} at any moment. */
 class KilledProcessIT {
@@ -42,14 +43,8 @@ class KilledProcessIT {
     }
 
     private long logUntilKilled(long confirmedBefore) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xmx128m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LoggingProcess.class.getName(),
-                        folder.toString())
+        Process process = ChildJvm.quick("-Xmx128m")
+                .command(LoggingProcess.class, folder)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         try (BufferedReader said = process.inputReader()) {

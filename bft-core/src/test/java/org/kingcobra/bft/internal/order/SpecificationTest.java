@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.testing.ChildJvm;
 
 /** Checks docs/spec with TLC. The long searches run nightly, since no change of the code affects them. */
 @Tag("full")
@@ -58,15 +59,9 @@ class SpecificationTest {
             Files.writeString(folder.resolve(file), text.replace(HOLDS, flaw));
         }
         Path output = folder.resolve("output.txt");
-        Process checker = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        checkerPath(),
-                        "tlc2.TLC",
-                        "-config",
-                        "Model.cfg",
-                        "Model.tla")
+        Process checker = ChildJvm.plain("-XX:+UseSerialGC")
+                .classPath(checkerPath())
+                .command("tlc2.TLC", "-config", "Model.cfg", "Model.tla")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

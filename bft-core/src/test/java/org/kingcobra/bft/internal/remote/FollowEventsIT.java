@@ -48,6 +48,7 @@ import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.events.EventPosition;
 import org.kingcobra.bft.events.PositionLostException;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.ChildJvm;
 
 /** Followers of real groups, while the follower is killed, the group is down, or the group is recovered. */
 @Timeout(1_200)
@@ -148,16 +149,8 @@ class FollowEventsIT {
     }
 
     private Process start(Path file) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Xmx256m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Subscriber.class.getName(),
-                        folder.resolve(GroupConfig.FILE_NAME).toString(),
-                        file.toString())
+        Process process = ChildJvm.quick("-Xmx256m")
+                .command(Subscriber.class, folder.resolve(GroupConfig.FILE_NAME), file)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         started.add(process);

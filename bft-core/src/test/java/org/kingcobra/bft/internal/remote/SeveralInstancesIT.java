@@ -33,6 +33,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.ChildJvm;
 
 /**
  * Three processes with one key send 10,000 commands over TLS. One is killed with commands in flight, and restarts.
@@ -118,17 +119,8 @@ class SeveralInstancesIT {
     }
 
     private Process start(int number, int firstUnsent) throws IOException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-Xmx256m",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Application.class.getName(),
-                        folder.resolve(GroupConfig.FILE_NAME).toString(),
-                        Integer.toString(number),
-                        Integer.toString(firstUnsent))
+        Process process = ChildJvm.quick("-Xmx256m")
+                .command(Application.class, folder.resolve(GroupConfig.FILE_NAME), number, firstUnsent)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         started.add(process);

@@ -34,6 +34,7 @@ import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.TrailProof;
 import org.kingcobra.server.KingCobra;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /** An operator's worst day, with the command line and a process for each replica. */
@@ -66,16 +67,9 @@ class RecoveryIT {
 
     private GroupConfig start(String name, int replicas) throws IOException {
         for (int id = 0; id < replicas; id++) {
-            processes.add(new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+UseSerialGC",
-                            "-Xmx512m",
-                            "-Djava.io.tmpdir=" + folder,
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            KingCobra.class.getName(),
+            processes.add(ChildJvm.quick("-Xmx512m", "-Djava.io.tmpdir=" + folder)
+                    .command(
+                            KingCobra.class,
                             "replica",
                             "--config",
                             file(name + "/group.yaml"),

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +45,7 @@ import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
+import org.kingcobra.testing.ChildJvm;
 
 /**
  * Transfers go through a group of four. The test keeps its own books in plain arrays, and compares them with the running
@@ -287,29 +287,23 @@ class RecountIT {
     private void checkSpark(Path export) throws Exception {
         Path result = folder.resolve("spark");
         Path log = Path.of(SPARK, "spark.log");
-        List<String> command = Lists.newArrayList(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx2g",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:ReservedCodeCacheSize=200m");
+        ChildJvm jvm = ChildJvm.quick("-Xmx2g", "-XX:ReservedCodeCacheSize=200m");
         Stream.of("java.lang", "java.lang.invoke", "java.nio", "java.util", "sun.nio.ch", "sun.security.action")
-                .forEach(name -> command.add("--add-opens=java.base/" + name + "=ALL-UNNAMED"));
+                .forEach(name -> jvm.with("--add-opens=java.base/" + name + "=ALL-UNNAMED"));
         Stream.of("master=local[1]", "ui.enabled=false", "driver.host=127.0.0.1", "sql.shuffle.partitions=2")
-                .forEach(setting -> command.add("-Dspark." + setting));
-        Collections.addAll(
-                command,
-                "-cp",
-                Path.of(SPARK, "classes") + File.pathSeparator + Files.readString(Path.of(SPARK, "spark.classpath")),
-                "org.kingcobra.spark.FlowJob",
-                export.resolve("hops.parquet").toString(),
-                result.toString(),
-                Integer.toString(coinCount + 1),
-                names.get(hubParty),
-                "0.1",
-                names.get(0));
-        Process job = new ProcessBuilder(command)
-                .directory(folder.toFile())
+                .forEach(setting -> jvm.with("-Dspark." + setting));
+        ProcessBuilder command = jvm.classPath(Path.of(SPARK, "classes")
+                        + File.pathSeparator
+                        + Files.readString(Path.of(SPARK, "spark.classpath")))
+                .command(
+                        "org.kingcobra.spark.FlowJob",
+                        export.resolve("hops.parquet").toString(),
+                        result.toString(),
+                        Integer.toString(coinCount + 1),
+                        names.get(hubParty),
+                        "0.1",
+                        names.get(0));
+        Process job = command.directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

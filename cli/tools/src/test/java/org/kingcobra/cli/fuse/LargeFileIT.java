@@ -10,12 +10,12 @@ import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.tools.Tools;
 
 /** Files larger than the memory, in a Java machine of its own with 12 MB of heap. */
@@ -75,23 +75,8 @@ class LargeFileIT {
     private CommandRun fuse(Path file) throws IOException, InterruptedException {
         Path out = folder.resolve("out.txt");
         Path err = folder.resolve("err.txt");
-        Process machine = new ProcessBuilder(Stream.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
-                                "-Xmx12m",
-                                "-XX:+UseSerialGC",
-                                "-cp",
-                                System.getProperty("java.class.path"),
-                                Tools.class.getName(),
-                                "fuse",
-                                "--local",
-                                "--tau",
-                                "1",
-                                "--half-width",
-                                "0.5",
-                                "--input",
-                                file.toString())
-                        .toList())
+        Process machine = ChildJvm.plain("-Xmx12m", "-XX:+UseSerialGC")
+                .command(Tools.class, "fuse", "--local", "--tau", "1", "--half-width", "0.5", "--input", file)
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .start();
