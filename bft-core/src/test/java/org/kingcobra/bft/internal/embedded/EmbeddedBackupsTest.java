@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 
 import com.google.common.io.Resources;
 import com.google.common.primitives.Bytes;

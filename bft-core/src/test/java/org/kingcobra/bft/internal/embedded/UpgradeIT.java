@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.Shop.BILLING;
 import static org.kingcobra.bft.internal.execution.Shop.NEW;
 import static org.kingcobra.bft.internal.execution.Shop.OLD;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.remote;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
 
 import com.google.common.io.MoreFiles;
 import java.io.IOException;
@@ -43,11 +43,11 @@ class BackupsIT {
     private static final Identity BOB = Identities.wellKnown("bob");
 
     private final Path folder;
-    private final LoopbackGroup group;
+    private final ChronicleGroup group;
 
     BackupsIT(@TempDir Path folder) {
         this.folder = folder;
-        this.group = new LoopbackGroup(folder.resolve("group"), 4);
+        this.group = new ChronicleGroup(folder.resolve("group"), 4);
     }
 
     @AfterEach
@@ -65,8 +65,8 @@ class BackupsIT {
                 Chronicle.MOUNT);
     }
 
-    private LoopbackGroup recovered(String name) {
-        return new LoopbackGroup(GroupConfig.load(folder.resolve(name).resolve(GroupConfig.FILE_NAME)));
+    private ChronicleGroup recovered(String name) {
+        return new ChronicleGroup(GroupConfig.load(folder.resolve(name).resolve(GroupConfig.FILE_NAME)));
     }
 
     private static void assertRefused(String reason, Executable call) {
@@ -77,12 +77,12 @@ class BackupsIT {
     @Test
     void aRecoveredGroupKeepsTheStateThePolicyAndAnAuthorityOfSeveralKeys() throws Exception {
         group.start(0, 1, 2, 3);
-        GroupAuthority authority = new GroupAuthority(group.client(LoopbackGroup.AUTHORITY));
+        GroupAuthority authority = new GroupAuthority(group.client(ChronicleGroup.AUTHORITY));
         authority.permit(ALICE.id());
         authority.serve(ClientPolicy.LISTED);
         Authority twoOfThree = new Authority(
                 List.of(
-                        LoopbackGroup.AUTHORITY.id(),
+                        ChronicleGroup.AUTHORITY.id(),
                         BOB.id(),
                         Identities.generate().id()),
                 2);
@@ -97,12 +97,12 @@ class BackupsIT {
         append(alice, "after the backup");
         group.close();
 
-        assertRefused("needs the old group's authority", () -> recover(file, "new", LoopbackGroup.AUTHORITY));
+        assertRefused("needs the old group's authority", () -> recover(file, "new", ChronicleGroup.AUTHORITY));
         assertEquals(
                 backup.sequence(),
-                recover(file, "new", LoopbackGroup.AUTHORITY, BOB).sequence());
-        assertRefused("is not empty", () -> recover(file, "new", LoopbackGroup.AUTHORITY, BOB));
-        try (LoopbackGroup next = recovered("new")) {
+                recover(file, "new", ChronicleGroup.AUTHORITY, BOB).sequence());
+        assertRefused("is not empty", () -> recover(file, "new", ChronicleGroup.AUTHORITY, BOB));
+        try (ChronicleGroup next = recovered("new")) {
             Folders.delete(next.folder(3)); // This host did not get its copy.
             next.start(0, 1, 2, 3);
 
@@ -123,7 +123,7 @@ class BackupsIT {
     @Test
     void aStateWithAnotherChainThanTheGroupFileIsRefused() throws Exception {
         group.start(0, 1, 2, 3);
-        new GroupAuthority(group.client(LoopbackGroup.AUTHORITY))
+        new GroupAuthority(group.client(ChronicleGroup.AUTHORITY))
                 .transferTo(new Authority(List.of(ALICE.id(), BOB.id()), 1));
         Path file = folder.resolve("backup");
         Backups.take(group.config, BOB, file);
@@ -154,7 +154,7 @@ class BackupsIT {
                 "kingcobra recover",
                 () -> Backups.take(
                         group.config,
-                        LoopbackGroup.AUTHORITY,
+                        ChronicleGroup.AUTHORITY,
                         folder.resolve("backup"),
                         new Backups.Pace(1 << 20, Duration.ZERO)));
         group.close();
@@ -165,14 +165,14 @@ class BackupsIT {
                 "another group",
                 () -> Backups.recover(
                         folder.resolve("survivor"),
-                        Backups.OldGroup.of(new LoopbackGroup(folder, 4).config, LoopbackGroup.AUTHORITY),
+                        Backups.OldGroup.of(new ChronicleGroup(folder, 4).config, ChronicleGroup.AUTHORITY),
                         new Backups.NewGroup(folder.resolve("new"), List.of(FreeAddresses.next())),
                         Chronicle.MOUNT));
         assertEquals(
                 folder.resolve("survivor"),
-                recover(folder.resolve("survivor"), "new", LoopbackGroup.AUTHORITY)
+                recover(folder.resolve("survivor"), "new", ChronicleGroup.AUTHORITY)
                         .source());
-        try (LoopbackGroup next = recovered("new")) {
+        try (ChronicleGroup next = recovered("new")) {
             next.start(0, 1, 2);
 
             assertEquals(40, append(next.client(ALICE), "in the new group"));

@@ -3,8 +3,8 @@ package org.kingcobra.bft.internal.remote;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -150,7 +150,7 @@ class FolderAccidentsIT {
                 }
             });
             Awaitility.await()
-                    .atMost(LoopbackGroup.WAIT)
+                    .atMost(ChronicleGroup.WAIT)
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> acknowledged.get() >= copyAt);
             for (int id = 0; id < N; id++) {
@@ -250,7 +250,7 @@ class FolderAccidentsIT {
 
         Outcome onTheNetwork() throws IOException, InterruptedException {
             GroupConfig config;
-            try (LoopbackGroup running = new LoopbackGroup(group, N)) {
+            try (ChronicleGroup running = new ChronicleGroup(group, N)) {
                 running.start(0, 1, 2, 3);
                 load(running.client(ALICE));
                 // With no folder left, only the history in group.yaml tells a lost group from a new one.
@@ -264,7 +264,7 @@ class FolderAccidentsIT {
             apply();
             List<Integer> before = recoverable();
             Outcome outcome;
-            try (LoopbackGroup running = new LoopbackGroup(config)) {
+            try (ChronicleGroup running = new ChronicleGroup(config)) {
                 outcome = restart(running, before);
             }
             assertNothingIsLost(before);
@@ -272,7 +272,7 @@ class FolderAccidentsIT {
         }
 
         /** All four start at the same time, so any three may be first. */
-        private Outcome restart(LoopbackGroup running, List<Integer> before) throws InterruptedException {
+        private Outcome restart(ChronicleGroup running, List<Integer> before) throws InterruptedException {
             List<CompletableFuture<Optional<ReplicaServer>>> starts = IntStream.range(0, N)
                     .mapToObj(id ->
                             CompletableFuture.supplyAsync(() -> join(running, id), task -> new Thread(task).start()))
@@ -305,9 +305,9 @@ class FolderAccidentsIT {
             return requireNonNull(end.get());
         }
 
-        private static Optional<ReplicaServer> join(LoopbackGroup running, int id) {
+        private static Optional<ReplicaServer> join(ChronicleGroup running, int id) {
             try {
-                return Optional.of(running.join(id, LoopbackGroup.options(id)));
+                return Optional.of(running.join(id, ChronicleGroup.options(id)));
             } catch (GroupStartException e) {
                 assertTrue(String.valueOf(e.getMessage()).contains("name this replica's own folder"), e::toString);
                 return Optional.empty();

@@ -79,8 +79,8 @@ class FollowEventsIT {
         killUnderLoad(20);
     }
 
-    private LoopbackGroup startGroup() throws InterruptedException {
-        LoopbackGroup group = new LoopbackGroup(folder, 4);
+    private ChronicleGroup startGroup() throws InterruptedException {
+        ChronicleGroup group = new ChronicleGroup(folder, 4);
         group.mounts.add(DIARY);
         group.start(0, 1, 2, 3);
         return group;
@@ -91,7 +91,7 @@ class FollowEventsIT {
         SortedMap<Long, String> answered = new ConcurrentSkipListMap<>();
         AtomicBoolean isLoaded = new AtomicBoolean(true);
         int torn = 0;
-        try (LoopbackGroup group = startGroup()) {
+        try (ChronicleGroup group = startGroup()) {
             group.config.save(folder.resolve(GroupConfig.FILE_NAME));
             Client writer = group.client(WRITER);
             CompletableFuture<Integer> load = CompletableFuture.supplyAsync(() -> write(writer, isLoaded, answered));
@@ -102,7 +102,7 @@ class FollowEventsIT {
                 Process subscriber = start(file);
                 awaitEffects(subscriber, file, target);
                 if (kill % 2 == 0) {
-                    LoopbackGroup.await(() -> isWithinPage(file));
+                    ChronicleGroup.await(() -> isWithinPage(file));
                 }
                 assertEquals(128 + 9, subscriber.destroyForcibly().waitFor());
                 torn += isWithinPage(file) ? 1 : 0;
@@ -142,7 +142,7 @@ class FollowEventsIT {
     }
 
     private static void awaitEffects(Process subscriber, Path file, int count) {
-        LoopbackGroup.await(() -> {
+        ChronicleGroup.await(() -> {
             assertTrue(subscriber.isAlive(), "the subscriber has ended by itself");
             return Subscriber.effects(file).size() >= count;
         });
@@ -165,7 +165,7 @@ class FollowEventsIT {
             String committed = committed(Path.of(arguments[1]));
             try (RandomAccessFile file = new RandomAccessFile(arguments[1], "rw");
                     Client client =
-                            Clients.connect(GroupConfig.load(Path.of(arguments[0])), READER, LoopbackGroup.CLIENT);
+                            Clients.connect(GroupConfig.load(Path.of(arguments[0])), READER, ChronicleGroup.CLIENT);
                     EventFollower<Written> follower = EventFollower.of(client, Diary.NAME, Written.class)) {
                 file.setLength(committed.length());
                 file.seek(committed.length());
@@ -219,7 +219,7 @@ class FollowEventsIT {
     @Test
     void aFollowerWithoutPushesOutlastsAGroupThatIsDown() throws Exception {
         AtomicInteger reads = new AtomicInteger();
-        try (LoopbackGroup group = startGroup()) {
+        try (ChronicleGroup group = startGroup()) {
             Client writer = group.client(WRITER);
             writer.call(new Write("before"));
             EventFollower<Written> follower;

@@ -19,7 +19,7 @@ import org.kingcobra.bft.GroupStartException;
 
 class GroupFileTest {
     private static GroupConfig saved(Path file) {
-        GroupConfig config = new LoopbackGroup(requireNonNull(file.getParent()), 4)
+        GroupConfig config = new ChronicleGroup(requireNonNull(file.getParent()), 4)
                 .config
                 .withAddress(0, Address.parse("[::1]:7400"))
                 .withServices(Map.of("cap", "007", "note", "a: #b", "huge", "1e400", "none", ""));

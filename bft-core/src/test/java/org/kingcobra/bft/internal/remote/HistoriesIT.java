@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,11 +44,11 @@ class HistoriesIT {
     private static final ClientOptions IMPATIENT = ClientOptions.DEFAULT.withTimeouts(500, 1_500);
 
     private final Path folder;
-    private final LoopbackGroup group;
+    private final ChronicleGroup group;
 
     HistoriesIT(@TempDir Path folder) {
         this.folder = folder;
-        this.group = new LoopbackGroup(folder.resolve("group"), 4);
+        this.group = new ChronicleGroup(folder.resolve("group"), 4);
     }
 
     @AfterEach
@@ -57,7 +57,7 @@ class HistoriesIT {
     }
 
     private GroupStatus status() {
-        return Clients.status(group.config, LoopbackGroup.WAIT);
+        return Clients.status(group.config, ChronicleGroup.WAIT);
     }
 
     private void write(String line, int count) {
@@ -92,7 +92,7 @@ class HistoriesIT {
         Client early = Clients.connect(group.config, Identities.wellKnown("bob"), IMPATIENT);
         // Its timeout is meant for the lost command. Four handshakes may take longer.
         Awaitility.await()
-                .atMost(LoopbackGroup.WAIT)
+                .atMost(ChronicleGroup.WAIT)
                 .ignoreException(NotSentException.class)
                 .untilAsserted(early::awaitConnected);
         write("true", 3);
@@ -111,12 +111,12 @@ class HistoriesIT {
         }
         assertEquals(
                 Optional.of(Health.OTHER_HISTORY),
-                Clients.status(group.config.withHistory(first), LoopbackGroup.WAIT)
+                Clients.status(group.config.withHistory(first), ChronicleGroup.WAIT)
                         .replicas()
                         .get(1)
                         .health());
 
-        String reason = group.join(0, LoopbackGroup.options(0)).awaitStop().orElseThrow();
+        String reason = group.join(0, ChronicleGroup.options(0)).awaitStop().orElseThrow();
         assertTrue(reason.contains(first.toString()) && reason.contains("kingcobra recover"), reason);
         assertEquals(Collections.nCopies(3, "true"), stored(group.folder(0)));
         await(() -> status().replicas().stream()
@@ -132,15 +132,15 @@ class HistoriesIT {
             Folders.replace(group.folder(id), folder.resolve("unmounted-" + id));
         }
         group.start(0, 1, 2);
-        assertTrue(group.join(3, LoopbackGroup.options(3)).awaitStop().isPresent());
+        assertTrue(group.join(3, ChronicleGroup.options(3)).awaitStop().isPresent());
         write("true", 1);
         assertEquals(Collections.nCopies(4, "true"), group.lines(0, 4));
     }
 
     @Test
     void emptyFoldersWaitIfTheGroupFileNamesAHistory() throws Exception {
-        try (LoopbackGroup pinned = new LoopbackGroup(group.config.withHistory(Digest.of(new byte[] {1})))) {
-            IntStream.range(0, 4).forEach(id -> pinned.join(id, LoopbackGroup.options(id)));
+        try (ChronicleGroup pinned = new ChronicleGroup(group.config.withHistory(Digest.of(new byte[] {1})))) {
+            IntStream.range(0, 4).forEach(id -> pinned.join(id, ChronicleGroup.options(id)));
 
             await(() -> health().equals(Collections.nCopies(4, Optional.of(Health.NOT_VOTING))));
         }
@@ -150,8 +150,8 @@ class HistoriesIT {
     void oldCopiesOfThreeFoldersAreSetAsideWhenTheFourthShowsTheirVotes() throws Exception {
         backDateThreeFolders();
 
-        group.join(0, LoopbackGroup.options(0));
-        IntStream.range(1, 4).forEach(id -> group.join(id, LoopbackGroup.options(id)));
+        group.join(0, ChronicleGroup.options(0));
+        IntStream.range(1, 4).forEach(id -> group.join(id, ChronicleGroup.options(id)));
 
         await(() -> Collections.frequency(health(), Optional.of(Health.NOT_VOTING)) >= 2);
         assertTrue(IntStream.range(1, 4)
@@ -171,7 +171,7 @@ class HistoriesIT {
         // test above.
         write("x".repeat(48 << 10), 64);
 
-        String reason = group.join(0, LoopbackGroup.options(0)).awaitStop().orElseThrow();
+        String reason = group.join(0, ChronicleGroup.options(0)).awaitStop().orElseThrow();
 
         assertTrue(reason.contains("old copies"), reason);
         assertEquals(Collections.nCopies(22, "true"), stored(group.folder(0)));
@@ -202,7 +202,7 @@ class HistoriesIT {
             }
         }
 
-        group.join(2, LoopbackGroup.options(2));
+        group.join(2, ChronicleGroup.options(2));
         assertEquals(1, SetAsideFolder.in(group.folder(2)).size());
         assertEquals(2, group.server(2).metrics().count(ReplicaMetrics.Count.DAMAGED_FILES));
 

@@ -32,12 +32,12 @@ import org.kingcobra.bft.testing.ServiceHarness;
 /** Replicas keep their history folders whole through crashes, lost files and failed writes. */
 class KeptHistoryIT {
     private final Path folder;
-    private final LoopbackGroup group;
+    private final ChronicleGroup group;
     private final List<String> lines = new ArrayList<>();
 
     KeptHistoryIT(@TempDir Path folder) {
         this.folder = folder;
-        group = new LoopbackGroup(folder, 4);
+        group = new ChronicleGroup(folder, 4);
     }
 
     @AfterEach
@@ -50,13 +50,14 @@ class KeptHistoryIT {
     }
 
     private void join(int... ids) {
-        IntStream.of(ids).forEach(id -> group.join(id, LoopbackGroup.options(id).withHistory(history(id))));
+        IntStream.of(ids)
+                .forEach(id -> group.join(id, ChronicleGroup.options(id).withHistory(history(id))));
     }
 
     private void append(Client client, int count, int characters) {
         for (int i = 0; i < count; i++) {
             lines.add(lines.size() + "x".repeat(characters));
-            assertEquals(lines.size() - 1L, LoopbackGroup.append(client, lines.get(lines.size() - 1)));
+            assertEquals(lines.size() - 1L, ChronicleGroup.append(client, lines.get(lines.size() - 1)));
         }
     }
 
@@ -76,7 +77,7 @@ class KeptHistoryIT {
         assertEquals(lines.size(), group.lines(id, lines.size()).size());
         var status = group.server(id).status();
         Awaitility.await()
-                .atMost(LoopbackGroup.WAIT)
+                .atMost(ChronicleGroup.WAIT)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> {
                     ServiceHarness replayed = assertDoesNotThrow(
@@ -91,12 +92,12 @@ class KeptHistoryIT {
     void theOnlyHistorySurvivesACrashAndThenFillsThatOfAPeer() throws Exception {
         join(0);
         group.start(1, 2, 3);
-        assertTrue(group.server(0).awaitReady(LoopbackGroup.WAIT));
+        assertTrue(group.server(0).awaitReady(ChronicleGroup.WAIT));
         Client client = group.client(Identities.wellKnown("alice"));
         for (int i = 0; i < 50; i++) { // Replica 0 must not fall behind, because no peer could fill its hole.
             append(client, 1, 50_000);
             Awaitility.await()
-                    .atMost(LoopbackGroup.WAIT)
+                    .atMost(ChronicleGroup.WAIT)
                     .pollInterval(Duration.ofMillis(2))
                     .until(() -> group.server(0)
                                     .inspect(Chronicle.class, Chronicle::lines)
@@ -121,10 +122,10 @@ class KeptHistoryIT {
                                 .setSequence(status.sequence())
                                 .setChainHead(status.chainHead().bytes())));
         try (ClientEndpoint stranger = ClientEndpoint.monitor(group.config, Identities.wellKnown("alice"));
-                ClientEndpoint authority = ClientEndpoint.monitor(group.config, LoopbackGroup.AUTHORITY)) {
-            LoopbackGroup.await(
+                ClientEndpoint authority = ClientEndpoint.monitor(group.config, ChronicleGroup.AUTHORITY)) {
+            ChronicleGroup.await(
                     () -> !authority.askForBackup(0, request).get().getBatches().isEmpty());
-            LoopbackGroup.await(
+            ChronicleGroup.await(
                     () -> stranger.askForBackup(0, request).get().getRefusal().contains("neither"));
         }
     }
@@ -137,10 +138,10 @@ class KeptHistoryIT {
         awaitWhole(1);
         Files.move(history(1), folder.resolve("away")); // It can make no further file, as on a full disk.
         append(client, 50, 50_000);
-        LoopbackGroup.await(() -> missing(1) > 0);
+        ChronicleGroup.await(() -> missing(1) > 0);
         assertEquals(lines.size(), group.lines(1, lines.size()).size());
         Files.move(folder.resolve("away"), history(1));
-        LoopbackGroup.await(() -> missing(1) == 0);
+        ChronicleGroup.await(() -> missing(1) == 0);
 
         group.crash(2);
         try (FileChannel oldest = FileChannel.open(files(2).get(0), StandardOpenOption.WRITE)) {

@@ -47,19 +47,19 @@ class LongCommandIT {
 
     @Test
     void replicasMakeNewConnectionsWhileAllExecuteALongCommand(@TempDir Path folder) throws InterruptedException {
-        try (LoopbackGroup group = new LoopbackGroup(folder, 4)) {
+        try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
             group.mounts.add(Mount.of(Blocking::new));
             group.start(0, 1, 2, 3);
             Client client = group.client(Identities.generate());
             CompletableFuture<Reply> reply = client.submit(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("long"));
             try {
-                assertTrue(executing.await(LoopbackGroup.WAIT.toSeconds(), TimeUnit.SECONDS));
+                assertTrue(executing.await(ChronicleGroup.WAIT.toSeconds(), TimeUnit.SECONDS));
                 Transport transport = group.server(0).endpoint.transport;
                 Optional<Connection> before = transport.connection(1, Lane.ORDER_LANE);
 
                 group.server(0).renewCertificate();
 
-                Awaitility.await().atMost(LoopbackGroup.WAIT).until(() -> {
+                Awaitility.await().atMost(ChronicleGroup.WAIT).until(() -> {
                     Optional<Connection> now = transport.connection(1, Lane.ORDER_LANE);
                     return now.isPresent() && !now.equals(before);
                 });

@@ -62,7 +62,7 @@ class MapsOnDiskIT {
         return "<" + key + ">" + "x".repeat(1_000);
     }
 
-    private static Client filled(LoopbackGroup group) throws InterruptedException {
+    private static Client filled(ChronicleGroup group) throws InterruptedException {
         group.mounts.add(TEXTS);
         group.start(0, 1, 2, 3);
         Client client = group.client(Identities.generate());
@@ -72,12 +72,12 @@ class MapsOnDiskIT {
         return client;
     }
 
-    private static void awaitLevel(LoopbackGroup group) {
+    private static void awaitLevel(ChronicleGroup group) {
         long sequence = IntStream.range(0, 4)
                 .mapToLong(id -> group.server(id).status().sequence())
                 .max()
                 .orElseThrow();
-        LoopbackGroup.await(() -> group.server(3).status().sequence() >= sequence
+        ChronicleGroup.await(() -> group.server(3).status().sequence() >= sequence
                 && group.server(3).awaitReady(Duration.ZERO));
     }
 
@@ -99,10 +99,10 @@ class MapsOnDiskIT {
 
     @Test
     void aFlippedByteIsMendedAndBecomesNoAnswer(@TempDir Path folder) throws Exception {
-        try (LoopbackGroup group = new LoopbackGroup(folder, 4)) {
+        try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
             Client client = filled(group);
             ReplicaMetrics metrics = group.server(3).metrics();
-            LoopbackGroup.await(() -> {
+            ChronicleGroup.await(() -> {
                 awaitLevel(group);
                 damage(group.folder(3), 1_234); // The newest copy may still have been on its way to the disk.
                 assertEquals(ENTRIES, client.call(new Count()));
@@ -115,7 +115,7 @@ class MapsOnDiskIT {
             assertEquals(List.of(), FaultRecord.read(client).convictions());
             assertEquals(0, metrics.count(ReplicaMetrics.Count.DIVERGENCES));
             Usage full = new Usage(ENTRIES * 1_056L, Definition.DEFAULT_CAPACITY_BYTES);
-            LoopbackGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
+            ChronicleGroup.await(() -> Clients.status(group.config, ChronicleGroup.WAIT).replicas().stream()
                     .allMatch(member -> member.report()
                             .map(report -> report.storage().get("texts"))
                             .equals(Optional.of(full))));
@@ -126,16 +126,16 @@ class MapsOnDiskIT {
     void aBackupAndAFolderGiveAllEntriesBack(@TempDir Path folder) throws Exception {
         Path old = Files.createDirectory(folder.resolve("old"));
         Backups.OldGroup known;
-        try (LoopbackGroup group = new LoopbackGroup(old, 4)) {
+        try (ChronicleGroup group = new ChronicleGroup(old, 4)) {
             filled(group).call(new Count());
-            Backups.take(group.config, LoopbackGroup.AUTHORITY, folder.resolve("backup"));
-            known = Backups.OldGroup.of(group.config, LoopbackGroup.AUTHORITY);
+            Backups.take(group.config, ChronicleGroup.AUTHORITY, folder.resolve("backup"));
+            known = Backups.OldGroup.of(group.config, ChronicleGroup.AUTHORITY);
         }
         for (Path source : List.of(folder.resolve("backup"), old)) {
             Path next = folder.resolve("from-" + source.getFileName());
             Backups.recover(
                     source, known, new Backups.NewGroup(next, List.of(FreeAddresses.next())), Chronicle.MOUNT, TEXTS);
-            try (LoopbackGroup group = new LoopbackGroup(GroupConfig.load(next.resolve(GroupConfig.FILE_NAME)))) {
+            try (ChronicleGroup group = new ChronicleGroup(GroupConfig.load(next.resolve(GroupConfig.FILE_NAME)))) {
                 group.mounts.add(TEXTS);
                 group.start(0);
                 assertEquals(ENTRIES, group.client(Identities.generate()).call(new Count()));

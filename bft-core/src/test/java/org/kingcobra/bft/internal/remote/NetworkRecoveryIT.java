@@ -2,8 +2,8 @@ package org.kingcobra.bft.internal.remote;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class NetworkRecoveryIT {
     void aLateReplicaBootsFirstButAWipedOneRejoinsAndAllOutliveACrash(@TempDir Path folder) throws Exception {
         var unusedScheme = Ed25519.fastest(); // Its provider starts a thread of its own.
         List<Thread> before = ContractSupport.threads();
-        try (LoopbackGroup group = new LoopbackGroup(folder, 4)) {
+        try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
             group.start(0, 1, 2);
             Client client = group.client(Identities.generate());
             List<String> events = new CopyOnWriteArrayList<>();
@@ -61,7 +61,7 @@ class NetworkRecoveryIT {
             assertEquals(1, append(client, "leader lost"));
             assertEquals(
                     Optional.empty(),
-                    Clients.status(group.config, LoopbackGroup.WAIT)
+                    Clients.status(group.config, ChronicleGroup.WAIT)
                             .replicas()
                             .get(0)
                             .health());
@@ -81,7 +81,7 @@ class NetworkRecoveryIT {
         ContractSupport.assertNoThreadBeside(before);
     }
 
-    private static void assertOnlyProofIsListed(LoopbackGroup group, Client client) {
+    private static void assertOnlyProofIsListed(ChronicleGroup group, Client client) {
         reportEquivocation(group, 0, 2, ContractGroup.replica(0));
         reportEquivocation(group, 1, 3, ContractGroup.replica(3));
         await(() -> !client.faults().isEmpty());
@@ -90,7 +90,7 @@ class NetworkRecoveryIT {
                 List.of(3), client.faults().stream().map(ReplicaFault::replica).toList());
     }
 
-    private static void reportEquivocation(LoopbackGroup group, int reporter, int accused, Identity signer) {
+    private static void reportEquivocation(ChronicleGroup group, int reporter, int accused, Identity signer) {
         List<ClientId> keys = new ArrayList<>(group.config.genesis().replicas());
         Collections.swap(keys, accused, keys.indexOf(signer.id()));
         Membership claimed = new Membership(group.config.genesis().groupId(), 0, keys, Ed25519.fastest());
@@ -102,15 +102,15 @@ class NetworkRecoveryIT {
 
     @Test
     void clientsFollowTheGroupToAnotherKeyAndAddress(@TempDir Path folder) throws InterruptedException {
-        try (LoopbackGroup group = new LoopbackGroup(folder, 1)) {
+        try (ChronicleGroup group = new ChronicleGroup(folder, 1)) {
             group.start(0);
-            Client client = group.client(LoopbackGroup.AUTHORITY);
+            Client client = group.client(ChronicleGroup.AUTHORITY);
             GroupAuthority authority = new GroupAuthority(client);
             Address elsewhere = FreeAddresses.next();
             assertEquals(0, append(client, "before"));
             var unusedLearner = authority.add(5, ContractGroup.replica(5).id(), elsewhere.toString());
-            assertTrue(group.join(5, LoopbackGroup.options(5).withListen(elsewhere))
-                    .awaitReady(LoopbackGroup.WAIT));
+            assertTrue(group.join(5, ChronicleGroup.options(5).withListen(elsewhere))
+                    .awaitReady(ChronicleGroup.WAIT));
             assertEquals(List.of(5), authority.remove(0, true).voters());
             await(() -> !ContractSupport.agreedTime(client).isEmpty()
                     && !group.server(0).status().running());
@@ -124,7 +124,7 @@ class NetworkRecoveryIT {
                         "1", pinned.read(Chronicle.TAG, ByteString.EMPTY).text(), "only its chain has the address");
             }
             try (Client late = Clients.connect(
-                    group.config.withAddresses(Map.of(5, elsewhere)), Identities.generate(), LoopbackGroup.CLIENT)) {
+                    group.config.withAddresses(Map.of(5, elsewhere)), Identities.generate(), ChronicleGroup.CLIENT)) {
                 assertEquals(1, append(late, "after"));
                 List<String> events = new CopyOnWriteArrayList<>();
                 authority.serve(ClientPolicy.LISTED);

@@ -54,7 +54,7 @@ class PartiesIT {
 
     private Path folder;
     private Consortium founders;
-    private LoopbackGroup group;
+    private ChronicleGroup group;
 
     private static Identity key(String name) {
         return Identities.wellKnown(name);
@@ -69,8 +69,8 @@ class PartiesIT {
                 3);
     }
 
-    private static LoopbackGroup start(GroupConfig config, String generation) throws InterruptedException {
-        LoopbackGroup started = new LoopbackGroup(config);
+    private static ChronicleGroup start(GroupConfig config, String generation) throws InterruptedException {
+        ChronicleGroup started = new ChronicleGroup(config);
         started.mounts.clear();
         started.mounts.addAll(List.of(Registry.HONEST, IDS));
         for (int id = 0; id < NAMES.size(); id++) {
@@ -83,7 +83,7 @@ class PartiesIT {
                                     .resolve("replica-" + id)));
         }
         for (int id = 0; id < NAMES.size(); id++) {
-            assertTrue(started.server(id).awaitReady(LoopbackGroup.WAIT));
+            assertTrue(started.server(id).awaitReady(ChronicleGroup.WAIT));
         }
         return started;
     }
@@ -134,7 +134,7 @@ class PartiesIT {
         // A subscription goes on after the events that the guard has withheld.
         for (String text : List.of("shared", "shared again")) {
             own.call(new Share("b"));
-            LoopbackGroup.await(() -> {
+            ChronicleGroup.await(() -> {
                 own.call(new Note(text));
                 return heard.contains(text);
             });
@@ -173,7 +173,7 @@ class PartiesIT {
         GroupAuthority honest = party("a");
         honest.approve(honest.proposals().get(0));
 
-        LoopbackGroup.await(() -> IntStream.range(0, 4)
+        ChronicleGroup.await(() -> IntStream.range(0, 4)
                 .allMatch(id -> group.server(id).endpoint.replica.inspect(state -> !state.permits(key("b").id()))));
 
         ClientId puppet = key("puppet").id();

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -48,15 +48,15 @@ import org.kingcobra.testing.FreeAddresses;
 /** The contract of {@link Client} over sockets. The tests share one group, whose replica 3 speaks the oldest format. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RemoteClientIT {
-    private LoopbackGroup group;
+    private ChronicleGroup group;
 
     @BeforeAll
     void start(@TempDir Path folder) throws InterruptedException {
-        group = new LoopbackGroup(folder, 4);
+        group = new ChronicleGroup(folder, 4);
         ReplicaServer oldest = group.join(
-                3, LoopbackGroup.options(3).withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.V1)));
+                3, ChronicleGroup.options(3).withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.V1)));
         group.start(0, 1, 2);
-        assertTrue(oldest.awaitReady(LoopbackGroup.WAIT));
+        assertTrue(oldest.awaitReady(ChronicleGroup.WAIT));
     }
 
     @AfterAll
@@ -72,7 +72,7 @@ class RemoteClientIT {
 
     @Test
     void impatientClientsSeeOneOrderAndActOnceWhileCertificatesAreRenewed() {
-        ClientOptions impatient = LoopbackGroup.CLIENT.withTimeouts(20, LoopbackGroup.CLIENT.timeoutMillis());
+        ClientOptions impatient = ChronicleGroup.CLIENT.withTimeouts(20, ChronicleGroup.CLIENT.timeoutMillis());
         try (Client one = Clients.connect(group.config, Identities.generate(), impatient);
                 Client other = group.client(Identities.generate())) {
             List<CompletableFuture<Reply>> replies = new ArrayList<>();
@@ -114,7 +114,7 @@ class RemoteClientIT {
             assertEquals(place + 3, append(older, "same"));
             others.forEach(Client::close);
             Awaitility.await()
-                    .atMost(LoopbackGroup.WAIT)
+                    .atMost(ChronicleGroup.WAIT)
                     .ignoreException(NotSentException.class)
                     .untilAsserted(extra::awaitConnected);
         }
@@ -124,8 +124,8 @@ class RemoteClientIT {
 
     @Test
     void aClientMayStartBeforeItsGroup(@TempDir Path folder) throws InterruptedException {
-        try (LoopbackGroup late = new LoopbackGroup(folder, 1);
-                Client client = Clients.connect(late.config, Identities.generate(), LoopbackGroup.CLIENT)) {
+        try (ChronicleGroup late = new ChronicleGroup(folder, 1);
+                Client client = Clients.connect(late.config, Identities.generate(), ChronicleGroup.CLIENT)) {
             CompletableFuture<Reply> reply = client.submit(Chronicle.TAG, Chronicle.line("early"));
             late.start(0);
             assertEquals("0", reply.join().text());
@@ -172,10 +172,10 @@ class RemoteClientIT {
     @Test
     void statusShowsEachFormatAndTheLeader() {
         await(() -> {
-            GroupStatus status = Clients.status(group.config, LoopbackGroup.WAIT);
+            GroupStatus status = Clients.status(group.config, ChronicleGroup.WAIT);
             return status.faultsStillTolerated() == 1 && status.leader().isPresent();
         });
-        GroupStatus partial = Clients.status(group.config.withAddress(1, FreeAddresses.next()), LoopbackGroup.WAIT);
+        GroupStatus partial = Clients.status(group.config.withAddress(1, FreeAddresses.next()), ChronicleGroup.WAIT);
         assertEquals(
                 List.of(2, 0, 2, 1),
                 partial.replicas().stream()
@@ -208,11 +208,11 @@ class RemoteClientIT {
     void aSecondProcessGetsNeitherTheFolderNorThePortNorAnotherReplicaId(@TempDir Path other) {
         Map.of(
                         "folder",
-                        LoopbackGroup.options(0),
+                        ChronicleGroup.options(0),
                         "cannot listen",
-                        LoopbackGroup.options(0).withData(other),
+                        ChronicleGroup.options(0).withData(other),
                         "key of replica 0",
-                        LoopbackGroup.options(1))
+                        ChronicleGroup.options(1))
                 .forEach((expected, options) -> {
                     String message = assertThrows(GroupStartException.class, () -> group.join(0, options))
                             .toString();
@@ -222,7 +222,7 @@ class RemoteClientIT {
 
     @Test
     void theStatusHasEachReplicasRoundTripsToItsPeers() {
-        LoopbackGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
+        ChronicleGroup.await(() -> Clients.status(group.config, ChronicleGroup.WAIT).replicas().stream()
                 .allMatch(replica -> replica.report()
                         .filter(own -> own.roundTrips().size() == 3)
                         .isPresent()));

@@ -62,7 +62,7 @@ class SeveralInstancesIT {
 
     @Test
     void noCommandExecutesTwiceAndEachRetriedOneExactlyOnce() throws Exception {
-        try (LoopbackGroup group = new LoopbackGroup(folder, 4)) {
+        try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
             group.mounts.add(IdempotencyService.mount());
             group.start(0, 1, 2, 3);
             group.config.save(folder.resolve(GroupConfig.FILE_NAME));
@@ -165,7 +165,8 @@ class SeveralInstancesIT {
             int firstUnsent = Integer.parseInt(arguments[2]);
             Semaphore room = new Semaphore(IN_FLIGHT);
             List<CompletableFuture<?>> replies = new ArrayList<>();
-            try (Client client = Clients.connect(GroupConfig.load(Path.of(arguments[0])), SHOP, LoopbackGroup.CLIENT)) {
+            try (Client client =
+                    Clients.connect(GroupConfig.load(Path.of(arguments[0])), SHOP, ChronicleGroup.CLIENT)) {
                 client.awaitConnected();
                 for (int half = 0; half < 2; half++) {
                     System.out.println("barrier");

@@ -1,8 +1,8 @@
 package org.kingcobra.bft.internal.remote;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.append;
-import static org.kingcobra.bft.internal.remote.LoopbackGroup.await;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.append;
+import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 class TimeAfterOutageIT {
     @Test
     void aCommandAtTheEndOfAnOutageWaitsForTheClocks(@TempDir Path folder) throws Exception {
-        try (LoopbackGroup group = new LoopbackGroup(folder, 4)) {
+        try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
             group.start(0, 1, 2, 3);
             Client client = group.client(Identities.generate());
             append(client, "before");

@@ -26,7 +26,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.contract.ContractGroup;
 import org.kingcobra.bft.internal.contract.ContractSupport;
-import org.kingcobra.bft.internal.remote.LoopbackGroup;
+import org.kingcobra.bft.internal.remote.ChronicleGroup;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
@@ -60,7 +60,7 @@ class GroupInFolderTest {
                 ContractGroup.awaitAll(replies);
                 replies.forEach(CompletableFuture::join);
                 ContractSupport.assertOneHistory(contract, start * OPERATIONS);
-                LoopbackGroup.await(() -> contract.group.status(3).ready());
+                ChronicleGroup.await(() -> contract.group.status(3).ready());
             }
         }
         assertEquals(1, genesis.stream().distinct().count());

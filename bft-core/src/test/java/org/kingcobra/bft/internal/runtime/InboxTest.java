@@ -31,7 +31,7 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.net.NetworkDriver;
-import org.kingcobra.bft.internal.remote.LoopbackGroup;
+import org.kingcobra.bft.internal.remote.ChronicleGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -127,7 +127,7 @@ class InboxTest {
             ClientId replaced = Identities.wellKnown("replaced").id();
             replica.receive(new Inbox.Input.Frame(1, Optional.of(replaced), Links.Topic.ORDER, malformed));
             replica.receive(new Inbox.Input.Frame(2, Optional.of(keys.get(2)), Links.Topic.ORDER, malformed));
-            LoopbackGroup.await(() -> replica.monitor().count(2, Conduct.INVALID_MESSAGE) == 1);
+            ChronicleGroup.await(() -> replica.monitor().count(2, Conduct.INVALID_MESSAGE) == 1);
             assertEquals(0, replica.monitor().count(1, Conduct.INVALID_MESSAGE));
         } finally {
             replica.close();

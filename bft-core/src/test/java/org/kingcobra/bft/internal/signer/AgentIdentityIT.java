@@ -15,7 +15,7 @@ import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.internal.remote.LoopbackGroup;
+import org.kingcobra.bft.internal.remote.ChronicleGroup;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.Identity;
 
@@ -39,7 +39,7 @@ class AgentIdentityIT {
                 "install OpenSSH's client to run this test");
         Process agent = shell(folder, "exec ssh-agent -D -a agent").start();
         try {
-            LoopbackGroup.await(() -> shell(folder, "ssh-add key").start().waitFor() == 0);
+            ChronicleGroup.await(() -> shell(folder, "ssh-add key").start().waitFor() == 0);
             Identity key = AgentIdentity.open(folder.resolve("key.pub"), folder.resolve("agent"));
             try (ReplicaGroup group =
                     Replicas.embedded(4, GroupOptions.DEFAULT.withAuthority(key.id()), IdempotencyService.mount())) {

@@ -39,7 +39,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
 
 /** Replicas of a {@link Chronicle} in this JVM, with TLS over loopback and a folder each. */
-public final class LoopbackGroup implements AutoCloseable {
+public final class ChronicleGroup implements AutoCloseable {
     static final Duration WAIT = Duration.ofMinutes(2);
     static final ClientOptions CLIENT = ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT.toMillis());
     static final Identity AUTHORITY = Identities.wellKnown("authority");
@@ -52,7 +52,7 @@ public final class LoopbackGroup implements AutoCloseable {
     private final List<Runnable> opened = new CopyOnWriteArrayList<>();
 
     /** Starts no replica yet. */
-    LoopbackGroup(Path folder, int n) {
+    ChronicleGroup(Path folder, int n) {
         GroupConfig.Rules usual = GroupConfig.Rules.forHeap(2L << 30);
         GroupConfig.Rules rules = new GroupConfig.Rules(
                 usual.window(),
@@ -135,7 +135,7 @@ public final class LoopbackGroup implements AutoCloseable {
     }
 
     /** The replicas of a group that was recovered into a folder. It starts none yet. */
-    LoopbackGroup(GroupConfig recovered) {
+    ChronicleGroup(GroupConfig recovered) {
         config = recovered;
     }
 
