@@ -22,22 +22,21 @@ import java.util.concurrent.Executors;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.ReplicaServer;
-import org.kingcobra.bft.Replicas;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.StandardGroup;
+import org.kingcobra.cli.UsageException;
 import org.kingcobra.launcher.Launcher;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** The commands of the page on disputes print the documented output, on four replicas with TLS and files. */
 @Timeout(300)
@@ -48,7 +47,6 @@ class ArbitrationIT {
     private static final String GATEWAY = "127.0.0.1:7680";
     private static final String ANY = "...";
 
-    private final List<ReplicaServer> replicas = new ArrayList<>();
     private final ExecutorService background = Executors.newCachedThreadPool();
     private final List<Process> processes = new ArrayList<>();
     private String request = "";
@@ -57,12 +55,19 @@ class ArbitrationIT {
     @TempDir
     Path folder;
 
+    private LoopbackGroup group;
+
+    @BeforeEach
+    void start() throws UsageException {
+        group = StandardGroup.initAndStart(folder);
+    }
+
     @AfterEach
     void stop() {
         processes.forEach(process -> process.destroyForcibly().onExit().join());
         background.shutdownNow();
         assertTrue(MoreExecutors.shutdownAndAwaitTermination(background, Duration.ofMinutes(1)));
-        replicas.forEach(ReplicaServer::close);
+        group.close();
     }
 
     private CommandRun run(String line) {
@@ -93,13 +98,7 @@ class ArbitrationIT {
         String page = Files.readString(Path.of("../docs/how-to/arbitrate.md"));
         Path judge = Files.writeString(folder.resolve("judge.sh"), page.replaceAll("(?s).*```sh\n(.*?)```.*", "$1"));
         assertTrue(judge.toFile().setExecutable(true));
-        assertEquals(
-                0,
-                CommandRun.of("init", "--dir=" + folder, "--hosts=" + FreeAddresses.hosts(4))
-                        .status());
-        GroupConfig config = GroupConfig.load(folder.resolve(GroupConfig.FILE_NAME));
-        Mount[] mounts = StandardServices.mounts(config.services()).toArray(Mount[]::new);
-        IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts)));
+
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> run("status").out().contains("5 of 5 arbiters are silent"));

@@ -8,35 +8,23 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.ReplicaServer;
-import org.kingcobra.bft.Replicas;
 import org.kingcobra.cli.CommandRun;
-import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.StandardGroup;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Follows the page on payments in a shell. Gateways, shop and customer are processes, and the four replicas run in this one. */
 class TakePaymentsIT {
-    private final List<ReplicaServer> replicas = new ArrayList<>();
 
     @TempDir
     Path folder;
-
-    @AfterEach
-    void stop() {
-        replicas.forEach(ReplicaServer::close);
-    }
 
     @Test
     void aShopCountsEachOfAThousandPaymentsOnceAcrossCrashes() throws IOException, UsageException {
@@ -49,9 +37,10 @@ class TakePaymentsIT {
                 exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.server.KingCobra "$@"
                 """);
         assertTrue(launcher.toFile().setExecutable(true));
-        try (Terminal terminal = new Terminal(folder, environment, folder)) {
+        try (LoopbackGroup group = StandardGroup.initAndStart(folder.resolve("group"));
+                Terminal terminal = new Terminal(folder, environment, folder)) {
             assumeTrue(!terminal.type("curl --json {} --version").failed(), "the page needs curl 7.82 or later");
-            startGroup(folder.resolve("group"));
+            mint(group.config.keyFolder().resolve(GroupConfig.FILE_NAME));
             int port = FreeAddresses.firstOfPorts(2);
             TutorialPage.follow(
                     Files.readString(Path.of("../docs/how-to/take-payments.md"))
@@ -61,15 +50,7 @@ class TakePaymentsIT {
         }
     }
 
-    private void startGroup(Path group) throws IOException, UsageException {
-        assertEquals(
-                0,
-                CommandRun.of("init", "--dir=" + group, "--hosts=" + FreeAddresses.hosts(4))
-                        .status());
-        Path file = group.resolve(GroupConfig.FILE_NAME);
-        GroupConfig config = GroupConfig.load(file);
-        Mount[] mounts = StandardServices.mounts(config.services()).toArray(Mount[]::new);
-        IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts)));
+    private static void mint(Path file) {
         assertEquals(
                 0, CommandRun.of("status", "--config=" + file, "--wait=120").status());
         assertEquals(

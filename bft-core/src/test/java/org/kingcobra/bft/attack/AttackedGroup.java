@@ -29,9 +29,10 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Four replicas over TLS and real files, and one honest client. All their connections pass a {@link LinkProxy}. */
-final class AttackedGroup implements AutoCloseable {
+final class AttackedGroup extends LoopbackGroup {
     static final int REPLICAS = 4;
     /** The honest client's number at the proxy. */
     static final int CLIENT = REPLICAS;
@@ -41,7 +42,6 @@ final class AttackedGroup implements AutoCloseable {
     static final ReplicaOptions.ConnectionLimits LIMITS = new ReplicaOptions.ConnectionLimits(4_000, 16, 16, 64);
 
     final LinkProxy proxy = new LinkProxy();
-    final GroupConfig config;
     final Client client;
     private final List<Identity> keys = new ArrayList<>();
     private final List<GroupConfig> views = new ArrayList<>();
@@ -50,7 +50,7 @@ final class AttackedGroup implements AutoCloseable {
 
     /** Three replicas start and order before the fourth exists. */
     AttackedGroup(Path folder) throws IOException {
-        config = GroupConfig.create(folder, FreeAddresses.of(REPLICAS), GroupConfig.Rules.forHeap(512 << 20));
+        super(GroupConfig.create(folder, FreeAddresses.of(REPLICAS), GroupConfig.Rules.forHeap(512 << 20)));
         for (int node = 0; node <= CLIENT; node++) {
             Map<Integer, Address> routes = new TreeMap<>();
             for (int replicaId = 0; replicaId < REPLICAS; replicaId++) {
@@ -97,7 +97,7 @@ final class AttackedGroup implements AutoCloseable {
                 .withLimits(LIMITS)
                 .withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.of(1 + replicaId % 2)));
         running.computeIfAbsent(
-                replicaId, down -> Replicas.join(views.get(replicaId), replicaId, options, Chronicle.MOUNT));
+                replicaId, down -> adopt(Replicas.join(views.get(replicaId), replicaId, options, Chronicle.MOUNT)));
     }
 
     void crash(int replicaId) {
@@ -138,7 +138,7 @@ final class AttackedGroup implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        running.values().forEach(ReplicaServer::close);
+        super.close();
         proxy.close();
     }
 }

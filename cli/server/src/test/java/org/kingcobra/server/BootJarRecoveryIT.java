@@ -10,7 +10,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.ZipEntry;
@@ -21,14 +20,11 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.ReplicaServer;
-import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -37,6 +33,7 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** The replica has the mounts that the Spring starter gives it: the application's service, and request ids. */
 @Timeout(600)
@@ -57,8 +54,8 @@ class BootJarRecoveryIT {
                         .map(name -> Identities.wellKnown(name).id())
                         .toList()));
         config.save(old);
-        try (ReplicaServer replica = start(config, jar)) {
-            assertTrue(replica.awaitReady(Duration.ofMinutes(2)));
+        try (LoopbackGroup group = start(config, jar)) {
+            group.awaitReady();
             assertEquals(7, add(config, "first"));
             var unused = Backups.take(config, config.identity("authority"), backup);
         }
@@ -77,8 +74,8 @@ class BootJarRecoveryIT {
         assertFalse(recovery.out().contains("answered differently"), recovery.out());
         Path file = folder.resolve("new/group.yaml");
         GroupConfig successor = GroupConfig.load(file);
-        try (ReplicaServer replica = start(successor, jar)) {
-            assertTrue(replica.awaitReady(Duration.ofMinutes(2)));
+        try (LoopbackGroup group = start(successor, jar)) {
+            group.awaitReady();
             assertEquals(14, add(successor, "second"));
             assertEquals(7, add(successor, "first"));
             String trust = CommandRun.of("trust", "--config=" + file).out();
@@ -87,8 +84,8 @@ class BootJarRecoveryIT {
     }
 
     private static long add(GroupConfig config, String id) throws MalformedStateException {
-        ClientOptions patient = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
-        try (Client client = Clients.connect(config, Identities.wellKnown("shop"), patient)) {
+
+        try (Client client = Clients.connect(config, Identities.wellKnown("shop"), LoopbackGroup.PATIENT)) {
             ByteString add = new NamedRequest("Add", ByteString.EMPTY).encode();
             return RecordCodec.of(Long.class)
                     .decode(RequestIds.execute(client, id, NamedRequest.TAG, add)
@@ -97,10 +94,10 @@ class BootJarRecoveryIT {
         }
     }
 
-    private static ReplicaServer start(GroupConfig config, String jar) throws Exception {
+    private static LoopbackGroup start(GroupConfig config, String jar) throws Exception {
         Class<?> counter = ServiceOptions.loader(List.of(jar)).loadClass("app.Counter");
         Mount mount = (Mount) requireNonNull(counter.getMethod("mount").invoke(null));
-        return Replicas.join(config, 0, IdempotencyService.mount(config.services()), mount);
+        return new LoopbackGroup(config).start(IdempotencyService.mount(config.services()), mount);
     }
 
     /** The service needs a class of a nested library. */

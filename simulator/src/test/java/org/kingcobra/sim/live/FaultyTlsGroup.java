@@ -1,7 +1,6 @@
 package org.kingcobra.sim.live;
 
 import static java.util.Objects.requireNonNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
@@ -18,7 +17,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.internal.remote.NetworkLauncher;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -26,63 +24,49 @@ import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Four replicas in this JVM, with TLS over loopback and a folder each. A faulty replica uses its own links. */
-final class FaultyTlsGroup implements AutoCloseable {
-    final GroupConfig config;
+final class FaultyTlsGroup extends LoopbackGroup {
     final FaultyLinks faults;
     private final Mount mount;
     private final List<Identity> keys;
     private final Links tapped;
-    private final Map<Integer, ReplicaServer> servers = new ConcurrentHashMap<>();
     private final Map<Integer, Links> links = new ConcurrentHashMap<>();
 
     FaultyTlsGroup(Path folder, Mount mount) {
+        super(GroupConfig.create(folder, FreeAddresses.of(4)));
         this.mount = mount;
-        GroupConfig made = GroupConfig.create(folder, FreeAddresses.of(4));
-        config = made;
         keys = IntStream.range(0, 4)
-                .mapToObj(replicaId -> made.identity("replica-" + replicaId))
+                .mapToObj(replicaId -> config.identity("replica-" + replicaId))
                 .toList();
         faults = new FaultyLinks(
                 keys,
                 EngineSettings.DEFAULT,
-                made::genesis,
+                config::genesis,
                 Suppliers.memoize(() ->
-                        Clients.status(made, Duration.ofMinutes(1)).history().orElseThrow()),
+                        Clients.status(config, Duration.ofMinutes(1)).history().orElseThrow()),
                 replicaId -> server(replicaId).snapshot());
         tapped = faults.around(new BySender());
     }
 
     void startAll() throws InterruptedException {
         IntStream.range(0, 4).forEach(this::start);
-        for (ReplicaServer server : servers.values()) {
-            assertTrue(server.awaitReady(Duration.ofMinutes(2)));
-        }
+        awaitReady();
     }
 
     void start(int replicaId) {
-        servers.put(
-                replicaId,
-                NetworkLauncher.join(
-                        config,
-                        replicaId,
-                        ReplicaOptions.DEFAULT.withIdentity(keys.get(replicaId)),
-                        List.of(mount),
-                        own -> {
-                            links.put(replicaId, own);
-                            return tapped;
-                        }));
-    }
-
-    ReplicaServer server(int replicaId) {
-        return requireNonNull(servers.get(replicaId));
+        adopt(NetworkLauncher.join(
+                config, replicaId, ReplicaOptions.DEFAULT.withIdentity(keys.get(replicaId)), List.of(mount), own -> {
+                    links.put(replicaId, own);
+                    return tapped;
+                }));
     }
 
     @Override
     public void close() {
         faults.close();
-        servers.values().forEach(ReplicaServer::crash);
+        super.close();
     }
 
     private final class BySender implements Links {

@@ -4,49 +4,41 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.ReplicaServer;
-import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.http.HttpGateway;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Four parties whose replicas run {@link Notes} on loopback. Each party's key is the well-known one of its name. */
 final class FourParties implements AutoCloseable {
-    static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
 
     private static final List<String> NAMES = List.of("acme", "bank", "cargo", "depot");
 
     final GroupConfig config;
-    final List<ReplicaServer> replicas = new ArrayList<>();
+    private final LoopbackGroup group;
     private final Deque<Runnable> closing = new ArrayDeque<>();
     private final Map<String, Client> clients = new HashMap<>();
 
-    FourParties(Path folder) throws IOException {
+    FourParties(Path folder) {
         List<PartyCard> cards = NAMES.stream()
                 .map(name -> PartyCard.sign(
                         name, Identities.wellKnown(name), voter(name), FreeAddresses.next(), Instant.now()))
                 .toList();
         config = new Consortium(cards, 3).found(GroupConfig.Rules.usual(), Map.of(), folder);
-        for (String name : NAMES) {
-            ReplicaOptions options = ReplicaOptions.DEFAULT.withIdentity(voter(name));
-            ReplicaServer replica = Replicas.join(config, replicas.size(), options, Notes.mounts());
-            replicas.add(replica);
-            closing.push(replica::crash);
-        }
+        group = new LoopbackGroup(config)
+                .start(id -> ReplicaOptions.DEFAULT.withIdentity(voter(NAMES.get(id))), Notes.mounts());
     }
 
     private static Identity voter(String party) {
@@ -58,7 +50,7 @@ final class FourParties implements AutoCloseable {
     }
 
     Client connect(Identity key) {
-        Client client = Clients.connect(config, key, PATIENT);
+        Client client = Clients.connect(config, key, LoopbackGroup.PATIENT);
         closing.push(client::close);
         return client;
     }
@@ -83,5 +75,6 @@ final class FourParties implements AutoCloseable {
     @Override
     public void close() {
         closing.forEach(Runnable::run);
+        group.close();
     }
 }

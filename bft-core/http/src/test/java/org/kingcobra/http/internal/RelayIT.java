@@ -51,6 +51,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.http.HttpGateway;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Callers of several parties, behind a relay that belongs to a third one. */
 @Timeout(600)
@@ -262,7 +263,7 @@ class RelayIT {
     @Test
     void anEmbeddedGroupRelaysWithoutOneReplica() throws IOException {
         try (ReplicaGroup embedded =
-                        Replicas.embedded(4, GroupOptions.DEFAULT.withClient(FourParties.PATIENT), Notes.mounts());
+                        Replicas.embedded(4, GroupOptions.DEFAULT.withClient(LoopbackGroup.PATIENT), Notes.mounts());
                 HttpGateway gateway =
                         HttpGateway.builder("127.0.0.1", 0).relay(true).start(embedded.client(bank))) {
             ByteString envelope = new EnvelopeSigner(embedded.genesis().groupId(), acme)

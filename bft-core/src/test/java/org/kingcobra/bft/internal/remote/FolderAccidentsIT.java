@@ -41,6 +41,7 @@ import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.testing.LoopbackGroup;
 
 /**
  * Drawn accidents on the folders of two to four replicas. Each ends in the true history, or in a refusal that says what to
@@ -150,7 +151,7 @@ class FolderAccidentsIT {
                 }
             });
             Awaitility.await()
-                    .atMost(ChronicleGroup.WAIT)
+                    .atMost(LoopbackGroup.WAIT)
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> acknowledged.get() >= copyAt);
             for (int id = 0; id < N; id++) {

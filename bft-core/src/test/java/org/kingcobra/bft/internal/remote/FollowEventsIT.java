@@ -49,6 +49,7 @@ import org.kingcobra.bft.events.EventPosition;
 import org.kingcobra.bft.events.PositionLostException;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.ChildJvm;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Followers of real groups, while the follower is killed, the group is down, or the group is recovered. */
 @Timeout(1_200)
@@ -165,7 +166,7 @@ class FollowEventsIT {
             String committed = committed(Path.of(arguments[1]));
             try (RandomAccessFile file = new RandomAccessFile(arguments[1], "rw");
                     Client client =
-                            Clients.connect(GroupConfig.load(Path.of(arguments[0])), READER, ChronicleGroup.CLIENT);
+                            Clients.connect(GroupConfig.load(Path.of(arguments[0])), READER, LoopbackGroup.PATIENT);
                     EventFollower<Written> follower = EventFollower.of(client, Diary.NAME, Written.class)) {
                 file.setLength(committed.length());
                 file.seek(committed.length());

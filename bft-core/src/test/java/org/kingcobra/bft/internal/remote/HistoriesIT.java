@@ -36,6 +36,7 @@ import org.kingcobra.bft.internal.log.SetAsideFolder;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Accidents on more than f folders of a group on the network. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -57,7 +58,7 @@ class HistoriesIT {
     }
 
     private GroupStatus status() {
-        return Clients.status(group.config, ChronicleGroup.WAIT);
+        return Clients.status(group.config, LoopbackGroup.WAIT);
     }
 
     private void write(String line, int count) {
@@ -92,7 +93,7 @@ class HistoriesIT {
         Client early = Clients.connect(group.config, Identities.wellKnown("bob"), IMPATIENT);
         // Its timeout is meant for the lost command. Four handshakes may take longer.
         Awaitility.await()
-                .atMost(ChronicleGroup.WAIT)
+                .atMost(LoopbackGroup.WAIT)
                 .ignoreException(NotSentException.class)
                 .untilAsserted(early::awaitConnected);
         write("true", 3);
@@ -111,7 +112,7 @@ class HistoriesIT {
         }
         assertEquals(
                 Optional.of(Health.OTHER_HISTORY),
-                Clients.status(group.config.withHistory(first), ChronicleGroup.WAIT)
+                Clients.status(group.config.withHistory(first), LoopbackGroup.WAIT)
                         .replicas()
                         .get(1)
                         .health());

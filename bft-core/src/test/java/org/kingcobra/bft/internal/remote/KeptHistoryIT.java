@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Replicas keep their history folders whole through crashes, lost files and failed writes. */
 class KeptHistoryIT {
@@ -77,7 +78,7 @@ class KeptHistoryIT {
         assertEquals(lines.size(), group.lines(id, lines.size()).size());
         var status = group.server(id).status();
         Awaitility.await()
-                .atMost(ChronicleGroup.WAIT)
+                .atMost(LoopbackGroup.WAIT)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> {
                     ServiceHarness replayed = assertDoesNotThrow(
@@ -92,12 +93,12 @@ class KeptHistoryIT {
     void theOnlyHistorySurvivesACrashAndThenFillsThatOfAPeer() throws Exception {
         join(0);
         group.start(1, 2, 3);
-        assertTrue(group.server(0).awaitReady(ChronicleGroup.WAIT));
+        assertTrue(group.server(0).awaitReady(LoopbackGroup.WAIT));
         Client client = group.client(Identities.wellKnown("alice"));
         for (int i = 0; i < 50; i++) { // Replica 0 must not fall behind, because no peer could fill its hole.
             append(client, 1, 50_000);
             Awaitility.await()
-                    .atMost(ChronicleGroup.WAIT)
+                    .atMost(LoopbackGroup.WAIT)
                     .pollInterval(Duration.ofMillis(2))
                     .until(() -> group.server(0)
                                     .inspect(Chronicle.class, Chronicle::lines)

@@ -22,6 +22,7 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.wire.Lane;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** A replica's thread runs the event loop, and yet the network keeps working while a command holds that thread. */
 class LongCommandIT {
@@ -53,13 +54,13 @@ class LongCommandIT {
             Client client = group.client(Identities.generate());
             CompletableFuture<Reply> reply = client.submit(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8("long"));
             try {
-                assertTrue(executing.await(ChronicleGroup.WAIT.toSeconds(), TimeUnit.SECONDS));
+                assertTrue(executing.await(LoopbackGroup.WAIT.toSeconds(), TimeUnit.SECONDS));
                 Transport transport = group.server(0).endpoint.transport;
                 Optional<Connection> before = transport.connection(1, Lane.ORDER_LANE);
 
                 group.server(0).renewCertificate();
 
-                Awaitility.await().atMost(ChronicleGroup.WAIT).until(() -> {
+                Awaitility.await().atMost(LoopbackGroup.WAIT).until(() -> {
                     Optional<Connection> now = transport.connection(1, Lane.ORDER_LANE);
                     return now.isPresent() && !now.equals(before);
                 });

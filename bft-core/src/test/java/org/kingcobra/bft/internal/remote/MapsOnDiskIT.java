@@ -33,6 +33,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** A map in the real files of four replicas. */
 class MapsOnDiskIT {
@@ -115,7 +116,7 @@ class MapsOnDiskIT {
             assertEquals(List.of(), FaultRecord.read(client).convictions());
             assertEquals(0, metrics.count(ReplicaMetrics.Count.DIVERGENCES));
             Usage full = new Usage(ENTRIES * 1_056L, Definition.DEFAULT_CAPACITY_BYTES);
-            ChronicleGroup.await(() -> Clients.status(group.config, ChronicleGroup.WAIT).replicas().stream()
+            ChronicleGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
                     .allMatch(member -> member.report()
                             .map(report -> report.storage().get("texts"))
                             .equals(Optional.of(full))));

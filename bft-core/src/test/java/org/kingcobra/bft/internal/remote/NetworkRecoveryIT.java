@@ -40,6 +40,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Replicas on the network start in any order, and come back by themselves. */
 class NetworkRecoveryIT {
@@ -61,7 +62,7 @@ class NetworkRecoveryIT {
             assertEquals(1, append(client, "leader lost"));
             assertEquals(
                     Optional.empty(),
-                    Clients.status(group.config, ChronicleGroup.WAIT)
+                    Clients.status(group.config, LoopbackGroup.WAIT)
                             .replicas()
                             .get(0)
                             .health());
@@ -110,7 +111,7 @@ class NetworkRecoveryIT {
             assertEquals(0, append(client, "before"));
             var unusedLearner = authority.add(5, ContractGroup.replica(5).id(), elsewhere.toString());
             assertTrue(group.join(5, ChronicleGroup.options(5).withListen(elsewhere))
-                    .awaitReady(ChronicleGroup.WAIT));
+                    .awaitReady(LoopbackGroup.WAIT));
             assertEquals(List.of(5), authority.remove(0, true).voters());
             await(() -> !ContractSupport.agreedTime(client).isEmpty()
                     && !group.server(0).status().running());
@@ -124,7 +125,7 @@ class NetworkRecoveryIT {
                         "1", pinned.read(Chronicle.TAG, ByteString.EMPTY).text(), "only its chain has the address");
             }
             try (Client late = Clients.connect(
-                    group.config.withAddresses(Map.of(5, elsewhere)), Identities.generate(), ChronicleGroup.CLIENT)) {
+                    group.config.withAddresses(Map.of(5, elsewhere)), Identities.generate(), LoopbackGroup.PATIENT)) {
                 assertEquals(1, append(late, "after"));
                 List<String> events = new CopyOnWriteArrayList<>();
                 authority.serve(ClientPolicy.LISTED);

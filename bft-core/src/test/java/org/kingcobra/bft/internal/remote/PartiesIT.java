@@ -82,9 +82,7 @@ class PartiesIT {
                                     .resolve(generation + NAMES.get(id))
                                     .resolve("replica-" + id)));
         }
-        for (int id = 0; id < NAMES.size(); id++) {
-            assertTrue(started.server(id).awaitReady(ChronicleGroup.WAIT));
-        }
+        started.awaitReady();
         return started;
     }
 

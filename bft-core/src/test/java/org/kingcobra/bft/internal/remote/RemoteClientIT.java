@@ -44,6 +44,7 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** The contract of {@link Client} over sockets. The tests share one group, whose replica 3 speaks the oldest format. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -56,7 +57,7 @@ class RemoteClientIT {
         ReplicaServer oldest = group.join(
                 3, ChronicleGroup.options(3).withSettings(EngineSettings.DEFAULT.withFormatVersion(FormatVersion.V1)));
         group.start(0, 1, 2);
-        assertTrue(oldest.awaitReady(ChronicleGroup.WAIT));
+        assertTrue(oldest.awaitReady(LoopbackGroup.WAIT));
     }
 
     @AfterAll
@@ -72,7 +73,7 @@ class RemoteClientIT {
 
     @Test
     void impatientClientsSeeOneOrderAndActOnceWhileCertificatesAreRenewed() {
-        ClientOptions impatient = ChronicleGroup.CLIENT.withTimeouts(20, ChronicleGroup.CLIENT.timeoutMillis());
+        ClientOptions impatient = LoopbackGroup.PATIENT.withTimeouts(20, LoopbackGroup.PATIENT.timeoutMillis());
         try (Client one = Clients.connect(group.config, Identities.generate(), impatient);
                 Client other = group.client(Identities.generate())) {
             List<CompletableFuture<Reply>> replies = new ArrayList<>();
@@ -114,7 +115,7 @@ class RemoteClientIT {
             assertEquals(place + 3, append(older, "same"));
             others.forEach(Client::close);
             Awaitility.await()
-                    .atMost(ChronicleGroup.WAIT)
+                    .atMost(LoopbackGroup.WAIT)
                     .ignoreException(NotSentException.class)
                     .untilAsserted(extra::awaitConnected);
         }
@@ -125,7 +126,7 @@ class RemoteClientIT {
     @Test
     void aClientMayStartBeforeItsGroup(@TempDir Path folder) throws InterruptedException {
         try (ChronicleGroup late = new ChronicleGroup(folder, 1);
-                Client client = Clients.connect(late.config, Identities.generate(), ChronicleGroup.CLIENT)) {
+                Client client = Clients.connect(late.config, Identities.generate(), LoopbackGroup.PATIENT)) {
             CompletableFuture<Reply> reply = client.submit(Chronicle.TAG, Chronicle.line("early"));
             late.start(0);
             assertEquals("0", reply.join().text());
@@ -172,10 +173,10 @@ class RemoteClientIT {
     @Test
     void statusShowsEachFormatAndTheLeader() {
         await(() -> {
-            GroupStatus status = Clients.status(group.config, ChronicleGroup.WAIT);
+            GroupStatus status = Clients.status(group.config, LoopbackGroup.WAIT);
             return status.faultsStillTolerated() == 1 && status.leader().isPresent();
         });
-        GroupStatus partial = Clients.status(group.config.withAddress(1, FreeAddresses.next()), ChronicleGroup.WAIT);
+        GroupStatus partial = Clients.status(group.config.withAddress(1, FreeAddresses.next()), LoopbackGroup.WAIT);
         assertEquals(
                 List.of(2, 0, 2, 1),
                 partial.replicas().stream()
@@ -222,7 +223,7 @@ class RemoteClientIT {
 
     @Test
     void theStatusHasEachReplicasRoundTripsToItsPeers() {
-        ChronicleGroup.await(() -> Clients.status(group.config, ChronicleGroup.WAIT).replicas().stream()
+        ChronicleGroup.await(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
                 .allMatch(replica -> replica.report()
                         .filter(own -> own.roundTrips().size() == 3)
                         .isPresent()));

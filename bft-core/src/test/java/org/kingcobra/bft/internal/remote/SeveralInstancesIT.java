@@ -34,6 +34,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.ChildJvm;
+import org.kingcobra.testing.LoopbackGroup;
 
 /**
  * Three processes with one key send 10,000 commands over TLS. One is killed with commands in flight, and restarts.
@@ -166,7 +167,7 @@ class SeveralInstancesIT {
             Semaphore room = new Semaphore(IN_FLIGHT);
             List<CompletableFuture<?>> replies = new ArrayList<>();
             try (Client client =
-                    Clients.connect(GroupConfig.load(Path.of(arguments[0])), SHOP, ChronicleGroup.CLIENT)) {
+                    Clients.connect(GroupConfig.load(Path.of(arguments[0])), SHOP, LoopbackGroup.PATIENT)) {
                 client.awaitConnected();
                 for (int half = 0; half < 2; half++) {
                     System.out.println("barrier");

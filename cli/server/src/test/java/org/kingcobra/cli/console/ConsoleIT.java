@@ -18,7 +18,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,15 +39,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.ReplicaServer;
-import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
@@ -62,6 +57,7 @@ import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
 import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.server.KingCobra;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -79,8 +75,7 @@ import org.openqa.selenium.logging.LoggingPreferences;
 class ConsoleIT {
     private static final int TAMPERED = 3;
 
-    private final List<ReplicaServer> replicas = new ArrayList<>();
-    private final List<Client> clients = new ArrayList<>();
+    private LoopbackGroup group;
     private Path folder;
     private GroupConfig config;
     private ConsoleTown town;
@@ -95,17 +90,9 @@ class ConsoleIT {
         config = GroupConfig.create(folder, FreeAddresses.of(4)).withClients(Map.of("alice", ConsoleTown.key("alice")));
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         config.save(file);
-        IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts(id))));
-        town = new ConsoleTown(
-                identity -> {
-                    Client client = Clients.connect(
-                            config,
-                            identity,
-                            ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 120_000));
-                    clients.add(client);
-                    return client;
-                },
-                System::currentTimeMillis);
+        group = new LoopbackGroup(config);
+        IntStream.range(0, 4).forEach(id -> group.join(id, ReplicaOptions.DEFAULT, mounts(id)));
+        town = new ConsoleTown(group::client, System::currentTimeMillis);
         town.join("alice", "alice");
         town.join("mallory", ConsoleTown.HOSTILE);
 
@@ -141,8 +128,7 @@ class ConsoleIT {
 
     @AfterAll
     void stop() throws InterruptedException {
-        clients.forEach(Client::close);
-        replicas.forEach(ReplicaServer::close);
+        group.close();
         console.interrupt();
         console.join();
     }
@@ -321,7 +307,7 @@ class ConsoleIT {
     }
 
     private void checkStaleness() throws InterruptedException {
-        replicas.forEach(ReplicaServer::close);
+        group.crash(0, 1, 2, 3);
         awaitMetric("kingcobra_services_readable 0.0");
         awaitText(".stale #banner", "The group does not answer.");
         awaitText("#subject dl", "conceded by the seller");

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -23,9 +22,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -36,11 +33,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientOptions;
-import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Consent;
 import org.kingcobra.bft.Consortium;
@@ -54,7 +48,6 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaOptions;
-import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
@@ -84,6 +77,7 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** One past for all tests: four parties trade, upgrade, replace two replicas, lose their disks, recover, and trade again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -140,8 +134,7 @@ class HistoryCommandIT {
         }
     }
 
-    private final Map<Integer, ReplicaServer> servers = new TreeMap<>();
-    private final List<Client> clients = new ArrayList<>();
+    private LoopbackGroup group;
     private Path folder;
     private GroupConfig config;
     private GroupConfig lost;
@@ -156,39 +149,36 @@ class HistoryCommandIT {
         return Identities.wellKnown(era + id);
     }
 
-    private static Consortium cards(String era) throws IOException {
-        List<String> hosts = Splitter.on(',').splitToList(FreeAddresses.hosts(4));
+    private static Consortium cards(String era) {
         return new Consortium(
                 IntStream.range(0, 4)
                         .mapToObj(id -> PartyCard.sign(
                                 PARTIES.get(id),
                                 Identities.wellKnown(PARTIES.get(id)),
                                 replicaKey(era, id),
-                                Address.parse(hosts.get(id)),
+                                FreeAddresses.next(),
                                 Instant.now()))
                         .toList(),
                 3);
     }
 
     private void join(String era, int id, Mount books) {
-        Optional.ofNullable(servers.remove(id)).ifPresent(ReplicaServer::crash);
+
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withIdentity(replicaKey(era, id))
                 .withData(folder.resolve(era + id + "/replica-" + id))
                 .withHistory(folder.resolve("history-" + id));
-        servers.put(id, Replicas.join(config, id, options, IDS, books));
+        group.adopt(Replicas.join(config, id, options, IDS, books));
     }
 
     private void start(String era, Mount books) throws InterruptedException {
+        group = new LoopbackGroup(config);
         IntStream.range(0, 4).forEach(id -> join(era, id, books));
-        for (ReplicaServer server : servers.values()) {
-            assertTrue(server.awaitReady(WAIT));
-        }
+        group.awaitReady();
     }
 
     private Client client(Identity key) {
-        clients.add(Clients.connect(config, key, ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT.toMillis())));
-        return clients.get(clients.size() - 1);
+        return group.client(config, key);
     }
 
     private Receipt<Long> save(String name, Receipt<Long> receipt) throws IOException {
@@ -208,8 +198,7 @@ class HistoryCommandIT {
 
     @AfterAll
     void stop() {
-        clients.forEach(Client::close);
-        servers.values().forEach(ReplicaServer::crash);
+        group.close();
     }
 
     @BeforeAll
@@ -234,7 +223,11 @@ class HistoryCommandIT {
         parties.get(1).permit(CLERK.id());
         Client clerk = client(CLERK);
         trade(clerk, parties);
-        start("old", BOOKS);
+        for (int id = 0; id < 4; id++) {
+            group.crash(id);
+            join("old", id, BOOKS);
+        }
+        group.awaitReady();
         for (int id : List.of(2, 3)) {
             ClientId key = replicaKey("next", id).id();
             parties.subList(0, 2)
@@ -242,6 +235,7 @@ class HistoryCommandIT {
                             GroupAuthority.MoreApprovalsNeededException.class, () -> party.replace(id, key, "")));
             parties.get(2).replace(id, key, "");
             config = config.withChain(parties.get(0).chain(config.chain()));
+            group.crash(id);
             join("next", id, BOOKS);
             parties.get(0).awaitVoting(id);
         }
