@@ -25,42 +25,37 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.ReplicaMetrics;
-import org.kingcobra.bft.ReplicaServer;
-import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.StandardGroup;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Client, gateway and monitor on four replicas with TLS and files. */
 @Timeout(300)
 class RunningGroupIT {
     private static final Path DOCS = Path.of("../../docs");
 
-    private final List<ReplicaServer> replicas = new ArrayList<>();
+    /** Neither a term nor a leader timeout ends within this test's timeout, so only a hand-over changes the leader. */
+    private static final EngineSettings LASTING_LEADER =
+            EngineSettings.DEFAULT.withLeaderTimeoutMillis(600_000).withLeaderTermMillis(600_000);
 
     @TempDir
     Path folder;
-
-    @AfterEach
-    void stop() {
-        replicas.forEach(ReplicaServer::close);
-    }
 
     private CommandRun run(String line) {
         Stream<String> options = Stream.of("--timeout=60", "--config=" + folder.resolve(GroupConfig.FILE_NAME));
@@ -84,22 +79,20 @@ class RunningGroupIT {
                 .until(() -> get(monitor, path).contains(text));
     }
 
-    private void start() throws Exception {
+    private LoopbackGroup start() throws Exception {
         String warning = CommandRun.of("init", "--dir=" + folder, "--hosts=" + FreeAddresses.hosts(4))
                 .err();
         assertTrue(warning.matches("kingcobra: .*authority.p12 has no password of its own.*\\R"), warning);
-        GroupConfig config = GroupConfig.load(folder.resolve(GroupConfig.FILE_NAME));
-        Mount[] mounts = StandardServices.mounts(config.services()).toArray(Mount[]::new);
-        IntStream.range(0, 4).forEach(id -> replicas.add(Replicas.join(config, id, mounts)));
+        return StandardGroup.start(folder, 4, ReplicaOptions.DEFAULT.withSettings(LASTING_LEADER));
     }
 
     @Test
     void documentedCommandsRunAndTheMonitorFollowsTheGroup() throws Exception {
-        try (MonitorServer monitor = new MonitorServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+        try (MonitorServer monitor = new MonitorServer(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                LoopbackGroup group = start()) {
             assertEquals("200 starting", get(monitor, "/livez"));
             assertEquals("503 starting", get(monitor, "/readyz"));
-            start();
-            ReplicaMetrics metrics = replicas.get(3).metrics();
+            ReplicaMetrics metrics = group.awaitReady().server(3).metrics();
             monitor.watch(metrics, folder);
             awaitText(monitor, "/readyz", "200 ready");
             runTheClient();
@@ -111,13 +104,18 @@ class RunningGroupIT {
                     ConsoleSnapshot.unread(Digest.ZERO, Map.of()).health();
             assertNamesAreReal(scraped + "\n" + ServiceMeters.scrape(Optional.of(services)));
 
-            replicas.get(0).close();
+            int leader = (int) metrics.level(ReplicaMetrics.Level.LEADER);
+            assertEquals(0, metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS));
+            group.server(leader).close();
+            Awaitility.await("a planned stop is a hand-over")
+                    .atMost(LoopbackGroup.WAIT)
+                    .until(() -> metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS) == 1);
             assertEquals("30\n", run("client balance bob").out());
-            replicas.get(1).crash();
+            group.crash((leader + 1) % 3);
             awaitText(monitor, "/readyz", "503 no_quorum");
             assertTrue(get(monitor, "/livez").startsWith("200"));
-            assertTrue(metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS) > 0, "a planned stop is a hand-over");
-            replicas.get(3).crash();
+            assertEquals(0, metrics.count(ReplicaMetrics.Count.LEADER_CHANGES));
+            group.crash(3);
             assertEquals("503 stopped", get(monitor, "/livez"));
         }
     }
