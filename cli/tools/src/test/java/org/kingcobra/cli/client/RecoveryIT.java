@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Lists;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,37 +21,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.cli.StandardGroup;
+import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.TrailProof;
-import org.kingcobra.server.KingCobra;
-import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
-/** An operator's worst day, with the command line and a process for each replica. */
+/** An operator's worst day, with the command line and four replicas in this JVM. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class RecoveryIT {
-    private static final ClientOptions LONG_TIMEOUT = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
 
     private final Path folder;
-    private final List<Process> processes = new ArrayList<>();
+    private final List<LoopbackGroup> groups = new ArrayList<>();
 
     RecoveryIT(@TempDir Path folder) {
         this.folder = folder;
     }
 
     @AfterEach
-    void killAll() {
-        processes.forEach(Process::destroyForcibly);
-        processes.forEach(process -> process.onExit().join());
+    void crashAll() {
+        groups.forEach(LoopbackGroup::close);
     }
 
     private String file(String name) {
@@ -65,21 +63,10 @@ class RecoveryIT {
         return run.out() + run.err();
     }
 
-    private GroupConfig start(String name, int replicas) throws IOException {
-        for (int id = 0; id < replicas; id++) {
-            processes.add(ChildJvm.quick("-Xmx512m", "-Djava.io.tmpdir=" + folder)
-                    .command(
-                            KingCobra.class,
-                            "replica",
-                            "--config",
-                            file(name + "/group.yaml"),
-                            "--id",
-                            Integer.toString(id))
-                    .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve(name + "-" + id + ".log").toFile())
-                    .start());
-        }
-        return GroupConfig.load(folder.resolve(name).resolve(GroupConfig.FILE_NAME));
+    private GroupConfig start(String name, int replicas) throws UsageException {
+        LoopbackGroup group = StandardGroup.start(folder.resolve(name), replicas, ReplicaOptions.DEFAULT);
+        groups.add(group);
+        return group.config;
     }
 
     @Test
@@ -89,7 +76,7 @@ class RecoveryIT {
         ClientId alice = old.identity("alice").id();
         AtomicLong acknowledged = new AtomicLong();
         long beforeBackup;
-        try (Client mint = Clients.connect(old, old.identity("authority"), LONG_TIMEOUT)) {
+        try (Client mint = Clients.connect(old, old.identity("authority"), LoopbackGroup.PATIENT)) {
             MacClient ledger = new MacClient(mint);
             ledger.mint(1, 1, old.identity("bob").id()).join().orThrow();
             run(0, "client", "--config", file("old/group.yaml"), "--as", "bob", "send", "1", "gateway");
@@ -122,7 +109,7 @@ class RecoveryIT {
                 .atMost(Duration.ofMinutes(2))
                 .ignoreExceptions()
                 .until(() -> new StoredGroup(folder.resolve("old/replica-2")).sequence() >= last);
-        killAll();
+        crashAll();
         assertTrue(Files.exists(folder.resolve("old/replica-2/archive")));
         Files.move(folder.resolve("old/replica-2"), folder.resolve("survivor"));
         for (int id : new int[] {0, 1, 3}) {
@@ -139,7 +126,7 @@ class RecoveryIT {
         assertRecovers("survivor", acknowledged.get());
     }
 
-    private void assertRecovers(String source, long aliceAtLeast) throws IOException {
+    private void assertRecovers(String source, long aliceAtLeast) throws UsageException {
         String name = "from-" + source;
         String said =
                 run(0, "recover", "--from", file(source), "--dir", file(name), "--config", file("old/group.yaml"));
@@ -147,7 +134,7 @@ class RecoveryIT {
                 said.contains("recovered batch") && said.contains("is lost") && said.contains("must stay stopped"),
                 said);
         GroupConfig config = start(name, 3);
-        try (Client alice = Clients.connect(config, config.identity("alice"), LONG_TIMEOUT)) {
+        try (Client alice = Clients.connect(config, config.identity("alice"), LoopbackGroup.PATIENT)) {
             MacClient ledger = new MacClient(alice);
             assertTrue(ledger.balance(alice.id()).join().orThrow() >= aliceAtLeast);
             TrailProof proof = ledger.trailProof(new CoinId(1), 0).join().orThrow();
@@ -160,6 +147,6 @@ class RecoveryIT {
         }
         assertTrue(run(0, "client", "--config", file(name + "/group.yaml"), "--as", "alice", "send", "2", "bob")
                 .contains("sent=2"));
-        killAll();
+        crashAll();
     }
 }
