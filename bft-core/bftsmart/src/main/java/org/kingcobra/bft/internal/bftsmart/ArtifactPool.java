@@ -41,8 +41,8 @@ final class ArtifactPool extends ClientsManager {
 
     /** The pool's access to its replica: the last decided instance, a way to wake the proposer, and a clock. */
     record ReplicaAccess(IntSupplier lastDecided, Runnable wakeProposer, LongSupplier nanoClock) {
-        static ReplicaAccess of(TOMLayer layer) {
-            return new ReplicaAccess(layer::getLastExec, () -> layer.requestReceived(WAKE_UP), System::nanoTime);
+        static ReplicaAccess of(TOMLayer layer, LongSupplier nanoClock) {
+            return new ReplicaAccess(layer::getLastExec, () -> layer.requestReceived(WAKE_UP), nanoClock);
         }
     }
 

@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.EnvelopeId;
@@ -52,6 +53,7 @@ final class ArtifactReplica implements ReplicaControl {
     private final OrderedReplica application;
     private final Addresses addresses;
     private final FreshKeys keys;
+    private final LongSupplier nanoClock;
     private final ArtifactBatch.Limits batchLimits;
     private final Certificates certificates;
     private final ArtifactDelivery delivery;
@@ -68,7 +70,8 @@ final class ArtifactReplica implements ReplicaControl {
     }
 
     /** The settings that all replicas of a group share. */
-    record Group(GroupSize size, EngineSettings settings, Addresses addresses, FreshKeys keys) {}
+    record Group(
+            GroupSize size, EngineSettings settings, Addresses addresses, FreshKeys keys, LongSupplier nanoClock) {}
 
     ArtifactReplica(int index, OrderedReplica application, Group group) {
         this.index = index;
@@ -77,6 +80,7 @@ final class ArtifactReplica implements ReplicaControl {
         this.application = application;
         this.addresses = group.addresses();
         this.keys = group.keys();
+        this.nanoClock = group.nanoClock();
         this.batchLimits = new ArtifactBatch.Limits(settings.batchEnvelopesMax(), settings.envelopeBytesMax());
         this.certificates = new Certificates(size, index);
         this.delivery = new ArtifactDelivery(application, batchLimits, certificates, this);
@@ -138,11 +142,11 @@ final class ArtifactReplica implements ReplicaControl {
     /** Called back from within {@link #open}, before any of the artifact's threads reads a message. */
     private void equip(TOMLayer built, ArtifactView membership) {
         built.md = Digest.newSha256(); // The artifact's default is MD5.
-        LeaderWatch watch = new LeaderWatch(built, settings.leaderTimeoutMillis());
+        LeaderWatch watch = new LeaderWatch(built, settings.leaderTimeoutMillis(), nanoClock);
         built.requestsTimer = watch;
         QueueBytes bytes = QueueBytes.ofThisMachine(size.n());
-        ArtifactPool pool =
-                new ArtifactPool(ArtifactPool.ReplicaAccess.of(built), poolLimits(bytes), application::admits);
+        ArtifactPool pool = new ArtifactPool(
+                ArtifactPool.ReplicaAccess.of(built, nanoClock), poolLimits(bytes), application::admits);
         artifact = new Artifact(built, membership, pool);
         Validity validity = new Validity(batchLimits, pool, application::admits);
         certificates.linked(built.getCommunication().getServersConn());

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.EngineGuarantees;
 import org.kingcobra.bft.EngineGuarantees.Promise;
@@ -41,14 +42,20 @@ final class BftSmartEngine implements AutoCloseable {
         Addresses free(int replicas) throws IOException;
     }
 
-    static BftSmartEngine start(List<OrderedReplica> applications, GroupSize size, EngineSettings settings, Ports ports)
+    /** The clock times the leader, and how long a copy of an ordered request is dropped. */
+    static BftSmartEngine start(
+            List<OrderedReplica> applications,
+            GroupSize size,
+            EngineSettings settings,
+            Ports ports,
+            LongSupplier nanoClock)
             throws EngineStartException {
         FreshKeys keys = new FreshKeys(size.n());
         for (int attempt = 1; ; attempt++) {
             BftSmartEngine engine = new BftSmartEngine(size, settings);
             QuietOutput.install();
             try {
-                engine.bringUp(applications, keys, ports);
+                engine.bringUp(applications, keys, ports, nanoClock);
                 return engine;
             } catch (EngineStartException e) {
                 engine.close();
@@ -61,8 +68,9 @@ final class BftSmartEngine implements AutoCloseable {
     }
 
     /** Starts the replicas one after the other, because the artifact does not reliably start them at the same time. */
-    private void bringUp(List<OrderedReplica> applications, FreshKeys keys, Ports ports) throws EngineStartException {
-        ArtifactReplica.Group group = new ArtifactReplica.Group(size, settings, freeAddresses(ports), keys);
+    private void bringUp(List<OrderedReplica> applications, FreshKeys keys, Ports ports, LongSupplier nanoClock)
+            throws EngineStartException {
+        ArtifactReplica.Group group = new ArtifactReplica.Group(size, settings, freeAddresses(ports), keys, nanoClock);
         for (int index = 0; index < size.n(); index++) {
             ArtifactReplica replica = new ArtifactReplica(index, applications.get(index), group);
             replicas.add(replica);

@@ -69,7 +69,7 @@ public final class BftSmartProvider implements EngineProvider {
         }
         try {
             return BftSmartEngine.start(
-                    List.copyOf(replicas), new GroupSize(replicas.size()), settings, Addresses::free);
+                    List.copyOf(replicas), new GroupSize(replicas.size()), settings, Addresses::free, System::nanoTime);
         } catch (EngineStartException | NoClassDefFoundError e) {
             if (Throwables.getCausalChain(e).stream().anyMatch(NoClassDefFoundError.class::isInstance)) {
                 throw new EngineStartException(

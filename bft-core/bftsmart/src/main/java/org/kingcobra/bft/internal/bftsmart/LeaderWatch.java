@@ -6,6 +6,7 @@ import bftsmart.tom.leaderchange.RequestsTimer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Suspects the leader when requests are pending and nothing was decided within the timeout. The timeout doubles until
@@ -23,22 +24,25 @@ final class LeaderWatch extends RequestsTimer {
 
     private final TOMLayer layer;
     private final long timeoutNanos;
+    private final LongSupplier nanoClock;
     private int decisionsSeen;
-    private long quietSinceNanos = System.nanoTime();
+    private long quietSinceNanos;
     private boolean forwarded;
     private int suspicions;
 
-    LeaderWatch(TOMLayer layer, long timeoutMillis) {
+    LeaderWatch(TOMLayer layer, long timeoutMillis, LongSupplier nanoClock) {
         super(layer, layer.getCommunication(), layer.controller);
         super.shutdown(); // This ends the artifact's timer thread. STOPs have timers of their own.
         setTimeout(timeoutMillis);
         this.layer = layer;
         this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        this.nanoClock = nanoClock;
+        this.quietSinceNanos = nanoClock.getAsLong();
     }
 
     /** Checks the timeout. It runs on the protocol thread when that is idle. */
     void checkTimeout(ArtifactPool pool) {
-        long now = System.nanoTime();
+        long now = nanoClock.getAsLong();
         List<TOMMessage> oldest = pool.oldest(NAMED_REQUESTS_MAX);
         int decisions = pool.decisions();
         if (oldest.isEmpty() || decisions != decisionsSeen) {

@@ -2,13 +2,15 @@ package org.kingcobra.bft.internal.bftsmart;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import bftsmart.consensus.messages.MessageFactory;
+import bftsmart.tom.leaderchange.LCManager;
 import java.util.HashSet;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,16 +55,23 @@ class BftSmartCrashIT {
     }
 
     @Test
-    void theNextLeaderTakesOverWithinTwoTimeouts() throws Exception {
-        try (TestGroup group = TestGroup.ofFour()) {
+    void theNextLeaderTakesOverInTheNextRegency() throws Exception {
+        AtomicLong nanos = new AtomicLong();
+        try (TestGroup group = new TestGroup(4, TestGroup.SETTINGS, nanos::get)) {
             group.submit("before");
             group.awaitExecuted("before", 0, 1, 2, 3);
             group.engine.crash(0);
-            long start = System.nanoTime();
             group.submit("after");
+            List<LCManager> survivors = IntStream.of(1, 2, 3)
+                    .mapToObj(index -> group.layer(index).getSynchronizer().getLCManager())
+                    .toList();
+            // The clock stops when two replicas suspect the leader, so a slow machine cannot cost a further regency.
+            await().atMost(TestGroup.TIMEOUT).until(() -> {
+                nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
+                return survivors.stream().filter(each -> each.getNextReg() > 0).count() >= 2;
+            });
             group.awaitExecuted("after", 1, 2, 3);
-            long millis = (System.nanoTime() - start) / 1_000_000;
-            assertTrue(millis < 6_000, "took " + millis + " ms"); // An idle machine reaches about 1,200.
+            survivors.forEach(each -> assertEquals(1, each.getLastReg()));
             assertEquals(1, group.layer(2).execManager.getCurrentLeader());
         }
     }

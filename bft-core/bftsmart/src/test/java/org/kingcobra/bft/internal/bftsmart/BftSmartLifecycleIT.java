@@ -79,7 +79,8 @@ class BftSmartLifecycleIT {
             };
             EngineStartException failure = assertThrows(
                     EngineStartException.class,
-                    () -> BftSmartEngine.start(recorders, new GroupSize(4), TestGroup.SETTINGS, ports));
+                    () -> BftSmartEngine.start(
+                            recorders, new GroupSize(4), TestGroup.SETTINGS, ports, System::nanoTime));
             assertTrue(failure.toString().contains("replica 2 failed to open its port"), failure.toString());
         }
         assertSame(outBefore, System.out);

@@ -10,6 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,10 +23,13 @@ class BftSmartOrderIT {
     private static final int THREADS = 8;
     private static final int PER_THREAD = 250;
 
+    /** A copy that arrives 500 ms late is ordered again. On this clock, no copy is late unless the test says so. */
+    private final AtomicLong nanos = new AtomicLong();
+
     @Test
     @Tag("smoke")
     void envelopesHandedInDifferentOrdersAreExecutedInOneOrderAndNoneIsLostOrInvented() throws Exception {
-        try (TestGroup group = TestGroup.ofFour()) {
+        try (TestGroup group = new TestGroup(4, TestGroup.SETTINGS, nanos::get)) {
             Set<String> submitted = submitFromManyThreads(group, 4);
             group.awaitCount(submitted.size(), 0, 1, 2, 3);
             List<String> order = group.recorder(0).executed();
@@ -38,7 +43,7 @@ class BftSmartOrderIT {
 
     @Test
     void sevenReplicasAgreeToo() throws Exception {
-        try (TestGroup group = new TestGroup(7, TestGroup.SETTINGS)) {
+        try (TestGroup group = new TestGroup(7, TestGroup.SETTINGS, nanos::get)) {
             Set<String> submitted = submitFromManyThreads(group, 7);
             group.awaitCount(submitted.size(), IntStream.range(0, 7).toArray());
             for (Recorder recorder : group.recorders) {
@@ -83,21 +88,23 @@ class BftSmartOrderIT {
 
     @Test
     void aRetryAfterTheOrderIsOrderedAgainOnceTheCopiesUnderWayAreOver() throws Exception {
-        try (TestGroup group = TestGroup.ofFour()) {
+        try (TestGroup group = new TestGroup(4, TestGroup.SETTINGS, nanos::get)) {
             group.submit("again");
             group.awaitCount(1, 0, 1, 2, 3);
-            group.submit("again"); // The pool may drop it as a copy in flight.
-            Thread.sleep(700); // The adapter's own clock decides this wait, and the group is idle.
+            group.submit("again"); // The pool drops it as a copy in flight.
+            group.submit("between");
+            group.awaitExecuted("between", 0, 1, 2, 3);
+            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(700));
             group.submit("again");
-            group.awaitCount(2, 0, 1, 2, 3);
-            assertEquals(List.of("again", "again"), group.recorder(3).executed());
+            group.awaitCount(3, 0, 1, 2, 3);
+            assertEquals(List.of("again", "between", "again"), group.recorder(3).executed());
         }
     }
 
     @Test
     void emptyOversizedAndInadmissibleEnvelopesAreDroppedWithoutHarm() throws Exception {
         EngineSettings small = new EngineSettings(1_000, 10, 1_024);
-        try (TestGroup group = new TestGroup(4, small)) {
+        try (TestGroup group = new TestGroup(4, small, nanos::get)) {
             group.submit("");
             group.submit("x".repeat(1_025));
             group.submit("forged by its client");

@@ -9,9 +9,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.internal.bftsmart.ArtifactBatch.Request;
+import org.kingcobra.bft.model.GroupSize;
 
 /** A running group, its recorders, and access to the artifact of any replica. */
 final class TestGroup implements AutoCloseable {
@@ -23,9 +25,14 @@ final class TestGroup implements AutoCloseable {
     private final int size;
 
     TestGroup(int size, EngineSettings settings) throws EngineStartException {
+        this(size, settings, System::nanoTime);
+    }
+
+    TestGroup(int size, EngineSettings settings, LongSupplier nanoClock) throws EngineStartException {
         this.size = size;
         IntStream.range(0, size).forEach(index -> recorders.add(new Recorder()));
-        engine = BftSmartProvider.startEngine(recorders, settings);
+        engine = BftSmartEngine.start(
+                List.copyOf(recorders), new GroupSize(size), settings, ArtifactSettings.Addresses::free, nanoClock);
     }
 
     static TestGroup ofFour() throws EngineStartException {
