@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,8 +16,22 @@ import org.junit.jupiter.api.io.TempDir;
 class TutorialOfPartiesIT {
     @Test
     void fourPartiesRunAndRecoverAGroupWithoutSharingAKey(@TempDir Path home) throws IOException {
+        try {
+            follow(home, ResidentJvm.script(home));
+        } finally {
+            ResidentJvm.killAll(home);
+        }
+    }
+
+    @Test
+    @Tag("nightly") // It starts 65 JVMs.
+    void thePageAlsoWorksWithAProcessForEachCommand(@TempDir Path home) throws IOException {
+        follow(home, Installation.script());
+    }
+
+    private static void follow(Path home, Path installed) throws IOException {
         KeyWatch keys = new KeyWatch(home.resolve("parties"));
-        TutorialsIT.follow(List.of("four-parties"), home, keys::check);
+        TutorialsIT.follow(List.of("four-parties"), home, installed, keys::check);
 
         assertEquals(
                 4 + 3 + 4 + 1 + 4, keys.count(), "parties, clerks, first replicas, a replaced one and recovered ones");

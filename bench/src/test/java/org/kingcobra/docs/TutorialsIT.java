@@ -50,12 +50,12 @@ class TutorialsIT {
             case "\\$*" in *" install "* | *" -Parchive "*) exit ;; esac
             $java org.kingcobra.docs.StandInMaven "\\$@"
             END
-            chmod +x kingcobra ~/bin/mvn
+            chmod +x kingcobra ~/bin/mvn "$INSTALLED"
             """;
 
     @Test
     void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException {
-        follow(PAGES, home, () -> {});
+        follow(PAGES, home, Installation.script(), () -> {});
     }
 
     @Test
@@ -68,16 +68,17 @@ class TutorialsIT {
                         .count()
                 <= 10);
         Mosquitto.assumeInstalled();
-        follow(List.of("sensors"), home, () -> {});
+        follow(List.of("sensors"), home, Installation.script(), () -> {});
     }
 
-    static void follow(List<String> pages, Path home, Runnable afterCommands) throws IOException {
+    /** @param installed the script {@code kingcobra} of the archive */
+    static void follow(List<String> pages, Path home, Path installed, Runnable afterCommands) throws IOException {
         writeClassPathJar(home.resolve("class-path.jar"));
         Map<String, String> environment = Map.of(
                 "ROOT",
                 ROOT.toString(),
                 "INSTALLED",
-                Installation.script().toString(),
+                installed.toString(),
                 "HOME",
                 home.toString(),
                 "PATH",
