@@ -1,22 +1,17 @@
 package org.kingcobra.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.StandardGroup;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -28,17 +23,9 @@ class TakePaymentsIT {
 
     @Test
     void aShopCountsEachOfAThousandPaymentsOnceAcrossCrashes() throws IOException, UsageException {
-        Map<String, String> environment = new TreeMap<>(System.getenv());
-        environment.put("JAVA_HOME", ChildJvm.HOME);
-        environment.put("CLASSPATH", System.getProperty("java.class.path"));
-        environment.put("PATH", folder + File.pathSeparator + System.getenv("PATH"));
-        Path launcher = Files.writeString(folder.resolve("kingcobra"), """
-                #!/bin/sh
-                exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.server.KingCobra "$@"
-                """);
-        assertTrue(launcher.toFile().setExecutable(true));
+
         try (LoopbackGroup group = StandardGroup.initAndStart(folder.resolve("group"));
-                Terminal terminal = new Terminal(folder, environment, folder)) {
+                Terminal terminal = Terminal.withLauncher(folder)) {
             assumeTrue(!terminal.type("curl --json {} --version").failed(), "the page needs curl 7.82 or later");
             mint(group.config.keyFolder().resolve(GroupConfig.FILE_NAME));
             int port = FreeAddresses.firstOfPorts(2);

@@ -1,17 +1,15 @@
 package org.kingcobra.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +22,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.shop.Inventory.Restock;
-import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
 
 /** A group of processes in which replica 3 runs the example {@code TamperedInventory}. {@link TutorialsIT} is the short form. */
@@ -42,41 +39,25 @@ class TamperedReplicaIT {
             ./kingcobra verify proofs/conviction-1.cbor --config shop/group.yaml # prints VALID ... The group convicted replica 3
             """.lines().toList();
 
-    @TempDir
-    private Path folder;
+    private final Path folder;
+    private final Terminal terminal;
 
-    private final List<Process> shells = new ArrayList<>();
-
-    /** Runs the lines, and leaves their background jobs running. */
-    private void type(List<String> lines) throws IOException {
-        Path launcher = Files.writeString(
-                folder.resolve("kingcobra"),
-                "#!/bin/sh\nexec \"$JAVA_HOME/bin/java\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC org.kingcobra.launcher.Launcher \"$@\"\n");
-        assertTrue(launcher.toFile().setExecutable(true));
-        String script = String.join("\n", lines).replace("--port 7410", "--hosts " + FreeAddresses.hosts(5));
-        ProcessBuilder builder = new ProcessBuilder(
-                        "bash", "-ec", "trap 'kill $(jobs -p); wait' EXIT\n" + script + "\ntouch typed; read -r unused")
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("output").toFile());
-        builder.environment()
-                .putAll(Map.of("JAVA_HOME", ChildJvm.HOME, "CLASSPATH", System.getProperty("java.class.path")));
-        Process shell = builder.start();
-        shells.add(shell);
-        Awaitility.await().atMost(WAIT_MAX).until(() -> !shell.isAlive() || Files.exists(folder.resolve("typed")));
-        assertTrue(shell.isAlive(), output());
+    TamperedReplicaIT(@TempDir Path folder) throws IOException {
+        this.folder = folder;
+        terminal = Terminal.withLauncher(folder);
     }
 
-    private String output() throws IOException {
-        return Files.readString(folder.resolve("output"));
+    /** Runs the lines, and leaves their background jobs running. */
+    private String type(List<String> lines) throws IOException {
+        Terminal.Result result =
+                terminal.type(String.join("\n", lines).replace("--port 7410", "--hosts " + FreeAddresses.hosts(5)));
+        assertFalse(result.failed(), result.output());
+        return result.output();
     }
 
     @AfterEach
-    void stopTheProcesses() throws InterruptedException {
-        for (Process shell : shells) {
-            shell.descendants().forEach(ProcessHandle::destroyForcibly);
-            assertTrue(shell.destroyForcibly().waitFor(1, TimeUnit.MINUTES));
-        }
+    void stopTheProcesses() {
+        terminal.close();
     }
 
     private CommandRun run(String command, String... options) {
@@ -91,8 +72,7 @@ class TamperedReplicaIT {
 
     @Test
     void theGroupConvictsAndReplacesTheTamperedReplica() throws IOException {
-        type(COMMANDS);
-        String output = output();
+        String output = type(COMMANDS);
         List<String> shown = COMMANDS.stream()
                 .filter(line -> line.contains(PRINTS))
                 .flatMap(line ->

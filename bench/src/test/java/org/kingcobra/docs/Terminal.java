@@ -1,6 +1,7 @@
 package org.kingcobra.docs;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.Writer;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
+import org.kingcobra.launcher.Launcher;
+import org.kingcobra.testing.ChildJvm;
 
 /** One Bash process, which keeps its folder, variables, functions and background jobs from one block to the next. */
 final class Terminal implements AutoCloseable {
@@ -41,6 +44,17 @@ final class Terminal implements AutoCloseable {
         keyboard = bash.outputWriter(UTF_8);
         // If this JVM dies, the input ends, and the background jobs end with the shell.
         keyboard.write("trap 'kill -9 $(jobs -p)' EXIT\n");
+    }
+
+    /** A shell with the script {@code kingcobra} in its folder and on its path. The script uses this JVM's class path. */
+    static Terminal withLauncher(Path folder) throws IOException {
+        Path launcher = Files.writeString(
+                folder.resolve("kingcobra"),
+                "#!/bin/sh\nexec '"
+                        + String.join(
+                                "' '", ChildJvm.quick().command(Launcher.class).command()) + "' \"$@\"\n");
+        assertTrue(launcher.toFile().setExecutable(true));
+        return new Terminal(folder, Map.of("PATH", folder + ":" + System.getenv("PATH")), folder);
     }
 
     /** The shell's working folder. */
