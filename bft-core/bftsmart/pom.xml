@@ -16,6 +16,8 @@
     <properties>
         <module.name>org.kingcobra.bft.bftsmart</module.name>
         <javadoc.placeholder.phase>package</javadoc.placeholder.phase>
+        <!-- Each start of a group computes RSA and Diffie-Hellman keys, which only the optimizing compiler makes fast. -->
+        <test.jvm.integration>${test.jvm.optimizing}</test.jvm.integration>
     </properties>
 
     <dependencies>
