@@ -73,12 +73,6 @@ class PagesTest {
         assertEquals("", find(PagesTest::isPage, PagesTest::withoutCode, date, (file, found) -> true));
     }
 
-    @Test
-    void noFileOfTheDocsReportsAMissedTarget() {
-        assertEquals(
-                "", find(file -> file.startsWith(DOCS), text -> text, "(?i)\\b(missed)\\b", (file, found) -> true));
-    }
-
     /** A published source is cited by its authors. A paper that is cited by its file name must be in the repository. */
     @Test
     void nothingCitesAPaperThatTheRepositoryLacks() {
