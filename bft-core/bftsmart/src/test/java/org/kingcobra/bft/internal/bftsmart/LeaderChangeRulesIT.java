@@ -45,7 +45,7 @@ class LeaderChangeRulesIT {
     @BeforeEach
     void freshRules() {
         ArtifactPool pool = new ArtifactPool(
-                ArtifactPool.ReplicaAccess.of(group.layer(SELF)),
+                ArtifactPool.ReplicaAccess.of(group.layer(SELF), System::nanoTime),
                 new ArtifactPool.Limits(10_000, 10, 10_000, 100),
                 bytes -> true);
         Validity validity = new Validity(new ArtifactBatch.Limits(400, 10_000), pool, group.recorder(SELF)::admits);
