@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -32,13 +31,19 @@ import org.kingcobra.testing.FreeAddresses;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchiveIT {
-    private static final int JARS_MAX = 40;
-    private static final long BYTES_MAX = 32_400_000;
-    /** The MQTT client and its libraries have a budget of their own. */
-    private static final Pattern MQTT = Pattern.compile("(hivemq|dagger|javax.inject|jctools|reactive|rxjava)-.*");
-
-    private static final int MQTT_JARS_MAX = 6;
-    private static final long MQTT_BYTES_MAX = 4_200_000;
+    /** Each library runs on every server, so a new one needs a decision. A new version does not. */
+    private static final List<String> LIBRARIES = Splitter.onPattern("\\s").splitToList("""
+            arbiter-voting bft-core bft-http brooks-iyengar cli-server mac-state
+            AmazonCorrettoCryptoProvider bcpkix-jdk18on bcprov-jdk18on bcutil-jdk18on
+            failureaccess guava jackson-core jackson-jr-objects picocli protobuf-java snakeyaml-engine
+            logback-classic logback-core slf4j-api
+            micrometer-commons micrometer-core micrometer-registry-prometheus
+            prometheus-metrics-config prometheus-metrics-core prometheus-metrics-exposition-textformats
+            prometheus-metrics-model prometheus-metrics-tracer-common
+            netty-buffer netty-codec-base netty-codec-http netty-common netty-handler netty-resolver
+            netty-transport netty-transport-native-unix-common
+            jakarta.jms-api proton-j qpid-jms-client
+            dagger hivemq-mqtt-client javax.inject jctools-core reactive-streams rxjava""");
 
     private static final Pattern FOREIGN =
             Pattern.compile("(org/kingcobra/(bench|sim|planted|workload|demo|picture|mac/economy)"
@@ -71,7 +76,7 @@ class ArchiveIT {
     }
 
     @Test
-    void theArchiveIsSmallAndHasNoBenchmarkSimulatorOrAnalysis() throws IOException {
+    void theArchiveHasOnlyTheAllowedLibrariesAndNoBenchmarkSimulatorOrAnalysis() throws IOException {
         List<Path> jars = MoreFiles.listFiles(folder.resolve("kingcobra/lib"));
 
         for (Path jar : jars) {
@@ -86,17 +91,12 @@ class ArchiveIT {
                         jar::toString);
             }
         }
-        Predicate<Path> isForMqtt = jar -> MQTT.matcher(jar.toFile().getName()).matches();
-        assertWithin(
-                JARS_MAX, BYTES_MAX, jars.stream().filter(isForMqtt.negate()).toList());
-        assertWithin(
-                MQTT_JARS_MAX, MQTT_BYTES_MAX, jars.stream().filter(isForMqtt).toList());
-    }
-
-    private static void assertWithin(int jarsMax, long bytesMax, List<Path> jars) {
-        long bytes = jars.stream().mapToLong(jar -> jar.toFile().length()).sum();
-        assertTrue(jars.size() <= jarsMax, jars::toString);
-        assertTrue(bytes <= bytesMax, bytes + " bytes");
+        assertEquals(
+                List.of(),
+                jars.stream()
+                        .map(jar -> jar.toFile().getName().replaceFirst("-\\d.*", ""))
+                        .filter(name -> !LIBRARIES.contains(name))
+                        .toList());
     }
 
     @Test
