@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
  *
  * <ul>
  *   <li>{@code java} and {@code bash}: a whole file. The last line that ends in a path in backticks and a colon names it.
- *   <li>{@code diff}: a change to the file that is named in the same way.
+ *   <li>{@code diff}: a change to the file that is named in the same way. An omitted replay string is copied from the output.
  *   <li>{@code sh}: commands that must all succeed. With {@code sh fails}, one of them must fail.
  *   <li>{@code text}: the whole output of the last commands. A line {@code ...} stands for any lines, and {@code ...}
  *       within a line for any part of it. Keys, times, batch numbers, the leader and the width of columns may differ.
@@ -29,6 +30,7 @@ final class TutorialPage {
             Pattern.compile("`([\\w/.-]+)`:$|^```([\\w ]*)\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
     private static final Pattern VARYING =
             Pattern.compile("\\b\\p{XDigit}{8,}\\b|\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z|(?<=batch )\\d+");
+    private static final Pattern REPLAY = Pattern.compile("replay = \"[^\"]+\"");
     private static final String OMISSION = "...";
 
     private TutorialPage() {}
@@ -40,6 +42,7 @@ final class TutorialPage {
     static void follow(String markdown, Terminal terminal, Runnable afterCommands) throws IOException {
         String file = "";
         String output = "";
+        String replay = "";
         Matcher next = FILE_OR_BLOCK.matcher(markdown);
         while (next.find()) {
             if (next.group(1) != null) {
@@ -49,7 +52,16 @@ final class TutorialPage {
             String block = next.group(3);
             switch (next.group(2)) {
                 case "java", "bash" -> Files.writeString(terminal.folder().resolve(file), block);
-                case "diff" -> change(terminal.folder().resolve(file), block);
+                case "diff" -> {
+                    if (replay.isEmpty()) {
+                        replay = REPLAY.matcher(output)
+                                .results()
+                                .map(MatchResult::group)
+                                .findFirst()
+                                .orElse("");
+                    }
+                    change(terminal.folder().resolve(file), block.replace("replay = \"...\"", replay));
+                }
                 case "sh" -> output = run(terminal, block, false);
                 case "sh fails" -> output = run(terminal, block, true);
                 case "text" -> assertTrue(shows(block, output), "the page shows\n" + block + "but got\n" + output);
