@@ -23,7 +23,7 @@ class CliReferenceTest {
     private static final String HEADER = """
             # Command line
 
-            <!-- CliReferenceTest generates this page. Change the help of a command, and run that test with -Dkingcobra.renew=true. -->
+            <!-- CliReferenceTest generates this page. Change the help of a command, and run .ci/renew. -->
 
             This page has the text of `kingcobra help COMMAND` for each command.
             [Statuses](statuses.md#exit-statuses) has the exit statuses, and [command output](command-output.md) has the JSON fields.
@@ -40,8 +40,7 @@ class CliReferenceTest {
         if (Boolean.getBoolean("kingcobra.renew")) {
             Files.writeString(PAGE, page);
         }
-        assertEquals(
-                page, Files.readString(PAGE), PAGE + " is out of date. Run this test with -Dkingcobra.renew=true.");
+        assertEquals(page, Files.readString(PAGE), PAGE + " is out of date. Run .ci/renew.");
     }
 
     private static Stream<CommandSpec> subcommands(CommandSpec parent) {

@@ -53,7 +53,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 
-/** The published vectors are what this library writes and accepts. {@code -Dkingcobra.renew=true} writes them anew. */
+/** The published vectors are what this library writes and accepts. {@code .ci/renew} writes them anew. */
 class RelayVectorsTest {
     private static final Path FILE = Path.of("typescript", "vectors.json");
     private static final ByteString SEED = ByteString.fromHex("07".repeat(32));
