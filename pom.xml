@@ -87,19 +87,25 @@
         <pitest.version>1.30.0</pitest.version>
         <pitest.junit5.version>1.2.3</pitest.junit5.version>
         <!-- the JIT compiler takes about half of a test run's CPU time: short runs do without its second stage, long ones inline less -->
-        <test.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.compiler>
+        <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.quick>
         <test.jvm.optimizing>-XX:MaxInlineSize=20 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000</test.jvm.optimizing>
-        <test.jvm.defaults>-Xmx3g -XX:+UseSerialGC ${test.jvm.compiler}</test.jvm.defaults>
+        <test.jvm.defaults>-Xmx3g -XX:+UseSerialGC</test.jvm.defaults>
+        <test.jvm.compiler>${test.jvm.quick}</test.jvm.compiler>
+        <test.jvm.integration>${test.jvm.quick}</test.jvm.integration>
         <test.jvm.options/>
 
-        <!-- the first tier of tests; the profiles full and nightly select the others: CONTRIBUTING.md -->
-        <test.tags.excluded>full,nightly</test.tags.excluded>
+        <!-- the first tier of tests; the profiles second, full and nightly select the others: CONTRIBUTING.md -->
+        <test.tags.excluded>full,nightly,release</test.tags.excluded>
         <test.tags.integration>smoke</test.tags.integration>
         <test.tries.percent>10</test.tries.percent>
+        <test.second.only>false</test.second.only>
+        <test.reports>${project.build.directory}</test.reports>
+        <test.output.hidden>true</test.output.hidden>
+        <!-- The test JVMs of simulator and of cli/server, which build at the same time. A second one pays only in long runs. -->
+        <test.forks.shared>1</test.forks.shared>
         <test.support>${maven.multiModuleProjectDirectory}/.mvn/test-support</test.support>
         <!-- the modules with commands name the folder of their shared test classes here -->
         <test.support.commands>${project.build.testSourceDirectory}</test.support.commands>
-        <checkstyle.skip>true</checkstyle.skip>
         <!-- the phase in which cli/server builds its archive -->
         <archive.phase>none</archive.phase>
         <!-- Maven Central demands a Javadoc jar, so a module with only internal packages sets this to package -->
@@ -580,6 +586,32 @@
                     <artifactId>maven-dependency-plugin</artifactId>
                     <version>3.9.0</version>
                 </plugin>
+                <plugin>
+                    <groupId>com.diffplug.spotless</groupId>
+                    <artifactId>spotless-maven-plugin</artifactId>
+                    <version>3.11.0</version>
+                    <configuration>
+                        <java>
+                            <includes>
+                                <include>src/main/java/**/*.java</include>
+                                <include>src/test/java/**/*.java</include>
+                            </includes>
+                            <excludes>
+                                <!-- the docs' example keeps one record a line -->
+                                <exclude>src/main/java/org/kingcobra/shop/Inventory.java</exclude>
+                            </excludes>
+                            <palantirJavaFormat>
+                                <version>${palantir.version}</version>
+                            </palantirJavaFormat>
+                            <removeUnusedImports/>
+                        </java>
+                        <upToDateChecking>
+                            <!-- All profiles share the index, so that the check skips what spotless:apply has formatted. -->
+                            <enabled>true</enabled>
+                            <indexFile>${project.basedir}/target/spotless-index</indexFile>
+                        </upToDateChecking>
+                    </configuration>
+                </plugin>
             </plugins>
         </pluginManagement>
         <plugins>
@@ -625,18 +657,6 @@
                         <arg>--should-stop=ifError=FLOW</arg>
                         <arg>${errorprone.argument}</arg>
                     </compilerArgs>
-                    <annotationProcessorPaths>
-                        <path>
-                            <groupId>com.google.errorprone</groupId>
-                            <artifactId>error_prone_core</artifactId>
-                            <version>${errorprone.version}</version>
-                        </path>
-                        <path>
-                            <groupId>com.uber.nullaway</groupId>
-                            <artifactId>nullaway</artifactId>
-                            <version>${nullaway.version}</version>
-                        </path>
-                    </annotationProcessorPaths>
                 </configuration>
                 <executions>
                     <execution>
@@ -665,8 +685,9 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <version>${surefire.version}</version>
                 <configuration>
-                    <argLine>${test.jvm.defaults} ${test.jvm.options}</argLine>
-                    <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                    <argLine>${test.jvm.defaults} ${test.jvm.compiler} ${test.jvm.options}</argLine>
+                    <redirectTestOutputToFile>${test.output.hidden}</redirectTestOutputToFile>
+                    <reportsDirectory>${test.reports}/surefire-reports</reportsDirectory>
                     <trimStackTrace>false</trimStackTrace>
                     <includes>
                         <include>**/*Test.java</include>
@@ -675,6 +696,7 @@
                     <excludedGroups>${test.tags.excluded}</excludedGroups>
                     <systemPropertyVariables>
                         <kingcobra.tries.percent>${test.tries.percent}</kingcobra.tries.percent>
+                        <kingcobra.second.only>${test.second.only}</kingcobra.second.only>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>
@@ -683,14 +705,19 @@
                 <artifactId>maven-failsafe-plugin</artifactId>
                 <version>${surefire.version}</version>
                 <configuration>
-                    <argLine>${test.jvm.defaults} ${test.jvm.options}</argLine>
-                    <redirectTestOutputToFile>true</redirectTestOutputToFile>
+                    <argLine>${test.jvm.defaults} ${test.jvm.integration} ${test.jvm.options}</argLine>
+                    <redirectTestOutputToFile>${test.output.hidden}</redirectTestOutputToFile>
+                    <reportsDirectory>${test.reports}/failsafe-reports</reportsDirectory>
+                    <summaryFile>${test.reports}/failsafe-reports/failsafe-summary.xml</summaryFile>
                     <trimStackTrace>false</trimStackTrace>
                     <classesDirectory>${project.build.outputDirectory}</classesDirectory>
                     <includes>
                         <include>**/*IT.java</include>
                     </includes>
                     <groups>${test.tags.integration}</groups>
+                    <systemPropertyVariables>
+                        <kingcobra.tries.percent>${test.tries.percent}</kingcobra.tries.percent>
+                    </systemPropertyVariables>
                     <excludedGroups>${test.tags.excluded}</excludedGroups>
                 </configuration>
                 <executions>
@@ -716,113 +743,119 @@
                     </archive>
                 </configuration>
             </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-checkstyle-plugin</artifactId>
-                <version>3.6.0</version>
-                <dependencies>
-                    <dependency>
-                        <groupId>com.puppycrawl.tools</groupId>
-                        <artifactId>checkstyle</artifactId>
-                        <version>${checkstyle.version}</version>
-                    </dependency>
-                </dependencies>
-                <configuration>
-                    <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
-                    <sourceDirectories>
-                        <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
-                        <sourceDirectory>${project.build.testSourceDirectory}</sourceDirectory>
-                    </sourceDirectories>
-                    <consoleOutput>true</consoleOutput>
-                    <violationSeverity>warning</violationSeverity>
-                </configuration>
-                <executions>
-                    <execution>
-                        <phase>process-sources</phase>
-                        <goals>
-                            <goal>check</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
-            <plugin>
-                <groupId>com.diffplug.spotless</groupId>
-                <artifactId>spotless-maven-plugin</artifactId>
-                <version>3.11.0</version>
-                <configuration>
-                    <java>
-                        <includes>
-                            <include>src/main/java/**/*.java</include>
-                            <include>src/test/java/**/*.java</include>
-                        </includes>
-                        <excludes>
-                            <!-- the docs' example keeps one record a line -->
-                            <exclude>src/main/java/org/kingcobra/shop/Inventory.java</exclude>
-                        </excludes>
-                        <palantirJavaFormat>
-                            <version>${palantir.version}</version>
-                        </palantirJavaFormat>
-                        <removeUnusedImports/>
-                    </java>
-                    <upToDateChecking>
-                        <!-- shared by the tiers, so that the second does not format again what the first has checked -->
-                        <enabled>true</enabled>
-                        <indexFile>${project.basedir}/target/spotless-index</indexFile>
-                    </upToDateChecking>
-                </configuration>
-                <executions>
-                    <execution>
-                        <phase>process-sources</phase>
-                        <goals>
-                            <goal>check</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
 
     <profiles>
         <profile>
-            <!-- the second tier: also static analysis, every *IT, the tag full, and all seeds and tries -->
+            <!-- The static checks, and all tests of the first two tiers with all seeds and tries. -->
             <id>full</id>
             <properties>
-                <test.tags.excluded>nightly</test.tags.excluded>
+                <test.tags.excluded>nightly,release</test.tags.excluded>
                 <test.tags.integration/>
                 <test.tries.percent>100</test.tries.percent>
+                <test.forks.shared>2</test.forks.shared>
                 <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
-                <checkstyle.skip>false</checkstyle.skip>
                 <archive.phase>package</archive.phase>
                 <errorprone.argument>${errorprone.enabled}</errorprone.argument>
             </properties>
             <build>
                 <!-- Otherwise the compiler would skip the classes of a plain build, and leave them unchecked. -->
                 <directory>${project.basedir}/target/full</directory>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <configuration>
+                            <annotationProcessorPaths>
+                                <path>
+                                    <groupId>com.google.errorprone</groupId>
+                                    <artifactId>error_prone_core</artifactId>
+                                    <version>${errorprone.version}</version>
+                                </path>
+                                <path>
+                                    <groupId>com.uber.nullaway</groupId>
+                                    <artifactId>nullaway</artifactId>
+                                    <version>${nullaway.version}</version>
+                                </path>
+                            </annotationProcessorPaths>
+                        </configuration>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-checkstyle-plugin</artifactId>
+                        <version>3.6.0</version>
+                        <dependencies>
+                            <dependency>
+                                <groupId>com.puppycrawl.tools</groupId>
+                                <artifactId>checkstyle</artifactId>
+                                <version>${checkstyle.version}</version>
+                            </dependency>
+                        </dependencies>
+                        <configuration>
+                            <configLocation>${maven.multiModuleProjectDirectory}/.mvn/checkstyle.xml</configLocation>
+                            <sourceDirectories>
+                                <sourceDirectory>${project.build.sourceDirectory}</sourceDirectory>
+                                <sourceDirectory>${project.build.testSourceDirectory}</sourceDirectory>
+                            </sourceDirectories>
+                            <consoleOutput>true</consoleOutput>
+                            <violationSeverity>warning</violationSeverity>
+                        </configuration>
+                        <executions>
+                            <execution>
+                                <phase>process-sources</phase>
+                                <goals>
+                                    <goal>check</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>com.diffplug.spotless</groupId>
+                        <artifactId>spotless-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <phase>process-sources</phase>
+                                <goals>
+                                    <goal>check</goal>
+                                </goals>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
             </build>
         </profile>
         <profile>
-            <!-- the third tier: also the tag nightly -->
+            <!-- Only the tests that the first tier leaves out or shortens. They run on the first tier's classes. -->
+            <id>second</id>
+            <properties>
+                <test.tags.excluded>nightly,release</test.tags.excluded>
+                <test.tags.integration>!smoke | scaled | full</test.tags.integration>
+                <test.second.only>true</test.second.only>
+                <test.tries.percent>100</test.tries.percent>
+                <test.forks.shared>2</test.forks.shared>
+                <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
+                <test.reports>${project.build.directory}/second</test.reports>
+                <archive.phase>package</archive.phase>
+            </properties>
+        </profile>
+        <profile>
+            <!-- This profile admits the tests of every tag. .ci/nightly and RELEASING.md choose among them. -->
             <id>nightly</id>
             <properties>
                 <test.tags.excluded/>
-                <test.tags.integration/>
+                <test.tags.integration>${groups}</test.tags.integration>
                 <test.tries.percent>100</test.tries.percent>
+                <test.forks.shared>2</test.forks.shared>
                 <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
-                <checkstyle.skip>false</checkstyle.skip>
+                <test.jvm.integration>${test.jvm.optimizing}</test.jvm.integration>
+                <test.reports>${project.build.directory}/nightly</test.reports>
                 <archive.phase>package</archive.phase>
-                <errorprone.argument>${errorprone.enabled}</errorprone.argument>
             </properties>
-            <build>
-                <!-- Otherwise the compiler would skip the classes of a plain build, and leave them unchecked. -->
-                <directory>${project.basedir}/target/full</directory>
-            </build>
         </profile>
         <profile>
-            <!-- compiles without the formatter and without warnings: for the launcher -->
+            <!-- compiles without warnings: for the launcher -->
             <id>quick</id>
-            <properties>
-                <spotless.check.skip>true</spotless.check.skip>
-            </properties>
             <build>
                 <!-- Otherwise a later build would skip these classes, and leave them unchecked. -->
                 <directory>${project.basedir}/target/quick</directory>
@@ -841,7 +874,6 @@
             <properties>
                 <archive.phase>package</archive.phase>
                 <maven.test.skip>true</maven.test.skip>
-                <spotless.check.skip>true</spotless.check.skip>
             </properties>
         </profile>
         <profile>
@@ -851,7 +883,6 @@
                 <archive.phase>package</archive.phase>
                 <protobuf.registered>true</protobuf.registered>
                 <maven.test.skip>true</maven.test.skip>
-                <spotless.check.skip>true</spotless.check.skip>
             </properties>
             <build>
                 <!-- no file of another build may reach a release -->
@@ -969,9 +1000,10 @@
             <!-- which branches of the ordering protocol the tests take: CONTRIBUTING.md -->
             <id>coverage</id>
             <properties>
-                <test.tags.excluded>nightly</test.tags.excluded>
+                <test.tags.excluded>nightly,release</test.tags.excluded>
                 <test.tags.integration/>
                 <test.tries.percent>100</test.tries.percent>
+                <test.forks.shared>2</test.forks.shared>
                 <test.jvm.compiler>${test.jvm.optimizing}</test.jvm.compiler>
             </properties>
             <build>
@@ -1000,14 +1032,14 @@
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-surefire-plugin</artifactId>
                         <configuration>
-                            <argLine>${test.jvm.defaults} @{coverage.agent} ${test.jvm.options}</argLine>
+                            <argLine>${test.jvm.defaults} ${test.jvm.compiler} @{coverage.agent} ${test.jvm.options}</argLine>
                         </configuration>
                     </plugin>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-failsafe-plugin</artifactId>
                         <configuration>
-                            <argLine>${test.jvm.defaults} @{coverage.agent} ${test.jvm.options}</argLine>
+                            <argLine>${test.jvm.defaults} ${test.jvm.integration} @{coverage.agent} ${test.jvm.options}</argLine>
                         </configuration>
                     </plugin>
                 </plugins>

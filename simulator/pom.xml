@@ -14,8 +14,7 @@
 
     <properties>
         <module.name>org.kingcobra.sim</module.name>
-        <!-- The modules that build in parallel with this one finish much earlier. -->
-        <forkCount>2</forkCount>
+        <forkCount>${test.forks.shared}</forkCount>
     </properties>
 
     <dependencies>
@@ -102,7 +101,7 @@
                 <mutation.package>org.kingcobra.bft.internal.order</mutation.package>
                 <mutation.tests>org.kingcobra.bft.internal.order.*,org.kingcobra.bft.internal.transfer.*,org.kingcobra.bft.internal.replica.*,org.kingcobra.sim.scenario.*</mutation.tests>
                 <mutation.threads>2</mutation.threads>
-                <test.tags.excluded>nightly</test.tags.excluded>
+                <test.tags.excluded>nightly,release</test.tags.excluded>
             </properties>
             <build>
                 <plugins>

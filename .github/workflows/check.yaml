@@ -29,5 +29,6 @@ jobs:
         with:
           name: test-reports
           path: |
+            target/static-checks.log
             **/surefire-reports/
             **/failsafe-reports/

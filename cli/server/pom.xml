@@ -17,8 +17,7 @@
         <module.name>org.kingcobra.cli</module.name>
         <!-- The command line brings Logback, and SLF4J warns about a second provider. -->
         <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
-        <!-- The build runs no other module in parallel with this one. -->
-        <forkCount>2</forkCount>
+        <forkCount>${test.forks.shared}</forkCount>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
 

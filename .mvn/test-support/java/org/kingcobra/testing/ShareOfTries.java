@@ -1,6 +1,7 @@
 package org.kingcobra.testing;
 
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.List;
+import java.util.stream.IntStream;
 import net.jqwik.api.lifecycle.AroundPropertyHook;
 import net.jqwik.api.lifecycle.PropagationMode;
 import net.jqwik.api.lifecycle.PropertyAttributes;
@@ -16,24 +17,19 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 public final class ShareOfTries implements AroundPropertyHook {
     private static final int PERCENT = Integer.getInteger("kingcobra.tries.percent", 100);
     private static final int JQWIK_DEFAULT_TRIES = 1_000;
-    private static final AtomicLong REQUESTS = new AtomicLong();
 
-    /**
-     * This build's share of a number of seeds or tries, and at least one. A test that asks runs in both tiers of
-     * {@code .ci/run}: see {@link PassedTests}. So each test must ask for itself, and no static field may keep the answer.
-     */
+    /** This build's share of a number of seeds or tries, and at least one. The calling test needs the tag {@code scaled}. */
     public static int of(int all) {
-        if (StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getMethodName().equals("<clinit>")))) {
-            throw new IllegalStateException("expected a test to ask for its share, but a static initializer has asked");
-        }
-        REQUESTS.incrementAndGet();
+        SecondTier.checkThatItRunsThisTest();
         return Math.max(1, all * PERCENT / 100);
     }
 
-    /** How often {@link #of} was called. */
-    static long requests() {
-        return REQUESTS.get();
+    /** This build's share of some cases. It is spread evenly, and begins with the first. */
+    public static <T> List<T> of(List<T> all) {
+        int share = of(all.size());
+        return IntStream.range(0, share)
+                .mapToObj(number -> all.get(number * all.size() / share))
+                .toList();
     }
 
     @Override

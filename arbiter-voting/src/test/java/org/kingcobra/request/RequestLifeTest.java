@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
@@ -73,6 +74,7 @@ class RequestLifeTest {
     }
 
     @Test
+    @Tag("full")
     void anOverdueRequestTakesNoReplyAndIsRefundedByAnyCommandOrTheNextAdvance() {
         List<ServiceRequest> open = manyPaidRequests();
         bench.harness.advanceTo(START + HOUR);

@@ -15,7 +15,7 @@ import org.kingcobra.bench.report.TextTable;
  * Long runs on a large ledger (docs/reference/benchmarks.md). They print their figures and assert no time. By default they are short;
  * the system properties {@code coins} and {@code transfers} set their size.
  */
-@Tag("nightly")
+@Tag("release")
 class CapacityIT {
     private static final int COINS = Integer.getInteger("coins", 1_024_000);
     private static final long TRANSFERS = Long.getLong("transfers", 500_000);

@@ -20,17 +20,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Each program in {@code docs/examples} is short, uses the public API alone, and prints the output in its comments. */
 @Tag("smoke")
+@Tag("scaled")
 class ExamplesIT {
     private static final Pattern PRINTS = Pattern.compile("// prints: (.*)");
 
     static List<Path> examples() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("..", "docs", "examples"))) {
-            return files.filter(file -> file.toString().endsWith(".java"))
+            return ShareOfTries.of(files.filter(file -> file.toString().endsWith(".java"))
                     .sorted()
-                    .toList();
+                    .toList());
         }
     }
 

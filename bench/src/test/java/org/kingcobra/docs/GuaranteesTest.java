@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The page of guarantees covers README, and names tests that {@code .ci/run} executes. */
 class GuaranteesTest {
     private static final Path ROOT = Path.of("..");
-    private static final String NIGHTLY = "Tag(\"nightly\")";
+    private static final List<String> LATER_TIERS = List.of("Tag(\"nightly\")", "Tag(\"release\")");
 
     private final String page = read(ROOT.resolve("docs/reference/guarantees.md"));
     private final String readme = read(ROOT.resolve("README.md")).replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1");
@@ -64,8 +64,10 @@ class GuaranteesTest {
     private static boolean runsInCi(String source, String method) {
         int at = source.indexOf("void " + method + "(");
         return at >= 0
-                && !source.contains("\n@" + NIGHTLY)
-                && !source.substring(source.lastIndexOf("\n\n", at), at).contains(NIGHTLY);
+                && LATER_TIERS.stream()
+                        .noneMatch(tag -> source.contains("\n@" + tag)
+                                || source.substring(source.lastIndexOf("\n\n", at), at)
+                                        .contains(tag));
     }
 
     private static Stream<MatchResult> find(String regex, String text) {

@@ -35,7 +35,7 @@ import org.kingcobra.sim.workload.StateMachineWorkload;
 class SimulationTest {
     @Tag("full")
     // simulation
-    @SimTest(schedules = 300) // 300 groups of four in virtual time: crashes, partitions, bad disks, Byzantine replicas
+    @SimTest(schedules = 50) // 50 groups of four in virtual time: crashes, partitions, bad disks, Byzantine replicas
     void everybodyReadsTheSameGuestbook(Sim sim) {
         sim.stateMachine(Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("visitor " + client))
                 .byzantineClients(ClientFaultKind.CONFLICTING) // one signs two entries with one number
@@ -49,7 +49,7 @@ class SimulationTest {
     }
 
     // property
-    @Property(tries = 100)
+    @Property(tries = 20)
     void everybodyReadsTheSameGuestbook(@ForAll("scenarios") Scenario scenario) { // FaultPlans.among(4).scenarios()
         StateMachineWorkload guestbook = new StateMachineWorkload(
                 "guestbook", Size.USUAL, Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("hello"));

@@ -14,6 +14,7 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.testing.ChildJvm;
@@ -55,6 +56,17 @@ class TutorialsIT {
 
     @Test
     void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException {
+        follow(
+                List.of("first-service", "four-processes", "catch-a-faulty-node"),
+                home,
+                Installation.script(),
+                () -> {});
+    }
+
+    /** The page with the simulator shrinks its failures, which takes long. {@code PlantedInventoryBugsIT} is its short form. */
+    @Test
+    @Tag("nightly")
+    void aReaderWhoAlsoTestsWithFaultsGetsThatOutputToo(@TempDir Path home) throws IOException {
         follow(PAGES, home, Installation.script(), () -> {});
     }
 

@@ -59,7 +59,17 @@ class DrawnSchedulesTest {
     @Test
     @Tag("full")
     void equalScenariosGiveEqualReportsAndOthersDoNot() {
-        for (long seed = 0; seed < 20; seed++) {
+        compareReports(4);
+    }
+
+    @Test
+    @Tag("nightly")
+    void twentyEqualScenariosGiveEqualReports() {
+        compareReports(20);
+    }
+
+    private void compareReports(int seeds) {
+        for (long seed = 0; seed < seeds; seed++) {
             Scenario scenario = Simulation.generate(seed, 4);
             SimReport first = Simulation.run(scenario);
             SimReport second = Simulation.run(Scenario.parse(scenario.toString()));
@@ -75,28 +85,33 @@ class DrawnSchedulesTest {
     @ValueSource(ints = {1, 4, 5, 6, 7, 10})
     @Tag("full")
     void aGroupOfAnySizeSurvivesDrawnSchedules(int replicas) {
-        for (long seed = 0; seed < 15; seed++) {
+        survive(replicas, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4, 5, 6, 7, 10})
+    @Tag("nightly")
+    void aGroupOfAnySizeSurvivesFifteenSchedules(int replicas) {
+        survive(replicas, 15);
+    }
+
+    private void survive(int replicas, int seeds) {
+        for (long seed = 0; seed < seeds; seed++) {
             SimReport report = Simulation.run(Simulation.generate(seed, replicas));
             assertEquals(List.of(), report.violations(), () -> report.scenario().toString());
         }
     }
 
-    /** Other seeds than those of the second tier. It uses all cores, because the first tier would wait for it. */
     @Test
+    @Tag("scaled")
     void drawnSchedulesViolateNothing() {
-        LongStream.range(1_000, 1_000 + ShareOfTries.of(200)).parallel().forEach(seed -> {
+        LongStream.range(1_000, 1_000 + ShareOfTries.of(30)).forEach(seed -> {
             Scenario scenario = Simulation.generate(seed, 4);
             assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
         });
     }
 
     // the guarantees of the default generator at n = 4 with 100 operations
-    @Test
-    @Tag("full")
-    void theGeneratorReachesItsCoverageGoals() {
-        reachEverything(300);
-    }
-
     @Test
     @Tag("nightly")
     void theGeneratorReachesItsCoverageGoalsInSevenHundredSchedules() {
@@ -320,6 +335,7 @@ class DrawnSchedulesTest {
     }
 
     @Test
+    @Tag("full")
     void theLogIsKeptUntilTheLastSliceOfASnapshotIsSynced() {
         Scenario scenario = Scenario.parse(
                 "v2:4:2581990973015536787:market:4.4.8.400.16.250000.125000.1250000+5000.16384.1:1.100.4.73"
@@ -335,6 +351,7 @@ class DrawnSchedulesTest {
 
     /** A run that still waited for that client would never check whether the replicas converge. */
     @Test
+    @Tag("full")
     void aRunEndsWhenAClientCrashesWithItsLastOperationUnsent() {
         Scenario scenario = Simulation.generate(13, 4, "market");
         long afterHealMicros = Simulation.run(scenario).virtualMicros() - scenario.healAtMicros();

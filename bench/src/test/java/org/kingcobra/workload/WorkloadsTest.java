@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,7 @@ import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workloads;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Every workload, in groups with at most one fault. */
 class WorkloadsTest {
@@ -54,7 +56,18 @@ class WorkloadsTest {
     @MethodSource("names")
     @Tag("full")
     void aRunWithoutFaultsViolatesNothing(String workload) {
-        for (int clients = 0; clients <= 6; clients++) {
+        runWithoutFaults(workload, 3);
+    }
+
+    @ParameterizedTest
+    @MethodSource("names")
+    @Tag("nightly")
+    void noNumberOfClientsViolatesAnything(String workload) {
+        runWithoutFaults(workload, 1);
+    }
+
+    private void runWithoutFaults(String workload, int step) {
+        for (int clients = 0; clients <= 6; clients += step) {
             SimReport report = Simulation.run(scenario(workload, clients, clients, FaultPlan.EMPTY));
             assertEquals(List.of(), report.violations(), clients + " clients");
             assertTrue(clients == 0 || report.virtualMicros() >= HEAL_MICROS);
@@ -65,8 +78,19 @@ class WorkloadsTest {
     @EnumSource(ClientFaultKind.class)
     @Tag("full")
     void aDishonestClientHarmsNobodyElse(ClientFaultKind what) {
+        misbehaveInTurns(what, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClientFaultKind.class)
+    @Tag("nightly")
+    void neitherOfTwoDishonestClientsHarmsAnybodyElse(ClientFaultKind what) {
+        misbehaveInTurns(what, 2);
+    }
+
+    private void misbehaveInTurns(ClientFaultKind what, int turns) {
         for (String workload : names()) {
-            for (int client = 0; client < 2; client++) {
+            for (int client = 0; client < turns; client++) {
                 Fault fault = new Fault.ClientFault(client, new TimeSpan(0, HEAL_MICROS), what);
                 Scenario scenario = scenario(workload, 3, client, new FaultPlan(List.of(fault)));
                 SimReport report = Simulation.run(scenario);
@@ -75,9 +99,14 @@ class WorkloadsTest {
         }
     }
 
+    static List<DiskOutcome> diskLosses() {
+        return ShareOfTries.of(List.copyOf(EnumSet.complementOf(EnumSet.of(DiskOutcome.FULL))));
+    }
+
     /** The audit at the end reads every hop of every replica, most of them from the archive. */
     @ParameterizedTest
-    @EnumSource(value = DiskOutcome.class, mode = EnumSource.Mode.EXCLUDE, names = "FULL")
+    @MethodSource("diskLosses")
+    @Tag("scaled")
     void aLedgerRecoversItsArchiveAfterAnyDiskLoss(DiskOutcome found) {
         Scenario scenario = Scenario.parse(
                 "v2:4:1:money:4.8.16.1048576.1024.200000.50000.500000:2.25.2.10000:600000:within:crash,2,150000+restart,2,400000,"

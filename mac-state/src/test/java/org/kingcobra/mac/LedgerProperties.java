@@ -13,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.Tag;
 import net.jqwik.api.lifecycle.AfterContainer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
@@ -31,8 +32,15 @@ class LedgerProperties {
         }
     };
 
-    /** Runs a million operations in all, each compared with the model. */
-    @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
+    /** With the next property, this runs a million operations. */
+    @Property(tries = 850, edgeCases = EdgeCasesMode.NONE)
+    @Tag("full")
+    void manyMoreOperationsKeepThemToo(@ForAll("steps") List<Step> steps) {
+        operationsOnCoinsKeepReferencesOwnershipAndValue(steps);
+    }
+
+    /** Each operation is compared with the model. */
+    @Property(tries = 150, edgeCases = EdgeCasesMode.NONE)
     void operationsOnCoinsKeepReferencesOwnershipAndValue(@ForAll("steps") List<Step> steps) {
         CoinOperations operations = new CoinOperations(TransferRule::new);
         operations.run(steps);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
  * Measures the most expensive envelope of each command on one replica, and prints the table (docs/reference/limits-and-costs.md). The system
  * property {@code only} selects the rows that contain its text.
  */
-@Tag("nightly")
+@Tag("release")
 class CommandCostsIT {
     private static final List<ServiceCosts> SERVICES = List.of(
             LedgerCosts.COMMANDS,

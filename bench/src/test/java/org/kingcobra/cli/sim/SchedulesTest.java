@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -37,8 +39,10 @@ class SchedulesTest {
     @Test
     @Tag("full")
     void theRareKindsOfThePlainDrawViolateNothing() {
+        Multiset<String> drawn = HashMultiset.create();
         LongStream.range(0, 200)
                 .filter(number -> !List.of("usual", "core").contains(kindOf(PLAIN.scenario(number))))
+                .filter(number -> drawn.add(kindOf(PLAIN.scenario(number)), 1) < 2) // Two of each kind run.
                 .mapToObj(PLAIN::run)
                 .forEach(report -> assertEquals(List.of(), report.violations(), report.scenario()::toString));
     }

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.kingcobra.bft.crypto.Edwards.Point;
 import org.kingcobra.bft.crypto.SignatureProvider.BouncyCastleProvider;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.testing.ShareOfTries;
 
 /**
  * Whether a signature is valid is a rule of the protocol: every provider must give the same answer. RFC 8032 leaves verifiers free
@@ -195,13 +197,14 @@ class SignatureRuleTest {
     }
 
     @Test
+    @Tag("scaled")
     void aKeyServesManyThreadsAtOnce() {
         byte[] seed = new byte[SignatureRule.KEY_BYTES];
         ClientId signer = new ClientId(ByteString.copyFrom(Ed25519.publicKeyOf(seed)));
         for (SignatureProvider provider : providers()) {
             Ed25519 scheme = new Ed25519(provider);
             assertTrue(
-                    IntStream.range(0, 200).parallel().allMatch(number -> {
+                    IntStream.range(0, ShareOfTries.of(200)).parallel().allMatch(number -> {
                         Digest message = Digest.of(ByteString.copyFromUtf8("message " + number));
                         ByteString signature = scheme.sign(seed, message.bytes());
                         return scheme.verify(signer, message, signature) && !scheme.verify(signer, MESSAGE, signature);

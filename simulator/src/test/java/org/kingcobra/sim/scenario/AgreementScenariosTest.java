@@ -21,6 +21,7 @@ import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Attempts to make correct replicas decide differently, or to rewrite what was decided. */
 class AgreementScenariosTest {
@@ -28,6 +29,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S9")
+    @Tag("scaled")
     void anEquivocatingLeaderIsConvictedAndDividesNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
@@ -97,9 +99,10 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S9")
+    @Tag("scaled")
     void equivocationAroundEveryPartitionDividesNobody() {
-        for (int victim = 0; victim < 4; victim++) {
-            for (long at = 1_000; at < 12_000; at += 2_000) {
+        for (int victim = 0; victim < ShareOfTries.of(4); victim++) {
+            for (long at = 1_000; at < 12_000; at += 12_000 / ShareOfTries.of(6)) {
                 TestCluster.of(victim, 4)
                         .behaviours(0, Behaviour.EQUIVOCATOR, Behaviour.FALSE_STOP_DATA)
                         .cutOff(victim, at, at + 700_000)
@@ -152,6 +155,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S5")
+    @Tag("full")
     void aNewLeaderThatShowsEachPeerOtherStopDatasDividesNobody() {
         int withDifferentSyncs = 0;
         for (int seed = 0; seed < 10; seed++) {
@@ -173,6 +177,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S9")
+    @Tag("scaled")
     void aReplicaThatVotesForTwoValuesIsConvicted() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
@@ -184,6 +189,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S1")
+    @Tag("scaled")
     void trueVotesUnderFalseNamesConvictNobodyAndCountForNothing() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)
@@ -196,6 +202,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S3")
+    @Tag("scaled")
     void aVoteWhoseSignatureIsInvalidForSomeDividesNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
@@ -217,6 +224,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S9")
+    @Tag("full")
     void thirdsOfSevenAndTenThatConspireDivideNobody() {
         int convicted = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {

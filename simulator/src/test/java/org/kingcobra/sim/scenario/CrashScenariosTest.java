@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.group.CrashTrigger;
@@ -19,13 +19,14 @@ import org.kingcobra.testing.ShareOfTries;
 /**
  * Leaders that crash at each step of the protocol: before any peer has the message, when one has, and when all have.
  */
+@Tag("scaled")
 class CrashScenariosTest {
     private static final long CUT_OFF_MICROS = 3_000;
     private static final long REUNITED_MICROS = 700_000;
 
     static Stream<Arguments> stepsAndFaults() {
         List<Arguments> all = new ArrayList<>();
-        for (Step step : Step.values()) {
+        for (Step step : steps()) {
             for (int f = 1; f <= ShareOfTries.of(3); f++) {
                 all.add(Arguments.of(step, f));
             }
@@ -49,8 +50,12 @@ class CrashScenariosTest {
         }
     }
 
+    static List<Step> steps() {
+        return ShareOfTries.of(List.of(Step.values()));
+    }
+
     @ParameterizedTest
-    @EnumSource(Step.class)
+    @MethodSource("steps")
     void aLeaderThatCrashesAtAnyStepAndFindsATornLogGoesOn(Step step) {
         for (int copies : copies(step, 1)) {
             crash(step, 1, copies, Optional.of(DiskOutcome.TORN));
@@ -58,7 +63,7 @@ class CrashScenariosTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Step.class)
+    @MethodSource("steps")
     void aLeaderThatCrashesAtAnyStepAndFindsAnEmptyDiskRejoins(Step step) {
         for (int copies : copies(step, 1)) {
             crash(step, 1, copies, Optional.of(DiskOutcome.LOST_DIRECTORY));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Evidence;
@@ -28,6 +29,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack({"E1", "S1", "L2"})
+    @Tag("scaled")
     void anOperationThatNoClientSignedIsExecutedByNobodyAndConvictsTheLeaderThatProposedIt() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)
@@ -72,6 +74,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack("S4")
+    @Tag("full")
     void anOrderedEnvelopeThatIsProposedAgainExecutesNoSecondTime() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster few =
@@ -183,6 +186,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack({"E2", "L1", "L4", "S11"})
+    @Tag("full")
     void bytesWithoutSenseFromALeaderOrAFollowerHaltNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster leader = TestCluster.of(seed, 4).behaviours(0, Behaviour.GARBAGE);
@@ -259,6 +263,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack("S12")
+    @Tag("scaled")
     void contentUnderAnotherDigestIsTakenByNobody() {
         long byFollowers = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
@@ -283,6 +288,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack("S10")
+    @Tag("scaled")
     void aClientBelievesNoFaultyReplicaHoweverManyAnswersItSends() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 7)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,12 +14,17 @@ import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 
 /** Outages of 3 s, where the age limit of agreed time is 0.5 s. The invariant I16 judges each command. */
+@Tag("scaled")
 class FreshTimeScenariosTest {
     private static final String GROUP =
             "v2:4:1:counter:4.8.16.1048576.1024.100000.50000.500000:" + "4.8.1.1500000:5000000:within.clock20000:";
 
-    private static void holds(String faults) {
-        for (int seed = 0; seed < TestCluster.seeds(10); seed++) {
+    int seeds() {
+        return TestCluster.seeds(2);
+    }
+
+    private void holds(String faults) {
+        for (int seed = 0; seed < seeds(); seed++) {
             Scenario scenario = Scenario.parse(GROUP + faults).withSeed(seed);
             SimReport report = Simulation.run(scenario);
             assertEquals(List.of(), report.violations(), scenario.toString());
@@ -40,6 +46,7 @@ class FreshTimeScenariosTest {
     /** A Byzantine leader proposes commands at any time. It gets no readings if it drops requests. */
     @ParameterizedTest
     @ValueSource(strings = {"FALSE_TIME", "DROPS_REQUESTS", "CENSOR"})
+    @Tag("full")
     void aFaultyLeaderCannotOrderACommandBeforeTheReadings(String behaviour) {
         holds("byz,0,0-ever," + behaviour + "+pause,1,300000-3500000+pause,2,300000-3500000+pause,3,300000-3500000");
     }
@@ -47,6 +54,7 @@ class FreshTimeScenariosTest {
     /** Every correct replica is needed for each quorum, and their clocks are hours apart. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
+    @Tag("full")
     void clocksThatDifferByHoursDelayNoCommandForGood(int fastest) {
         holds("byz,3,0-ever,SILENT+skew," + fastest + ",1000-2000,0,7200000000+skew,2,1000-2000,0,3600000000");
     }

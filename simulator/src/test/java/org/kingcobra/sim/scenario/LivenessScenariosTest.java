@@ -9,22 +9,34 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Attempts to keep clients waiting. */
 class LivenessScenariosTest {
     private static final int SEEDS = 4;
     private static final long SOON_MICROS = 5_000_000;
 
+    static List<Behaviour> uselessBehaviours() {
+        return ShareOfTries.of(List.of(
+                Behaviour.SILENT,
+                Behaviour.SILENT_LEADER,
+                Behaviour.CENSOR,
+                Behaviour.FORGER,
+                Behaviour.TWIN_PROPOSALS,
+                Behaviour.INVALID_SIGNATURES));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"SILENT", "SILENT_LEADER", "CENSOR", "FORGER", "TWIN_PROPOSALS", "INVALID_SIGNATURES"})
+    @MethodSource("uselessBehaviours")
     @Attack("L2")
+    @Tag("scaled")
     void aLeaderThatIsOfNoUseIsReplacedSoon(Behaviour behaviour) {
         int replaced = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
@@ -39,6 +51,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L2")
+    @Tag("scaled")
     void aRowOfUselessLeadersIsReplaced() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 7)
@@ -86,6 +99,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L9")
+    @Tag("scaled")
     void aCopyOfAnOperationThatComesAfterItsExecutionMovesNoLeader() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4);
@@ -122,6 +136,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L9")
+    @Tag("scaled")
     void aRestoredReplicaDoesNotWaitForOperationsThatItsStateHolds() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 24));
@@ -134,6 +149,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L18")
+    @Tag("scaled")
     void aLeaderThatIsAsSlowAsItMayBeStillServes() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster idle =
@@ -148,6 +164,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L5")
+    @Tag("scaled")
     void faultyClocksMoveAgreedTimeNoFurtherThanACorrectOneShows() {
         String replay = "v2:4:1:counter:4.8.16.1048576.1024.200000.50000.500000:4.25.3.20000:2000000:within.clock20000:"
                 + "byz,1,0-ever,FALSE_TIME+skew,0,100000-900000,400000,700000+skew,2,300000-1500000,-400000,0"
@@ -162,6 +179,7 @@ class LivenessScenariosTest {
 
     @Test
     @Attack("L5")
+    @Tag("scaled")
     void readingsOfClocksThatAreCenturiesOffConvinceNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)

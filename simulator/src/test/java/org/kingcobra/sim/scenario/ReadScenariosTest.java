@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ class ReadScenariosTest {
     @ParameterizedTest
     @ValueSource(strings = {"STALE", "FALSE_REPLIES", "EVASIVE_REPLIES"})
     @Attack("L18")
+    @Tag("scaled")
     void equalAnswersOfAFaultyReplicaAndALaggardAreNotRead(String behaviour) {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             SimReport report = run(FAULTY_AND_LAGGING.replace("STALE", behaviour), seed);
@@ -37,6 +39,7 @@ class ReadScenariosTest {
 
     @Test
     @Attack("L18")
+    @Tag("scaled")
     void aReadIsOrderedIfNoQuorumAnswersItsFastForm() {
         String oneDeadOneCutOff = FAULTY_AND_LAGGING.replace("STALE", "SILENT").replace("oneway,", "part,");
         String parted = oneDeadOneCutOff.replace("0.1.2,3+", "0.1.2.4.5.6.7/3+");

@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.internal.group.CrashTrigger;
 import org.kingcobra.sim.internal.group.TestCluster;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Replicas that come late, fall behind or come back, and donors that deceive them. */
 class RecoveryScenariosTest {
@@ -26,8 +27,9 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"E3", "L3"})
+    @Tag("scaled")
     void threeOfFourOrderWithoutTheFourthAndItJoinsLater() {
-        for (int replicaId = 0; replicaId < 4; replicaId++) {
+        for (int replicaId = 0; replicaId < ShareOfTries.of(4); replicaId++) {
             TestCluster cluster = TestCluster.of(replicaId, 4)
                     .cutOff(replicaId, 0, MINUTES_MICROS)
                     .run();
@@ -39,8 +41,10 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("E7")
+    @Tag("scaled")
     void replicasThatStartOneAfterTheOtherInAnyOrderFindEachOther() {
-        for (List<Integer> order : Collections2.orderedPermutations(List.of(0, 1, 2, 3))) {
+        for (List<Integer> order :
+                ShareOfTries.of(List.copyOf(Collections2.orderedPermutations(List.of(0, 1, 2, 3))))) {
             TestCluster cluster = TestCluster.of(order.hashCode(), 4);
             for (int place = 1; place < order.size(); place++) {
                 cluster.startsAt(order.get(place), 150_000L * place);
@@ -51,6 +55,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"E9", "S7", "S8"})
+    @Tag("full")
     void aFaultyReplicaAmongTheDonorsCostsTimeAndNothingElse() {
         boolean hasGivenAManifest = false;
         boolean hasGivenAChunk = false;
@@ -74,6 +79,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"S6", "L15"})
+    @Tag("scaled")
     void aFalseStatusMisleadsNoNewcomer() {
         long behaviours = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
@@ -105,6 +111,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("E8")
+    @Tag("full")
     void aReplicaCatchesUpWhileTheOthersGoOn() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
@@ -117,6 +124,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L17")
+    @Tag("full")
     void aReplicaThatWasAwayForMinutesCatchesUp() {
         TestCluster cluster = new TestCluster(1, new TestCluster.Size(4, 4, 250))
                 .cutOff(2, 10_000, MINUTES_MICROS)
@@ -127,6 +135,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"L16", "L8"})
+    @Tag("scaled")
     void aLeaderInAPartitionThatHealsIsFollowedOrReplaced() {
         TreeSet<Long> regencies = new TreeSet<>();
         for (long at = 1_000; at < 20_000; at += 20_000 / TestCluster.seeds(10)) {
@@ -142,6 +151,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L16")
+    @Tag("scaled")
     void aReplicaThatIsCutOffWhileTheLeaderChangesDoesNotStopTheGroup() {
         for (int away = 1; away < 4; away++) {
             for (long at = 150_000; at < 260_000; at += 110_000 / TestCluster.seeds(11)) {
@@ -156,6 +166,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L8")
+    @Tag("scaled")
     void aReplicaThatHearsTheVotesBeforeTheProposalFetchesTheBatch() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 1, 5)) // no checkpoint is reached
@@ -167,6 +178,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L18")
+    @Tag("scaled")
     void aLeaderThatWithholdsFromALaggardBlocksNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
@@ -197,6 +209,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("E9")
+    @Tag("full")
     void aStateOfTheRightDigestUnderAnotherSequenceIsNotRestored() {
         long misplaced = 0;
         for (int seed = 0; seed < 8; seed++) {
@@ -219,6 +232,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L22")
+    @Tag("full")
     void theLogIsCutAtEachCheckpointHoweverLongItRuns() {
         TestCluster cluster = new TestCluster(1, new TestCluster.Size(4, 4, 250)).survives();
         assertTrue(

@@ -16,6 +16,7 @@ import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.internal.group.TestCluster;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Replicas, and whole groups, that restart from their disks. */
 class RestartScenariosTest {
@@ -23,7 +24,7 @@ class RestartScenariosTest {
     private static final long LATER_MICROS = 2_000_000;
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2})
     @Attack("E3")
     @Tag("full")
     void withoutAnyThirdTheOthersStartAndItComesWheneverItWants(int f) {
@@ -39,14 +40,21 @@ class RestartScenariosTest {
         }
     }
 
+    @Test
+    @Tag("nightly")
+    void aGroupOfTenStartsWithoutAnyThird() {
+        withoutAnyThirdTheOthersStartAndItComesWheneverItWants(3);
+    }
+
     @ParameterizedTest
     @EnumSource(
             value = DiskOutcome.class,
             mode = Mode.EXCLUDE,
             names = {"FULL"})
     @Attack("E8")
+    @Tag("scaled")
     void oneReplicaAfterTheOtherComesBackWithWhatItsDiskKept(DiskOutcome found) {
-        for (int replicaId = 0; replicaId < 4; replicaId++) {
+        for (int replicaId = 0; replicaId < ShareOfTries.of(4); replicaId++) {
             TestCluster cluster =
                     TestCluster.of(replicaId, 4).crash(replicaId, 10_000).restart(replicaId, 100_000, found);
             cluster.survives();
@@ -54,7 +62,7 @@ class RestartScenariosTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2})
     @Attack("E8")
     @Tag("full")
     void aThirdThatLostItsDisksRejoinsAndVotesForNothingTwice(int f) {
@@ -70,7 +78,14 @@ class RestartScenariosTest {
     }
 
     @Test
+    @Tag("nightly")
+    void aThirdOfAGroupOfTenRejoinsWithoutItsDisks() {
+        aThirdThatLostItsDisksRejoinsAndVotesForNothingTwice(3);
+    }
+
+    @Test
     @Attack({"E8", "E9"})
+    @Tag("scaled")
     void aReplicaThatLostItsDiskTakesNoFalseStateAndSuspectsNoHonestPeer() {
         long behaviours = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
@@ -87,6 +102,7 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L14")
+    @Tag("full")
     void theMembershipChangesAgainAndAgainUnderLoad() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 500)).runUntil(10_000);
@@ -103,6 +119,7 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L14")
+    @Tag("scaled")
     void theMembershipChangesWhileItsLeaderCrashes() {
         for (long delay = 0; delay < 60_000; delay += 60_000 / TestCluster.seeds(30)) {
             // Of seven replicas one is amnesiac, and one crashes permanently while the first rejoins.
@@ -114,7 +131,7 @@ class RestartScenariosTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 2})
     @Tag("full")
     void aWholeGroupThatIsKilledLosesNoAcknowledgedOperation(int f) {
         int replicas = 3 * f + 1;
@@ -129,6 +146,13 @@ class RestartScenariosTest {
     }
 
     @Test
+    @Tag("nightly")
+    void aGroupOfTenThatIsKilledLosesNothing() {
+        aWholeGroupThatIsKilledLosesNoAcknowledgedOperation(3);
+    }
+
+    @Test
+    @Tag("scaled")
     void aWholeGroupThatIsKilledAgainAndAgainLosesNoAcknowledgedOperation() {
         for (int seed = 0; seed < 2 * TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4).rough();
@@ -184,6 +208,7 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L5")
+    @Tag("scaled")
     void localClocksThatRunWrongByHalfMoveNoLeaderThatIsOfUse() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4);
@@ -211,6 +236,7 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L5")
+    @Tag("scaled")
     void aLeaderThatCrashesIsReplacedDespiteSkewedClocks() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4).crash(0, 10_000);
@@ -221,6 +247,7 @@ class RestartScenariosTest {
 
     /** Replica 1 wakes up in a membership whose leader has left the group since. It sees that link close. */
     @Test
+    @Tag("full")
     void aReplicaThatSleptThroughTheRemovalOfItsLeaderHasAReasonToLeaveIt() {
         String replay =
                 "v2:8:305685955466809604:counter:2.4.2.1048576.4.1000000.500000.5000000+1000.16384.1+ping20833:2"

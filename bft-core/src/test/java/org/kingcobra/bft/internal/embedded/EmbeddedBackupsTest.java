@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Backups;
@@ -28,6 +29,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.testing.ShareOfTries;
 
 class EmbeddedBackupsTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
@@ -80,11 +82,12 @@ class EmbeddedBackupsTest {
     }
 
     @Test
+    @Tag("scaled")
     void aBackupWithAnyOneByteChangedOrCutShortIsRefused() throws Exception {
         backUp(1, 2);
         byte[] bytes = Files.readAllBytes(file);
 
-        for (int at = 0; at < bytes.length; at++) {
+        for (int at = 0; at < bytes.length; at += 10 / ShareOfTries.of(10)) {
             bytes[at] ^= 1;
             Files.write(file, bytes);
             assertThrows(IOException.class, () -> recover(Chronicle.MOUNT), "byte " + at);

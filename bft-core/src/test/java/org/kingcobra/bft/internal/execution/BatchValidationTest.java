@@ -132,15 +132,15 @@ class BatchValidationTest {
 
     @Test
     void theCacheHoldsFewLargeEnvelopes() {
-        CheckedEnvelopes remembered = new CheckedEnvelopes(CHECK);
-        RequestedOperation large = new RequestedOperation(Register.TAG, ByteString.copyFrom(new byte[3 << 20]));
+        CheckedEnvelopes remembered = new CheckedEnvelopes(CHECK, 64L << 14);
+        RequestedOperation large = new RequestedOperation(Register.TAG, ByteString.copyFrom(new byte[3 << 14]));
         for (int number = 1; number <= 30; number++) {
             assertTrue(remembered
                     .check(signed(ALICE, number, 1, large))
                     .toOptional()
                     .isPresent());
         }
-        assertTrue(remembered.keptBytes() <= 64L << 20, () -> remembered.keptBytes() + " bytes");
+        assertTrue(remembered.keptBytes() <= 64L << 14, () -> remembered.keptBytes() + " bytes");
     }
 
     @Test

@@ -111,6 +111,7 @@ class TopicSubscriptionTest {
     void eventsThatAListenerIsTooSlowForAreLeftOutAndTheirNumbersShowIt() {
         List<Runnable> untold = new ArrayList<>();
         FakeGroup busy = new FakeGroup();
+        busy.eventBytesMax = 4 << 20;
         busy.listeners = untold::add;
         List<Long> seen = new ArrayList<>();
         TopicSubscription slow = new TopicSubscription(

@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.byzantine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.model.GroupSize;
@@ -16,6 +17,7 @@ class ByzantineReplicaTest {
     private static final int[] SIZES = {4, 4, 5, 6, 7, 10};
 
     @Test
+    @Tag("scaled")
     void anyBehavioursOfAnyFReplicasAreSurvived() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             survives(seed);

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,7 @@ public class TwinsTest {
     private static final TwinScenarios TWO_ROUNDS = new TwinScenarios(4, 2, 5, LENGTHS_MICROS);
     private static final TwinScenarios OF_SEVEN = new TwinScenarios(7, 3, 2, LENGTHS_MICROS);
     private static final int SAMPLE = 60;
+    private static final int SLICES = 16;
 
     @Test
     void theScopeIsEveryReplicaPartitionAndLengthOnce() {
@@ -31,16 +34,19 @@ public class TwinsTest {
     }
 
     @Test
+    @Tag("scaled")
     void aSampleOfThreeRoundsOfTwoSidesIsSurvived() {
         sample(THREE_ROUNDS);
     }
 
     @Test
+    @Tag("scaled")
     void aSampleOfTwoRoundsOfAnySidesIsSurvived() {
         sample(TWO_ROUNDS);
     }
 
     @Test
+    @Tag("scaled")
     void aSampleWithAThirdOfSevenIsSurvived() {
         sample(OF_SEVEN);
     }
@@ -48,7 +54,7 @@ public class TwinsTest {
     @Test
     void twinsAreConvictedByWhatTheySigned() {
         long convictions = 0;
-        for (int number = 0; number < SAMPLE; number++) {
+        for (int number = 0; number < SAMPLE && convictions == 0; number++) {
             TwinScenario scenario = THREE_ROUNDS.at(spread(number, THREE_ROUNDS.count()));
             convictions += survived(scenario, number).accused().size();
         }
@@ -56,14 +62,35 @@ public class TwinsTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("release")
     void everyScenarioOfThreeRoundsIsSurvived() {
         enumerate(THREE_ROUNDS, 0, THREE_ROUNDS.count());
         enumerate(TWO_ROUNDS, 0, TWO_ROUNDS.count());
     }
 
+    /** Consecutive days take consecutive slices. A slice is spread over the whole scope, and ends early if its time does. */
+    @Test
+    @Tag("nightly")
+    void theSliceOfTheDayIsSurvived() {
+        long day = Long.getLong("kingcobra.day", 0);
+        long seed = Long.getLong("kingcobra.seed", 0);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("kingcobra.twins.seconds", 300));
+        LongAdder count = new LongAdder();
+        LongStream.range(0, (THREE_ROUNDS.count() + TWO_ROUNDS.count()) / SLICES)
+                .parallel()
+                .forEach(place -> {
+                    if (System.nanoTime() - end < 0) {
+                        long number = place * SLICES + (day + place) % SLICES;
+                        long beyond = number - THREE_ROUNDS.count();
+                        survived(beyond < 0 ? THREE_ROUNDS.at(number) : TWO_ROUNDS.at(beyond), seed + number);
+                        count.increment();
+                    }
+                });
+        System.out.println("survived " + count);
+    }
+
     private static void sample(TwinScenarios scenarios) {
-        for (int number = 0; number < SAMPLE; number++) {
+        for (int number = 0; number < TestCluster.seeds(SAMPLE); number++) {
             survived(scenarios.at(spread(number, scenarios.count())), number);
         }
     }
@@ -81,7 +108,7 @@ public class TwinsTest {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(scenario.replicas(), 2, 4));
             return cluster.twins(scenario).survives();
         } catch (AssertionError e) {
-            throw new AssertionError(scenario + ": " + e.getMessage(), e);
+            throw new AssertionError(scenario + " with seed " + seed + ": " + e.getMessage(), e);
         }
     }
 }

@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica;
@@ -20,6 +21,7 @@ import org.kingcobra.sim.check.SimEvent.Sent;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.internal.kernel.SimMessage;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Pauses in virtual time, with the timeouts of production and all invariants checked (docs/explanation/failover.md). */
 class FailoverTest {
@@ -159,9 +161,14 @@ class FailoverTest {
         assertTrue(pauseMillis("stall, ping timeout 8 ms", 4, FAST.withPingTimeoutMicros(8_000), stall) - perfect < 20);
     }
 
+    static List<Integer> cutOffClients() {
+        return ShareOfTries.of(List.of(1, 32));
+    }
+
     /** As behind a firewall. The leader is correct, and stays. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 32})
+    @MethodSource("cutOffClients")
+    @Tag("scaled")
     void clientsThatCannotReachTheLeaderAreServedThroughTheFollowers(int cutOff) {
         Run run = new Run(1, 4, FAST, new NumberedOperations(4, 32, 20));
         run.group.network().setReachability((from, to) -> to != 0 || from < 4 || from >= 4 + cutOff);
@@ -205,9 +212,14 @@ class FailoverTest {
         assertEquals(0, run.pings, "a busy group and an idle one send no PING");
     }
 
+    static List<Long> delaysMicros() {
+        return ShareOfTries.of(List.of(60_000L, 140_000L, 400_000L));
+    }
+
     /** Every round trip takes longer than the ping timeout. */
     @ParameterizedTest
-    @ValueSource(longs = {60_000, 140_000, 400_000})
+    @MethodSource("delaysMicros")
+    @Tag("scaled")
     void aSlowGroupLearnsToLetItsLeadersServeTheirTerms(long delayMicros) {
         Run run = new Run(
                 1,
@@ -225,9 +237,14 @@ class FailoverTest {
         assertTrue(run.replacedMicros < run.atMicros / 2, run.group::toString);
     }
 
+    static List<Integer> leaderAndFollower() {
+        return ShareOfTries.of(List.of(0, 1));
+    }
+
     /** A rejoin begins a membership, into which the regency is carried. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
+    @MethodSource("leaderAndFollower")
+    @Tag("scaled")
     void aWipedReplicaRejoinsWithoutAPause(int replicaId) {
         Run run = new Run(replicaId, 4, FAST, 400);
         run.group.after(FAULT_MICROS, () -> run.kill(replicaId));

@@ -49,6 +49,7 @@ class ForkAuditTest {
     private final TreeMap<String, Integer> counts = new TreeMap<>();
 
     @Test
+    @Tag("scaled")
     void auditNamesTheFaultyReplicasOfEachFork() throws IOException {
         auditForks(Math.max(6, TestCluster.seeds(50)));
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -111,6 +112,7 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("scaled")
     void noIncarnationVotesTwiceAfterAnyDiskOutcome(DiskOutcome outcome) {
         for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             Scenario scenario = Trial.of(seed, List.of(outcome, DiskOutcome.SYNCED_PREFIX))
@@ -122,6 +124,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("scaled")
     void noIncarnationVotesTwiceWhereAByzantineLeaderWantsItTo() {
         for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             Trial trial = Trial.of(seed, HARMLESS);
@@ -149,6 +152,7 @@ class RestartTest {
     }
 
     @Test
+    @Tag("scaled")
     void aGroupThatIsKilledAsAWholeLosesNoAcknowledgedOperation() {
         for (long seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             run(Trial.of(seed, HARMLESS).restartsOfAll(3).scenario(seed), Set.of());

@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.order.OrderSettings;
@@ -20,6 +20,7 @@ import org.kingcobra.sim.scenario.Scenario.Deployment;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
+import org.kingcobra.testing.ShareOfTries;
 
 /** The ordering protocol under faults of links and crashes, in virtual time. */
 class SimGroupTest {
@@ -37,8 +38,13 @@ class SimGroupTest {
     private static final long HOUR_MICROS = 3_600_000_000L;
     private static final LinkPolicy ROUGH = new LinkPolicy(100, 2_000, 50_000, 20_000, 1_000);
 
+    static List<Integer> sizes() {
+        return ShareOfTries.of(List.of(4, 1, 5, 6, 7, 10));
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {1, 4, 5, 6, 7, 10})
+    @MethodSource("sizes")
+    @Tag("scaled")
     void aGroupOfAnySizeAnswersItsClients(int replicas) {
         SimGroup group = group(1, replicas);
         assertTrue(group.run(HOUR_MICROS));
@@ -72,8 +78,13 @@ class SimGroupTest {
         assertTrue(corrupted >= 20, corrupted + " messages of all seeds");
     }
 
+    static List<Integer> smallSizes() {
+        return ShareOfTries.of(List.of(4, 7));
+    }
+
     @ParameterizedTest
-    @ValueSource(ints = {4, 7})
+    @MethodSource("smallSizes")
+    @Tag("scaled")
     void aCrashedLeaderIsReplacedWheneverItCrashes(int replicas) {
         for (int seed = 0; seed < TestCluster.seeds(40); seed++) {
             SimGroup group = group(seed, replicas);
@@ -86,6 +97,7 @@ class SimGroupTest {
     }
 
     @Test
+    @Tag("scaled")
     void aReplicaThatWasCutOffForLongCatchesUp() {
         for (int seed = 0; seed < TestCluster.seeds(20); seed++) {
             SimGroup group = group(seed, 4);
@@ -132,8 +144,13 @@ class SimGroupTest {
         }
     }
 
+    static List<Durability> durabilities() {
+        return ShareOfTries.of(List.of(Durability.DURABLE, Durability.ASYNC, Durability.MEMORY));
+    }
+
     @ParameterizedTest
-    @EnumSource(Durability.class)
+    @MethodSource("durabilities")
+    @Tag("scaled")
     void aDiskThatHoldsOneFullLogNeverRunsOut(Durability durability) {
         for (int seed = 0; seed < TestCluster.seeds(5); seed++) {
             Workload workload = Workloads.named("counter").sized(new Size(4, 60, 1));

@@ -1,0 +1,12 @@
+package org.kingcobra.sim.scenario;
+
+import org.junit.jupiter.api.Tag;
+
+/** The same outages under more seeds. */
+@Tag("nightly")
+class LongFreshTimeScenariosTest extends FreshTimeScenariosTest {
+    @Override
+    int seeds() {
+        return 10;
+    }
+}
