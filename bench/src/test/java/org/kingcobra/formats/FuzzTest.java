@@ -68,6 +68,7 @@ class FuzzTest {
                 "--instrumentation_includes=org.kingcobra.**",
                 "--custom_hook_includes=org.kingcobra.**",
                 "-max_total_time=" + System.getProperty(SECONDS),
+                "-seed=" + Long.getLong("kingcobra.seed", 0),
                 "-timeout=120",
                 "inputs");
         Path log = folder.resolve("jazzer.log");
