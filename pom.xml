@@ -89,7 +89,8 @@
         <!-- the JIT compiler takes about half of a test run's CPU time: short runs do without its second stage, long ones inline less -->
         <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.quick>
         <test.jvm.optimizing>-XX:MaxInlineSize=20 -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000</test.jvm.optimizing>
-        <test.jvm.defaults>-Xmx3g -XX:+UseSerialGC</test.jvm.defaults>
+        <test.jvm.defaults>-Xmx3g -XX:+UseSerialGC ${test.jvm.pages}</test.jvm.defaults>
+        <test.jvm.pages/>
         <test.jvm.compiler>${test.jvm.quick}</test.jvm.compiler>
         <test.jvm.integration>${test.jvm.quick}</test.jvm.integration>
         <test.jvm.options/>
@@ -747,6 +748,18 @@
     </build>
 
     <profiles>
+        <profile>
+            <!-- A new JVM spends much time on page faults. Only Linux knows this option. -->
+            <id>huge-pages</id>
+            <activation>
+                <file>
+                    <exists>/sys/kernel/mm/transparent_hugepage/enabled</exists>
+                </file>
+            </activation>
+            <properties>
+                <test.jvm.pages>-XX:+UseTransparentHugePages</test.jvm.pages>
+            </properties>
+        </profile>
         <profile>
             <!-- The static checks, and all tests of the first two tiers with all seeds and tries. -->
             <id>full</id>

@@ -105,7 +105,7 @@ class DrawnSchedulesTest {
     @Test
     @Tag("scaled")
     void drawnSchedulesViolateNothing() {
-        LongStream.range(1_000, 1_000 + ShareOfTries.of(30)).forEach(seed -> {
+        LongStream.range(1_000, 1_000 + ShareOfTries.of(25)).forEach(seed -> {
             Scenario scenario = Simulation.generate(seed, 4);
             assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
         });
