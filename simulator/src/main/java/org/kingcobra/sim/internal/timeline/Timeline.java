@@ -272,8 +272,9 @@ public final class Timeline implements Observer {
 
     private void onBlamed(Blamed event) {
         ReplicaFault fault = event.fault();
-        String what = "blames " + NodeNames.node(fault.replica(), replicas) + " for operation "
-                + fault.operation().orElseThrow().number() + ": " + NodeNames.words(fault.kind());
+        String what = "blames " + NodeNames.node(fault.replica(), replicas) + " for "
+                + fault.operation().map(id -> "operation " + id.number()).orElse("a read") + ": "
+                + NodeNames.words(fault.kind());
         add(event.atMicros(), event.node(), Kind.REPORTS, what);
     }
 
