@@ -16,6 +16,7 @@ import org.kingcobra.bft.internal.message.Incarnation;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.CrashPoint;
@@ -150,7 +151,7 @@ public sealed interface SimEvent {
     }
 
     /** An honest client has accepted the reply to a read, which it had sent at {@code askedMicros}. */
-    record Read(int node, long askedMicros, long atMicros, RequestedOperation operation, Reply reply)
+    record Read(int node, ClientId reader, long askedMicros, long atMicros, RequestedOperation operation, Reply reply)
             implements SimEvent {}
 
     /** An honest client has found that a replica's reply contradicts those of f+1 others. */

@@ -17,10 +17,12 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.SimEvent.Signed;
+import org.kingcobra.sim.internal.check.GovernedCommands;
 import org.kingcobra.sim.service.ServiceSim;
 
 /**
@@ -38,6 +40,9 @@ final class CommandTally implements Observer {
     /** The envelopes that honest clients wait for. */
     private final Map<OperationId, Envelope> sent = new TreeMap<>();
 
+    /** Whether only the operator and the parties have had answers in this schedule. */
+    private boolean isSetUp = true;
+
     private boolean hasClientSucceeded;
     private boolean hasClientFailed;
 
@@ -52,14 +57,20 @@ final class CommandTally implements Observer {
             sent.put(signed.envelope().operationId(0), signed.envelope());
         } else if (event instanceof SimEvent.Answered answered && sent.containsKey(answered.first())) {
             Envelope envelope = requireNonNull(sent.remove(answered.first()));
-            boolean isSetUp = envelope.client().equals(ServiceSim.operator().id());
             Streams.forEachPair(
                     envelope.operations().stream(),
                     answered.replies().stream(),
-                    (operation, reply) -> nameOf(operation).ifPresent(name -> count(name, reply, isSetUp)));
+                    (operation, reply) -> note(envelope.client(), operation, reply));
         } else if (event instanceof RunEnded) {
             sent.clear();
+            isSetUp = true;
         }
+    }
+
+    private void note(ClientId sender, RequestedOperation operation, Reply reply) {
+        isSetUp &= operation.service() == CoreCommands.TAG
+                || sender.equals(ServiceSim.operator().id());
+        nameOf(GovernedCommands.decidedBy(operation, reply).orElse(operation)).ifPresent(name -> count(name, reply));
     }
 
     /** Empty for an ordered read, and for other operations that are no command of a service. */
@@ -71,7 +82,7 @@ final class CommandTally implements Observer {
         };
     }
 
-    private void count(String name, Reply reply, boolean isSetUp) {
+    private void count(String name, Reply reply) {
         if (reply.effective() && !reply.is(CoreStatus.SERVICE_FAILED)) {
             succeeded.add(name);
             hasClientSucceeded |= !isSetUp;

@@ -6,12 +6,18 @@ import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -45,11 +51,42 @@ final class SeparateClasses extends ClassLoader {
             "org.mockito.",
             "net.bytebuddy.");
 
-    private final String tests;
+    /** @param isOfProject whether the class is the user's own, and not a library's */
+    private record Code(ByteString bytes, boolean isOfProject) {}
 
-    private SeparateClasses(Class<?> test) {
+    private final String tests;
+    /** The first two names of the test's package, such as {@code com.example.}. */
+    private final String project;
+    /** All loaders of a test share this cache. An entry is empty for a shared class. */
+    private final Map<String, Optional<Code>> codeByName;
+    /** The project's loaded classes that are not known to hold only constants. */
+    private final Queue<Class<?>> unproven = new ConcurrentLinkedQueue<>();
+
+    SeparateClasses(Class<?> test) {
         super(test.getClassLoader());
         this.tests = originOf(test);
+        this.project = test.getPackageName().replaceFirst("^([^.]+\\.[^.]+)\\..*", "$1") + ".";
+        this.codeByName = new ConcurrentHashMap<>();
+    }
+
+    private SeparateClasses(SeparateClasses other) {
+        super(other.getParent());
+        this.tests = other.tests;
+        this.project = other.project;
+        this.codeByName = other.codeByName;
+    }
+
+    /** Another loader of the same classes. */
+    SeparateClasses again() {
+        return new SeparateClasses(this);
+    }
+
+    /** Whether a class of the project may have kept something. Libraries do not count, because most have harmless caches. */
+    boolean haveStaticState() {
+        while (!unproven.isEmpty() && !run(() -> StaticFields.canChange(unproven.element()))) {
+            unproven.remove();
+        }
+        return !unproven.isEmpty();
     }
 
     /**
@@ -57,21 +94,19 @@ final class SeparateClasses extends ClassLoader {
      *
      * @throws ReflectiveOperationException if the class cannot be loaded or instantiated again
      */
-    static Workload workload(Class<?> test, Method method) throws ReflectiveOperationException {
+    Workload workload(Class<?> test, Method method) throws ReflectiveOperationException {
         checkArgument(method.getParameterCount() == 1, "expected a method whose only parameter is a Sim");
-        SeparateClasses classes = new SeparateClasses(test);
-        Method again =
-                classes.loadClass(method.getDeclaringClass().getName()).getDeclaredMethod(method.getName(), Sim.class);
+        Method again = loadClass(method.getDeclaringClass().getName()).getDeclaredMethod(method.getName(), Sim.class);
         again.setAccessible(true);
-        Workload workload = classes.run(() -> {
+        Workload workload = run(() -> {
             Sim sim = new Sim();
-            again.invoke(instance(classes.loadClass(test.getName())), sim);
+            again.invoke(instance(loadClass(test.getName())), sim);
             return sim.workload();
         });
         if (!(workload instanceof StateMachineWorkload separate)) {
             return workload;
         }
-        Supplier<StateMachine> machine = () -> new Within(classes, classes.run(separate.machine()::get));
+        Supplier<StateMachine> machine = () -> new Within(this, run(separate.machine()::get));
         machine.get().snapshot(); // Classes that do not fit together fail here.
         return new StateMachineWorkload(separate.name(), separate.size(), machine, separate.asks());
     }
@@ -157,19 +192,31 @@ final class SeparateClasses extends ClassLoader {
             if (loaded != null) {
                 return loaded;
             }
-            boolean isOfPlatform =
-                    getPlatformClassLoader().getResource(fileOf(name)) != null; // So are the classes of agents.
-            URL found = isOfPlatform ? null : getParent().getResource(fileOf(name));
-            return found != null && isOwn(found, name) ? define(found, name) : super.loadClass(name, resolve);
+            Optional<Code> code = codeByName.computeIfAbsent(name, this::read);
+            if (code.isEmpty()) {
+                return super.loadClass(name, resolve);
+            }
+            byte[] bytes = code.get().bytes().toByteArray();
+            Class<?> defined = defineClass(name, bytes, 0, bytes.length);
+            if (code.get().isOfProject()) {
+                unproven.add(defined);
+            }
+            return defined;
         }
     }
 
-    private Class<?> define(URL found, String name) throws ClassNotFoundException {
+    private Optional<Code> read(String name) {
+        boolean isOfPlatform =
+                getPlatformClassLoader().getResource(fileOf(name)) != null; // So are the classes of agents.
+        URL found = isOfPlatform ? null : getParent().getResource(fileOf(name));
+        if (found == null || !isOwn(found, name)) {
+            return Optional.empty();
+        }
         try (InputStream code = found.openStream()) {
-            byte[] bytes = code.readAllBytes();
-            return defineClass(name, bytes, 0, bytes.length);
+            boolean isOfProject = found.getProtocol().equals("file") || name.startsWith(project);
+            return Optional.of(new Code(ByteString.readFrom(code), isOfProject));
         } catch (IOException e) {
-            throw new ClassNotFoundException(name, e);
+            throw new UncheckedIOException("cannot read the class " + name, e);
         }
     }
 }

@@ -173,6 +173,10 @@ public final class Sim {
         return exceptions.stream().anyMatch(exception -> ServiceExceptions.isOf(exception, thrown));
     }
 
+    boolean hasTypedService() {
+        return service.isPresent();
+    }
+
     /** Whether each replica is to load the service's classes for itself. */
     boolean separatesClasses() {
         return service.isPresent() || workload() instanceof StateMachineWorkload;

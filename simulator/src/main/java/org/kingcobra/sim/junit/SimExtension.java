@@ -3,8 +3,8 @@ package org.kingcobra.sim.junit;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
@@ -13,7 +13,6 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
-import org.kingcobra.sim.workload.Workload;
 
 /** Gives a {@link SimTest} its {@link Sim}, and runs the schedules after the method has returned. */
 final class SimExtension implements ParameterResolver, InvocationInterceptor {
@@ -39,7 +38,7 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
                 + context.getRequiredTestMethod().getName();
         List<String> neverSucceeded = new SimRuns(
                         sim(context),
-                        copies(context, test.replicas()),
+                        processes(context, test.replicas()),
                         test,
                         new ReportPage(name),
                         SimRuns.SHRINKING_RUNS_MAX)
@@ -55,13 +54,12 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
      * returns none.
      */
     @SuppressWarnings("IllegalCatch") // The test's own code runs once more here.
-    private static List<Workload> copies(ExtensionContext context, int replicas) {
-        List<Workload> copies = new ArrayList<>();
+    private static Optional<Processes> processes(ExtensionContext context, int replicas) {
         try {
-            while (sim(context).separatesClasses() && copies.size() < replicas) {
-                copies.add(SeparateClasses.workload(context.getRequiredTestClass(), context.getRequiredTestMethod()));
-            }
-            return copies;
+            return sim(context).separatesClasses()
+                    ? Optional.of(
+                            new Processes(context.getRequiredTestClass(), context.getRequiredTestMethod(), replicas))
+                    : Optional.empty();
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             String why = String.valueOf(e instanceof InvocationTargetException ? e.getCause() : e);
             System.getLogger(SimTest.class.getName())
@@ -71,7 +69,7 @@ final class SimExtension implements ParameterResolver, InvocationInterceptor {
                                     + ": all replicas share the classes of the test, so a service that follows"
                                     + " the order of a hash table may pass. The method was called once more for each replica, on a"
                                     + " new instance of the test and without its @BeforeEach, and ended with " + why);
-            return List.of();
+            return Optional.empty();
         }
     }
 

@@ -12,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.Simulation;
@@ -51,15 +53,16 @@ final class SimRuns {
     private static final int REPLICAS_MIN = 4;
 
     private final Sim sim;
-    private final List<Workload> copies;
+    private final Optional<Processes> processes;
     private final SimTest test;
     private final ReportPage page;
     private final int shrinkingRuns;
+    private boolean hasFreshOracle;
 
-    /** @param copies of the workload, with classes of their own: see {@link TestedWorkload} */
-    SimRuns(Sim sim, List<Workload> copies, SimTest test, ReportPage page, int shrinkingRuns) {
+    /** @param processes empty if the replicas share the test's classes */
+    SimRuns(Sim sim, Optional<Processes> processes, SimTest test, ReportPage page, int shrinkingRuns) {
         this.sim = sim;
-        this.copies = copies;
+        this.processes = processes;
         this.test = test;
         this.page = page;
         this.shrinkingRuns = shrinkingRuns;
@@ -79,21 +82,18 @@ final class SimRuns {
                 GroupSize.MAX_REPLICAS,
                 test.replicas());
         if (!test.replay().isEmpty()) {
-            SimReport report = run(Scenario.parse(test.replay()));
+            SimReport report = run(schedule(0));
             if (!report.isClean()) {
-                throw failure(report, "the schedule that was replayed");
+                throw replayableFailure(report, 0);
             }
             return List.of();
         }
         Marks reached = new Marks();
         CommandTally tally = new CommandTally(sim.workload().commands());
         for (int number = 0; number < test.schedules(); number++) {
-            long seed = RandomStream.named(test.seed(), "schedule " + number).nextLong();
-            Geography geography = Geography.of(test.geography(), seed, test.replicas());
-            SimReport report =
-                    run(sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload(), geography)), tally);
+            SimReport report = run(schedule(number), tally);
             if (!report.isClean()) {
-                throw failure(smallest(report), "schedule " + (number + 1) + " of " + test.schedules());
+                throw replayableFailure(report, number);
             }
             reached.addAll(report.marks());
         }
@@ -113,8 +113,45 @@ final class SimRuns {
         return tally.neverSucceeded();
     }
 
+    private Scenario schedule(int number) {
+        if (!test.replay().isEmpty()) {
+            return Scenario.parse(test.replay());
+        }
+        long seed = RandomStream.named(test.seed(), "schedule " + number).nextLong();
+        Geography geography = Geography.of(test.geography(), seed, test.replicas());
+        return sim.adapt(Simulation.generate(seed, test.replicas(), sim.workload(), geography));
+    }
+
+    /**
+     * The oracle uses the test's own classes, so that checks can reach the test's fields. Its static fields therefore keep the
+     * contents of earlier schedules, and a failure that needs those would not replay. So this method prefers a schedule that also
+     * fails with a fresh oracle.
+     */
+    private AssertionError replayableFailure(SimReport found, int number) {
+        if (!sim.hasTypedService()
+                || processes.filter(Processes::haveStaticState).isEmpty()) {
+            return failure(found, number);
+        }
+        hasFreshOracle = true;
+        for (int next = number; next < (test.replay().isEmpty() ? test.schedules() : 1); next++) {
+            SimReport report = run(schedule(next));
+            if (!report.isClean()) {
+                return failure(report, next);
+            }
+        }
+        hasFreshOracle = false;
+        return new AssertionError(
+                failure(found, number).getMessage()
+                        + "\nThe schedule passes in fresh classes. Look for a static field that an earlier schedule or test has filled.");
+    }
+
     private Workload tested(Scenario scenario) {
-        return new TestedWorkload(sim.workload(), copies, scenario.settings().checkpointInterval(), sim::expects);
+        Workload own = hasFreshOracle ? processes.orElseThrow().fresh() : sim.workload();
+        return new TestedWorkload(
+                own,
+                id -> processes.map(all -> all.start(id)),
+                scenario.settings().checkpointInterval(),
+                sim::expects);
     }
 
     private SimReport run(Scenario scenario) {
@@ -159,6 +196,12 @@ final class SimRuns {
         return requireNonNull(smallest.get());
     }
 
+    private AssertionError failure(SimReport report, int number) {
+        return test.replay().isEmpty()
+                ? failure(smallest(report), "schedule " + (number + 1) + " of " + test.schedules())
+                : failure(report, "the schedule that was replayed");
+    }
+
     private AssertionError failure(SimReport report, String which) {
         Timeline timeline =
                 new Timeline(report.scenario().replicas(), sim.workload().text());
@@ -166,6 +209,9 @@ final class SimRuns {
         List<String> lines = new ArrayList<>();
         lines.add(which + " " + ReportText.headline(report));
         lines.addAll(ReportText.summary(report));
+        if (hasFreshOracle) {
+            lines.add("the service or its test has static fields that can change: a restart resets them");
+        }
         if (!again.trace().equals(report.trace())) {
             lines.add("run again, it went another way: the service is not deterministic");
         }
@@ -219,16 +265,12 @@ final class SimRuns {
     /**
      * A test's workload, with the checks that only tests have.
      *
-     * @param copies the workload with separate classes, for the replicas in turn; empty if they share the test's
-     *     classes
+     * @param copies the workload with separate classes, for a replica that starts; empty if it shares the test's classes
      * @param comparedEvery the number of sequences between two comparisons of the replicas' states
      */
-    record TestedWorkload(Workload own, List<Workload> copies, int comparedEvery, Predicate<Throwable> isExpected)
+    record TestedWorkload(
+            Workload own, IntFunction<Optional<Workload>> copies, int comparedEvery, Predicate<Throwable> isExpected)
             implements Workload {
-        TestedWorkload {
-            copies = ImmutableList.copyOf(copies);
-        }
-
         @Override
         public String name() {
             return own.name();
@@ -260,6 +302,11 @@ final class SimRuns {
         }
 
         @Override
+        public Optional<Authority> authority() {
+            return own.authority();
+        }
+
+        @Override
         public boolean expects(Throwable thrown) {
             return isExpected.test(thrown) || own.expects(thrown);
         }
@@ -271,28 +318,29 @@ final class SimRuns {
 
         @Override
         public Workload sized(Size size) {
-            List<Workload> sized =
-                    copies.stream().map(workload -> workload.sized(size)).toList();
+            IntFunction<Optional<Workload>> sized = id -> copies.apply(id).map(copy -> copy.sized(size));
             return new TestedWorkload(own.sized(size), sized, comparedEvery, isExpected);
         }
 
         @Override
         public Session begin(Setting setting) {
             Session session = own.begin(setting);
-            List<Session> others = copies.isEmpty()
-                    ? List.of(session)
-                    : copies.stream().map(workload -> workload.begin(setting)).toList();
             return new Session() {
-                private int incarnations;
+                @Override
+                public Session inNewProcess(int replicaId) {
+                    return copies.apply(replicaId)
+                            .map(copy -> copy.begin(setting))
+                            .orElseGet(() -> session.inNewProcess(replicaId));
+                }
 
                 @Override
                 public List<Mount> mounts() {
-                    return others.get(incarnations++ % others.size()).mounts();
+                    return session.mounts();
                 }
 
                 @Override
                 public List<Mount> earlierMounts() {
-                    return others.get(incarnations++ % others.size()).earlierMounts();
+                    return session.earlierMounts();
                 }
 
                 @Override

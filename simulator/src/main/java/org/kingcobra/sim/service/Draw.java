@@ -5,8 +5,8 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.primitives.Primitives;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -17,25 +17,33 @@ import org.kingcobra.sim.random.RandomStream;
  * so that a schedule can be replayed.
  */
 public final class Draw {
+    /** Drawn values take parts from this many of the client's own last answers, and from as many of anybody's. */
+    private static final int RECENT_ANSWERS = 8;
+
     private final RandomStream random;
     private final int client;
     private final ServiceView group;
-    private final List<RecordCodec<?>> requests;
-    private final Map<Class<?>, List<?>> listed;
+    private final ServiceSim<?> test;
+    private final List<String> parties;
     private final List<Object> answers = new ArrayList<>();
+    /** All clients of the schedule share this list. */
+    private final List<Object> allAnswers;
+
     private int number;
 
     Draw(
             RandomStream random,
             int client,
+            ServiceSim<?> test,
             ServiceView group,
-            List<RecordCodec<?>> requests,
-            Map<Class<?>, List<?>> listed) {
-        this.listed = listed;
+            List<String> parties,
+            List<Object> allAnswers) {
         this.random = random;
         this.client = client;
+        this.test = test;
         this.group = group;
-        this.requests = requests;
+        this.parties = parties;
+        this.allAnswers = allAnswers;
     }
 
     /** A number from 0 to {@code bound - 1}. */
@@ -68,6 +76,21 @@ public final class Draw {
         return group.clients();
     }
 
+    /**
+     * The party of the client that will send the request.
+     *
+     * @throws IllegalStateException in a group without parties
+     */
+    public String party() {
+        return group.partyOf(client())
+                .orElseThrow(() -> new IllegalStateException("expected a group of parties, but it has one owner"));
+    }
+
+    /** The names of all parties. In a schedule with few clients, the last parties have none. */
+    public List<String> parties() {
+        return parties;
+    }
+
     /** How many requests this client has drawn before. */
     public int number() {
         return number;
@@ -85,16 +108,25 @@ public final class Draw {
 
     /** One of {@link #answers}, most often a recent one; empty if there is none yet. */
     public <T> Optional<T> earlier(Class<T> type) {
-        List<T> all = answers(type);
+        return pickRecent(answers(type));
+    }
+
+    /** As {@link #earlier}, from the answers to all clients and to the set-up. So a buyer learns of an offer, and a rival of an id. */
+    public <T> Optional<T> overheard(Class<T> type) {
+        return pickRecent(
+                allAnswers.stream().filter(type::isInstance).map(type::cast).toList());
+    }
+
+    private <T> Optional<T> pickRecent(List<T> all) {
         return all.isEmpty()
                 ? Optional.empty()
                 : Optional.of(all.get(all.size() - 1 - random.below(1 + random.below(all.size()))));
     }
 
     /**
-     * A value of a type that {@link RecordCodec} lists. Its parts come from small domains and from earlier answers, so that
-     * requests meet: texts are {@code a}, {@code b} or {@code c}, and most numbers are 1 to 5. {@link ServiceSim#values} replaces
-     * the domain of a type.
+     * A value of a type that {@link RecordCodec} lists. Its parts come from small domains and from recent answers to any
+     * client, so that requests meet. Texts are {@code a}, {@code b}, {@code c} or the {@link ServiceSim#parties named parties}, and
+     * most numbers are 1 to 5. {@link ServiceSim#values} replaces the domain of a type.
      *
      * @throws IllegalArgumentException if a constructor refuses all such values
      */
@@ -108,12 +140,17 @@ public final class Draw {
      * @throws IllegalStateException if the service declares none
      */
     public Object anyRequest() {
+        List<RecordCodec<?>> requests = test.text().requestsOf(test.mount());
         checkState(!requests.isEmpty(), "expected a service that declares a command or a query, or a generator");
         return any(random.pick(requests));
     }
 
     private Object any(RecordCodec<?> codec) {
-        return new SmallValues(random, clients(), nowMicros(), answers, listed).draw(codec.shape());
+        List<Object> recent = Stream.of(answers, allAnswers)
+                .flatMap(all -> all.subList(Math.max(0, all.size() - RECENT_ANSWERS), all.size()).stream())
+                .toList();
+        return new SmallValues(random, clients(), nowMicros(), recent, test.listedValues(), test.furtherTexts())
+                .draw(codec.shape());
     }
 
     void count() {
@@ -122,5 +159,6 @@ public final class Draw {
 
     void remember(Object answer) {
         answers.add(answer);
+        allAnswers.add(answer);
     }
 }

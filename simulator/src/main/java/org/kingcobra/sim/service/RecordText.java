@@ -17,6 +17,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration;
@@ -76,6 +77,21 @@ final class RecordText implements OperationText {
         }
     }
 
+    /** The typed request that an operation holds. */
+    Optional<Object> request(RequestedOperation operation) {
+        return named(operation)
+                .flatMap(request -> Optional.ofNullable(requests.get(request.name()))
+                        .flatMap(declaration -> decode(declaration.type(), request.body())));
+    }
+
+    /** The answer to a typed request. It is empty if the request was done, and its value cannot be read. */
+    Optional<Answer<Object>> typedAnswer(RequestedOperation operation, Reply reply) {
+        return reply.isDone()
+                ? value(operation, reply).map(Answer::done)
+                : Optional.of(
+                        Answer.of(reply, RecordCodec.of(Answer.Done.class)).map(done -> done));
+    }
+
     /** The value of the answer to a typed request that was done. */
     Optional<Object> value(RequestedOperation operation, Reply reply) {
         return named(operation)
@@ -92,8 +108,7 @@ final class RecordText implements OperationText {
             String service = serviceNames.getOrDefault(operation.service(), "no service");
             return line("bytes for " + service + " '" + TextFormat.escapeBytes(operation.payload()) + "'");
         }
-        return Optional.ofNullable(requests.get(request.get().name()))
-                .flatMap(declaration -> decode(declaration.type(), request.get().body()))
+        return request(operation)
                 .map(this::show)
                 .orElseGet(() -> line(request.get().name() + " '"
                         + TextFormat.escapeBytes(request.get().body()) + "'"));
@@ -128,8 +143,17 @@ final class RecordText implements OperationText {
                 + entry.key().map(key -> "[" + show(key) + "]").orElse("") + " = " + show(entry.value());
     }
 
-    String client(ClientId client) {
-        return withClientNames(client.toString());
+    /** The operator's party is left out, because it is always the first. */
+    String caller(Requester caller) {
+        return client(caller.client())
+                + caller.party()
+                        .filter(any -> !caller.client().equals(ServiceWorkload.OPERATOR.id()))
+                        .map(party -> " (party " + party + ")")
+                        .orElse("");
+    }
+
+    private String client(ClientId client) {
+        return client.equals(ClientId.AUTHORITY) ? "the authority" : withClientNames(client.toString());
     }
 
     static String seconds(long micros) {

@@ -14,14 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
@@ -32,6 +34,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -50,6 +53,7 @@ import org.kingcobra.sim.check.SimEvent.Read;
 import org.kingcobra.sim.check.SimEvent.RunEnded;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
+import org.kingcobra.sim.internal.check.GovernedCommands;
 import org.kingcobra.sim.internal.check.ServiceExceptions;
 import org.kingcobra.sim.workload.Setting;
 
@@ -58,7 +62,7 @@ import org.kingcobra.sim.workload.Setting;
  * answers, events and states of correct replicas and the reads of clients, and runs the test's own checks. It reports
  * one violation.
  */
-final class ServiceOracle implements Check, ServiceView {
+final class ServiceOracle implements Check {
     /** At the end, this many clock readings go to the next timer each. */
     private static final int SINGLE_READINGS_MAX = 200;
     /** The rest go to the last timer. A periodic timer never ends, so the number has a limit. */
@@ -71,12 +75,18 @@ final class ServiceOracle implements Check, ServiceView {
     private record Outcome(Execution execution, SortedMap<String, Digest> roots, StateImage state) {}
 
     /** The answer to a read that the group has ordered. */
-    private record OrderedAnswer(RequestedOperation query, Reply reply) {}
+    private record OrderedAnswer(ClientId reader, RequestedOperation query, Reply reply) {}
+
+    /** Leaves a batch between two operations. */
+    private static final class ArrivedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
 
     private final ServiceSim<?> test;
     private final Setting setting;
     private final List<ClientId> clients;
-    private final int setUpSize;
+    private final Parties parties;
+    private final List<RequestedOperation> setUp;
     private final RecordText text;
     private final Transcript transcript;
     /** Batches that a replica has executed and the oracle has not, because an earlier one is missing. */
@@ -95,16 +105,22 @@ final class ServiceOracle implements Check, ServiceView {
     private @Nullable BatchExecutor executor;
     private @Nullable StateImage firstState;
     private List<StateEntry> timers = List.of();
+    /** The batch that the oracle is executing. */
+    private List<ByteString> batch = List.of();
+    /** The operations of that batch that it has executed. */
+    private int operationsDone;
+
     private long timeMicros;
     private long atMicros;
     private int setUpCount;
     private boolean hasFailed;
 
-    ServiceOracle(ServiceSim<?> test, Setting setting, List<ClientId> clients, int setUpSize) {
+    ServiceOracle(ServiceSim<?> test, Setting setting, List<ClientId> clients, Parties parties) {
         this.test = test;
         this.setting = setting;
         this.clients = clients;
-        this.setUpSize = setUpSize;
+        this.parties = parties;
+        this.setUp = test.setUpOperations(clients);
         this.text = test.text();
         this.transcript = new Transcript(text);
     }
@@ -114,9 +130,18 @@ final class ServiceOracle implements Check, ServiceView {
         return this;
     }
 
-    /** How many operations of the set-up have been executed; all of them after a violation. */
-    int setUpCount() {
-        return hasFailed ? setUpSize : setUpCount;
+    /** The first operation of the set-up that has not been executed; none after a violation. */
+    Optional<RequestedOperation> nextSetUp() {
+        return hasFailed || setUpCount == setUp.size() ? Optional.empty() : Optional.of(setUp.get(setUpCount));
+    }
+
+    /** The newest state, at any time. */
+    ServiceView view() {
+        return new View(this::executor, () -> timeMicros);
+    }
+
+    private ServiceView viewOf(BatchExecutor state) {
+        return new View(() -> state, state::agreedTimeMicros);
     }
 
     private BatchExecutor executor() {
@@ -147,6 +172,27 @@ final class ServiceOracle implements Check, ServiceView {
             throw new IllegalStateException("the services cannot restore their own state: " + e.getMessage(), e);
         }
         earlier.archive().keepIn(executor().archive().store());
+        return earlier;
+    }
+
+    /**
+     * The oracle as it was before its last operation. It has snapshots only of whole batches. So another executor starts from
+     * the last snapshot, and leaves the present batch one operation earlier.
+     */
+    private BatchExecutor beforeLastOperation() {
+        BatchExecutor earlier = executorAt(executor().sequence() - 1);
+        int[] left = {operationsDone - 1};
+        try {
+            if (left[0] > 0) {
+                earlier.apply(new DecidedBatch(executor().sequence(), batch), (id, operation, reply) -> {
+                    if (--left[0] == 0) {
+                        throw new ArrivedException();
+                    }
+                });
+            }
+        } catch (ArrivedException arrived) {
+            var unusedAndJudgedBefore = earlier.takeFailures();
+        }
         return earlier;
     }
 
@@ -188,6 +234,8 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     private Optional<Execution> apply(List<ByteString> envelopes) {
+        batch = envelopes;
+        operationsDone = 0;
         try {
             return Optional.of(
                     executor().apply(new DecidedBatch(executor().sequence() + 1, envelopes), this::afterOperation));
@@ -201,32 +249,74 @@ final class ServiceOracle implements Check, ServiceView {
 
     private void afterOperation(OperationId id, RequestedOperation operation, Reply reply) {
         sequences.put(id, executor().sequence());
-        Supplier<String> step;
+        operationsDone++;
         if (operation.service() != CoreCommands.TAG) {
-            transcript.add(executor().sequence(), id, operation, reply);
-            step = () -> text.operation(operation) + " of " + text.client(id.client());
+            afterCommand(id, requester(id.client()), operation, reply);
         } else if (executor().agreedTimeMicros() != timeMicros) {
             timeMicros = executor().agreedTimeMicros();
-            step = noteFiredTimers();
+            Supplier<String> step = noteFiredTimers();
+            timers = pendingTimers();
+            checkExceptions(step, /* isRequest= */ false);
+            checkAlways(step);
+        } else if (setting.genesis().authorityKeys().contains(id.client())) {
+            GovernedCommands.decidedBy(operation, reply)
+                    .ifPresent(command -> afterCommand(id, requester(ClientId.AUTHORITY), command, reply));
         } else {
-            noteOrderedRead(operation, reply);
-            return;
+            noteOrderedRead(id.client(), operation, reply);
         }
+    }
+
+    /** The first services come into force after the batch in which a quorum has announced them. */
+    private static boolean hasServices(BatchExecutor state) {
+        return !state.servicesInForce().isEmpty();
+    }
+
+    private Requester requester(ClientId client) {
+        return Requester.of(client, parties.of(client));
+    }
+
+    private Supplier<String> describe(Requester caller, RequestedOperation request) {
+        return () -> text.operation(request) + " of " + text.caller(caller);
+    }
+
+    private void afterCommand(OperationId id, Requester caller, RequestedOperation command, Reply reply) {
+        transcript.add(executor().sequence(), id, caller, command, reply);
         timers = pendingTimers();
-        checkExceptions(step, operation.service() != CoreCommands.TAG);
-        if (id.client().equals(ServiceWorkload.OPERATOR.id())
-                && setUpCount < setUpSize
-                && executor().hasServices()) {
+        checkExceptions(describe(caller, command), /* isRequest= */ true);
+        boolean isFinal = caller.client().equals(ClientId.AUTHORITY) || !parties.takeUp(command, reply);
+        if (isFinal && nextSetUp().equals(Optional.of(command)) && hasServices(executor())) {
             setUpCount++;
             if (!reply.effective()) {
-                fail(
-                        "I21",
-                        "the set-up " + text.operation(operation) + " is " + text.answer(operation, reply),
-                        List.of());
+                fail("I21", "the set-up " + text.operation(command) + " is " + text.answer(command, reply), List.of());
             }
         }
-        if (setUpCount == setUpSize && executor().hasServices()) {
-            check(test::checkAlways, () -> "after " + step.get());
+        checkCall(caller, command, reply, this::beforeLastOperation, executor());
+        checkAlways(describe(caller, command));
+    }
+
+    private void checkAlways(Supplier<String> step) {
+        if (parties.havePermitted() && nextSetUp().isEmpty() && hasServices(executor())) {
+            check(() -> test.checkAlways(view()), () -> "after " + step.get());
+        }
+    }
+
+    private void checkCall(
+            Requester caller,
+            RequestedOperation operation,
+            Reply reply,
+            Supplier<BatchExecutor> before,
+            BatchExecutor after) {
+        if (test.callChecks().isEmpty() || !hasServices(after)) {
+            return;
+        }
+        Optional<Object> request = text.request(operation);
+        Optional<Answer<Object>> answer = text.typedAnswer(operation, reply);
+        if (request.isPresent() && answer.isPresent()) {
+            Call<?, ?> call = new AnsweredCall(
+                    caller, request.get(), answer.get(), Lazy.of(() -> viewOf(before.get())), viewOf(after));
+            check(
+                    () -> test.callChecks().forEach(check -> check.accept(call)),
+                    () -> "after " + describe(caller, operation).get());
         }
     }
 
@@ -245,14 +335,16 @@ final class ServiceOracle implements Check, ServiceView {
                 .toList();
     }
 
-    private void noteOrderedRead(RequestedOperation operation, Reply reply) {
+    private void noteOrderedRead(ClientId reader, RequestedOperation operation, Reply reply) {
         try {
             HostCommand command = HostCommand.parseFrom(operation.payload());
             if (command.hasRead()) {
                 RequestedOperation query = new RequestedOperation(
                         command.getRead().getService(), command.getRead().getQuery());
-                orderedAnswers.put(new OrderedAnswer(query, reply), executor().sequence());
+                orderedAnswers.put(
+                        new OrderedAnswer(reader, query, reply), executor().sequence());
                 checkExceptions(() -> text.operation(query), /* isRequest= */ true);
+                checkCall(requester(reader), query, reply, this::executor, executor());
             }
         } catch (InvalidProtocolBufferException e) {
             // A Byzantine client has sent junk, which the executor has refused.
@@ -276,10 +368,10 @@ final class ServiceOracle implements Check, ServiceView {
     }
 
     @SuppressWarnings("IllegalCatch") // A test's own check may throw anything.
-    private void check(Consumer<ServiceView> check, Supplier<String> when) {
+    private void check(Runnable check, Supplier<String> when) {
         try {
             if (!hasFailed) {
-                check.accept(this);
+                check.run();
             }
         } catch (RuntimeException | AssertionError wrong) {
             String message = wrong instanceof AssertionError && wrong.getMessage() != null
@@ -324,29 +416,28 @@ final class ServiceOracle implements Check, ServiceView {
         atMicros = event.atMicros();
         RequestedOperation query = event.operation();
         long oldest = acknowledged.lowerEntry(event.askedMicros()).getValue();
-        if (orderedAnswers.getOrDefault(new OrderedAnswer(query, event.reply()), -1L) >= oldest) {
+        if (orderedAnswers.getOrDefault(new OrderedAnswer(event.reader(), query, event.reply()), -1L) >= oldest) {
             return;
         }
         Reply newest = null;
         for (long sequence = executor().sequence(); sequence >= oldest; sequence--) {
             BatchExecutor then = executorAt(sequence);
-            Reply reply = then.read(query.service(), query.payload());
+            Reply reply = then.read(event.reader(), query.service(), query.payload());
             checkExceptions(then, () -> text.operation(query), /* isRequest= */ true);
             if (reply.equals(event.reply())) {
+                checkCall(requester(event.reader()), query, reply, () -> then, then);
                 return;
             }
             newest = newest == null ? reply : newest;
         }
-        String what = "the read " + text.operation(query) + " is answered with " + text.answer(query, event.reply())
-                + ", but by the service alone with " + text.answer(query, requireNonNull(newest));
+        String what = "the read " + describe(requester(event.reader()), query).get() + " is answered with "
+                + text.answer(query, event.reply()) + ", but by the service alone with "
+                + text.answer(query, requireNonNull(newest));
         fail(new Violation("I6", atMicros, event.node(), executor().sequence(), what, List.of(ADVICE)));
     }
 
     private void onRunEnded(RunEnded event) {
-        if (executor == null
-                || hasFailed
-                || !event.unanswered().isEmpty()
-                || !executor().hasServices()) {
+        if (executor == null || hasFailed || !event.unanswered().isEmpty() || !hasServices(executor())) {
             return;
         }
         atMicros = event.atMicros();
@@ -364,7 +455,7 @@ final class ServiceOracle implements Check, ServiceView {
             }
             advanceTo(Math.max(timeMicros + 1, due.get(readings < SINGLE_READINGS_MAX ? 0 : due.size() - 1)));
         }
-        check(test::checkAtEnd, () -> "at the end, when all timers were due");
+        check(() -> test.checkAtEnd(view()), () -> "at the end, when all timers were due");
     }
 
     private void advanceTo(long micros) {
@@ -398,26 +489,50 @@ final class ServiceOracle implements Check, ServiceView {
         }
     }
 
-    @Override
-    public <T> T service(Class<T> type) {
-        return executor().service(type);
+    private record AnsweredCall(
+            Requester caller, Object request, Answer<Object> answer, Supplier<ServiceView> earlier, ServiceView after)
+            implements Call<Object, Object> {
+        @Override
+        public ServiceView before() {
+            return earlier.get();
+        }
     }
 
-    @Override
-    public <R> R ask(Query<R> query) {
-        Reply reply = executor().read(NamedRequest.TAG, NamedRequest.payloadOf(query));
-        checkExceptions(() -> text.show(query), /* isRequest= */ true);
-        var unusedButUnmetered = executor().service(Object.class); // The check may go on to read maps directly.
-        return NamedRequest.answer(query, reply).orThrow();
-    }
+    private final class View implements ServiceView {
+        private final Supplier<BatchExecutor> state;
+        private final LongSupplier nowMicros;
 
-    @Override
-    public List<ClientId> clients() {
-        return clients;
-    }
+        View(Supplier<BatchExecutor> state, LongSupplier nowMicros) {
+            this.state = state;
+            this.nowMicros = nowMicros;
+        }
 
-    @Override
-    public long nowMicros() {
-        return timeMicros;
+        @Override
+        public <T> T service(Class<T> type) {
+            return state.get().service(type);
+        }
+
+        @Override
+        public <R> Answer<R> askAs(ClientId reader, Query<R> query) {
+            Reply reply = state.get().read(reader, NamedRequest.TAG, NamedRequest.payloadOf(query));
+            checkExceptions(state.get(), () -> text.show(query), /* isRequest= */ true);
+            var unusedButUnmetered = service(Object.class); // The check may go on to read maps directly.
+            return NamedRequest.answer(query, reply);
+        }
+
+        @Override
+        public Optional<String> partyOf(ClientId client) {
+            return parties.of(client);
+        }
+
+        @Override
+        public List<ClientId> clients() {
+            return clients;
+        }
+
+        @Override
+        public long nowMicros() {
+            return nowMicros.getAsLong();
+        }
     }
 }

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -30,7 +31,11 @@ import org.kingcobra.sim.workload.Workload;
  * The simulation test of a typed service (docs/how-to/test-a-service.md). {@code Sim.service} returns one.
  *
  * <p>One more instance of the services executes the group's commands alone and in order. Each replica must have its answers,
- * events and state, and each read one of its answers. The checks of {@link #always} and {@link #atEnd} look at this instance.
+ * events and state, and each read one of its answers. The checks of {@link #always}, {@link #after} and {@link #atEnd} look at
+ * this instance.
+ *
+ * <p>The group belongs to the {@link #parties} {@code a}, {@code b}, {@code c} and {@code d}. If the set-up or a client sends
+ * a governed command, the group refuses it. The parties then propose and approve that command, and the sender gets its answer.
  *
  * <p>A request is a {@link org.kingcobra.bft.Command}, a {@link org.kingcobra.bft.Query}, a generated protobuf message, or a
  * {@link RequestedOperation} for a service that brings its own bytes.
@@ -38,6 +43,8 @@ import org.kingcobra.sim.workload.Workload;
  * @param <S> the class of the service
  */
 public final class ServiceSim<S> {
+    private static final List<String> USUAL_PARTIES = List.of("a", "b", "c", "d");
+
     private final Class<S> type;
     private final Mount mount;
     private final Function<Draw, ?> generator;
@@ -45,9 +52,11 @@ public final class ServiceSim<S> {
     private final List<Function<List<ClientId>, List<?>>> setUp = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> always = new ArrayList<>();
     private final List<BiConsumer<? super S, ServiceView>> atEnd = new ArrayList<>();
+    private final List<Consumer<Call<?, ?>>> afterEach = new ArrayList<>();
     private final List<Class<? extends Throwable>> expected = new ArrayList<>();
     private final Map<Class<?>, List<?>> listedValues = new LinkedHashMap<>();
     private Optional<Mount> earlier = Optional.empty();
+    private List<String> parties = USUAL_PARTIES;
     private long idleMicros;
     private @Nullable RecordText text;
 
@@ -87,6 +96,25 @@ public final class ServiceSim<S> {
     /** A client by its number, from 0. It is the same in every schedule that has this many clients. */
     public static Identity client(int number) {
         return ServiceWorkload.client(number);
+    }
+
+    /**
+     * Names the parties. Client 0 and the operator belong to the first, client 1 to the second, and so on in turn. A majority
+     * governs the group. Drawn texts take these names too.
+     *
+     * @throws IllegalArgumentException unless there are at most 16 different names of lower-case letters, digits and hyphens
+     */
+    public ServiceSim<S> parties(String first, String... others) {
+        List<String> names = List.copyOf(Lists.asList(first, others));
+        var unusedButChecked = ServiceWorkload.authorityOf(names);
+        parties = names;
+        return this;
+    }
+
+    /** The group has one owner, who approves governed commands. It serves any key, and no client has a party. */
+    public ServiceSim<S> withoutParties() {
+        parties = List.of();
+        return this;
     }
 
     /** Mounts further services, such as the ledger. */
@@ -138,6 +166,25 @@ public final class ServiceSim<S> {
     /** As {@link #always(Consumer)}, with a view of all services. */
     public ServiceSim<S> always(BiConsumer<? super S, ServiceView> check) {
         always.add(check);
+        return this;
+    }
+
+    /**
+     * This must hold for each command or query of this class, whether it was done or refused. It throws if it does not. It sees
+     * the caller, the request, the answer, and the state before and after.
+     */
+    @SuppressWarnings("unchecked") // The request is a Q, so its answer is an R.
+    public <Q extends Request<R>, R> ServiceSim<S> after(Class<Q> request, Consumer<? super Call<Q, R>> check) {
+        return afterEach(call -> {
+            if (request.isInstance(call.request())) {
+                check.accept((Call<Q, R>) call);
+            }
+        });
+    }
+
+    /** As {@link #after}, for all typed requests to all mounted services. */
+    public ServiceSim<S> afterEach(Consumer<Call<?, ?>> check) {
+        afterEach.add(check);
         return this;
     }
 
@@ -210,6 +257,19 @@ public final class ServiceSim<S> {
 
     void checkAlways(ServiceView view) {
         always.forEach(check -> check.accept(view.service(type), view));
+    }
+
+    List<Consumer<Call<?, ?>>> callChecks() {
+        return afterEach;
+    }
+
+    List<String> partyNames() {
+        return parties;
+    }
+
+    /** The usual parties are named like the usual texts, so they add none. */
+    List<String> furtherTexts() {
+        return parties.equals(USUAL_PARTIES) ? List.of() : parties;
     }
 
     void checkAtEnd(ServiceView view) {

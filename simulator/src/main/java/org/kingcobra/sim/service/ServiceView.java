@@ -1,6 +1,8 @@
 package org.kingcobra.sim.service;
 
 import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 
@@ -14,11 +16,19 @@ public interface ServiceView {
     <T> T service(Class<T> type);
 
     /**
-     * The answer of the service that handles this query.
+     * The answer of the service that handles this query. The reader is {@link ClientId#AUTHORITY}, which has no party.
      *
      * @throws org.kingcobra.bft.RefusedException if it refuses
      */
-    <R> R ask(Query<R> query);
+    default <R> R ask(Query<R> query) {
+        return askAs(ClientId.AUTHORITY, query).orThrow();
+    }
+
+    /** The value or the refusal that the service gives to this reader. */
+    <R> Answer<R> askAs(ClientId reader, Query<R> query);
+
+    /** The party of a client or of the operator. It is empty in a group of one owner. */
+    Optional<String> partyOf(ClientId client);
 
     /** The clients of this schedule, without the operator. A Byzantine client may also send commands under other keys. */
     List<ClientId> clients();

@@ -3,25 +3,25 @@ package org.kingcobra.sim.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.math.LongMath;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.util.Lazy;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Declaration;
@@ -41,7 +41,7 @@ import org.kingcobra.sim.workload.Workload;
 /**
  * The clients of a {@link ServiceSim}.
  *
- * @param drawn the clients that draw requests; the operator follows them
+ * @param drawn the clients that draw requests; the operator follows them, and then the keys of the authority
  */
 record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
     static final Identity OPERATOR = Identities.wellKnown("operator");
@@ -53,12 +53,22 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
             .<Supplier<Identity>>mapToObj(number -> Lazy.of(() -> Identities.wellKnown("client " + number)))
             .toList();
 
-    ServiceWorkload {
+    private static final List<Supplier<Identity>> AUTHORITY_KEYS = IntStream.range(0, Authority.KEYS_MAX)
+            .<Supplier<Identity>>mapToObj(number -> Lazy.of(() -> Identities.wellKnown("party " + number)))
+            .toList();
+
+    /** A majority of these parties, or one owner if there are none. */
+    static Authority authorityOf(List<String> parties) {
         checkArgument(
-                drawn.clients() < Size.CLIENTS_MAX,
-                "expected at most %s clients beside the operator, got %s",
-                Size.CLIENTS_MAX - 1,
-                drawn.clients());
+                parties.size() <= Authority.KEYS_MAX,
+                "expected at most %s parties, got %s",
+                Authority.KEYS_MAX,
+                parties);
+        SortedMap<ClientId, String> names = new TreeMap<>();
+        parties.forEach(name -> names.put(AUTHORITY_KEYS.get(names.size()).get().id(), name));
+        return parties.isEmpty()
+                ? Authority.of(AUTHORITY_KEYS.get(0).get().id())
+                : new Authority(List.copyOf(names.keySet()), parties.size() / 2 + 1, names);
     }
 
     static Identity client(int number) {
@@ -84,7 +94,13 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
 
     @Override
     public Size size() {
-        return new Size(drawn.clients() + 1, drawn.operations(), drawn.together());
+        int senders = 1 + Math.max(1, test.partyNames().size());
+        checkArgument(
+                drawn.clients() + senders <= Size.CLIENTS_MAX,
+                "expected at most %s clients beside the operator and the parties, got %s",
+                Size.CLIENTS_MAX - senders,
+                drawn.clients());
+        return new Size(drawn.clients() + senders, drawn.operations(), drawn.together());
     }
 
     @Override
@@ -94,7 +110,15 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
 
     @Override
     public Optional<Identity> identity(int client) {
+        if (client > drawn.clients()) {
+            return Optional.of(AUTHORITY_KEYS.get(client - drawn.clients() - 1).get());
+        }
         return Optional.of(client == drawn.clients() ? OPERATOR : client(client));
+    }
+
+    @Override
+    public Optional<Authority> authority() {
+        return Optional.of(authorityOf(test.partyNames()));
     }
 
     @Override
@@ -131,21 +155,33 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
     }
 
     private final class Run implements Session {
-        private final Setting setting;
-        private final List<ClientId> clients;
-        private final List<RequestedOperation> setUp;
         private final long clockSpeed;
+        private final Parties parties;
         private final ServiceOracle oracle;
-        private final Map<Integer, Draw> draws = new TreeMap<>();
+        private final Sender operator = new Sender();
+        private final Map<ClientId, Draw> draws = new TreeMap<>();
+        private final List<Object> allAnswers = new ArrayList<>();
 
         Run(Setting setting) {
-            this.setting = setting;
-            clients = setting.clients().subList(0, drawn.clients());
-            setUp = test.setUpOperations(clients);
+            List<ClientId> all = setting.clients();
+            List<ClientId> clients = all.subList(0, drawn.clients());
             long seed =
                     setting.genesis().groupId().bytes().asReadOnlyByteBuffer().getLong();
             clockSpeed = RandomStream.named(seed, "clock speed").pick(CLOCK_SPEEDS);
-            oracle = new ServiceOracle(test, setting, clients, setUp.size());
+            parties = new Parties(setting.genesis(), all.subList(drawn.clients() + 1, all.size()), clients);
+            oracle = new ServiceOracle(test, setting, clients, parties);
+            parties.permitClients(this::setUp);
+        }
+
+        /** Sends the set-up, one operation at a time. It repeats one that came before the group knew its services. */
+        private void setUp() {
+            oracle.nextSetUp()
+                    .ifPresent(step -> operator.send(
+                            List.of(step),
+                            first -> parties.settle(step, first, last -> {
+                                test.text().value(step, last).ifPresent(allAnswers::add);
+                                setUp();
+                            })));
         }
 
         @Override
@@ -165,12 +201,12 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
 
         @Override
         public Actor actor(int client, RandomStream random) {
-            if (client == drawn.clients()) {
-                return new Operator(setUp, oracle);
+            if (client >= drawn.clients()) {
+                return client == drawn.clients() ? operator : parties.key(client - drawn.clients() - 1);
             }
-            Draw draw = new Draw(random, client, oracle, test.text().requestsOf(test.mount()), test.listedValues());
-            draws.put(client, draw);
-            return new DrawingClient(draw);
+            Draw draw = new Draw(random, client, test, oracle.view(), parties.names(), allAnswers);
+            draws.put(draw.client(), draw);
+            return new DrawingClient(draw, parties);
         }
 
         @Override
@@ -180,10 +216,9 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
 
         @Override
         public List<Check> invariants(Violations findings, Model.Order order) {
-            int replicas = setting.genesis().replicas().size();
             Check readAnswers = event -> {
                 if (event instanceof Read read) {
-                    Optional.ofNullable(draws.get(read.node() - replicas))
+                    Optional.ofNullable(draws.get(read.reader()))
                             .ifPresent(draw -> test.text()
                                     .value(read.operation(), read.reply())
                                     .ifPresent(draw::remember));
@@ -196,10 +231,13 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
     /** Sends the generator's commands a few at a time, and its queries as reads. */
     private final class DrawingClient implements Actor {
         private final Draw draw;
+        private final Parties parties;
         private final ArrayDeque<RequestedOperation> unanswered = new ArrayDeque<>();
         private @Nullable Object upcoming;
+        private int drawnAtLastPause;
 
-        DrawingClient(Draw draw) {
+        DrawingClient(Draw draw, Parties parties) {
+            this.parties = parties;
             this.draw = draw;
         }
 
@@ -215,6 +253,14 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
             upcoming = null;
             draw.count();
             return operation;
+        }
+
+        /** Each query ends an envelope. With the usual pause after each, most requests would come after the faults. */
+        @Override
+        public long thinkMicros(long usualMicros) {
+            int sent = Math.max(1, draw.number() - drawnAtLastPause);
+            drawnAtLastPause = draw.number();
+            return 2 * usualMicros * sent / (drawn.together() + 1);
         }
 
         @Override
@@ -235,54 +281,16 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
 
         @Override
         public void answered(List<Reply> replies) {
-            replies.forEach(
-                    reply -> test.text().value(unanswered.remove(), reply).ifPresent(draw::remember));
+            for (Reply reply : replies) {
+                RequestedOperation command = unanswered.remove();
+                parties.settle(
+                        command, reply, last -> test.text().value(command, last).ifPresent(draw::remember));
+            }
         }
 
         @Override
         public boolean isDone() {
             return draw.number() >= drawn.operations();
-        }
-    }
-
-    /** Sends the set-up, one operation at a time. It repeats one that came before the group knew its services. */
-    private static final class Operator implements Actor {
-        private final List<RequestedOperation> setUp;
-        private final ServiceOracle oracle;
-        private boolean isAwaiting;
-
-        Operator(List<RequestedOperation> setUp, ServiceOracle oracle) {
-            this.setUp = setUp;
-            this.oracle = oracle;
-        }
-
-        @Override
-        public boolean setsUp() {
-            return true;
-        }
-
-        @Override
-        public List<RequestedOperation> next() {
-            if (isAwaiting || isDone()) {
-                return List.of();
-            }
-            isAwaiting = true;
-            return List.of(setUp.get(oracle.setUpCount()));
-        }
-
-        @Override
-        public List<RequestedOperation> farewell(List<RequestedOperation> latest) {
-            return List.of(new RequestedOperation(NamedRequest.TAG, ByteString.EMPTY));
-        }
-
-        @Override
-        public void answered(List<Reply> replies) {
-            isAwaiting = false;
-        }
-
-        @Override
-        public boolean isDone() {
-            return oracle.setUpCount() >= setUp.size();
         }
     }
 }

@@ -41,7 +41,6 @@ final class SmallValues {
     private static final int DEPTH_MAX = 12;
     private static final int TRIES_PER_RECORD = 100;
     private static final int REFUSALS_MAX = 2_000;
-    private static final int RECENT_ANSWERS = 8;
 
     private record Part(String subject, Object value) {}
 
@@ -49,6 +48,7 @@ final class SmallValues {
     private final List<ClientId> clients;
     private final long nowMicros;
     private final Map<Class<?>, List<?>> listed;
+    private final List<String> furtherTexts;
     private final List<Part> seen = new ArrayList<>();
     private int refusals;
 
@@ -57,13 +57,14 @@ final class SmallValues {
             List<ClientId> clients,
             long nowMicros,
             List<Object> answers,
-            Map<Class<?>, List<?>> listed) {
+            Map<Class<?>, List<?>> listed,
+            List<String> furtherTexts) {
+        this.furtherTexts = furtherTexts;
         this.listed = listed;
         this.random = random;
         this.clients = clients;
         this.nowMicros = nowMicros;
-        answers.subList(Math.max(0, answers.size() - RECENT_ANSWERS), answers.size())
-                .forEach(answer -> see("", answer));
+        answers.forEach(answer -> see("", answer));
     }
 
     private void see(String name, Object value) {
@@ -185,7 +186,7 @@ final class SmallValues {
             case INT64 -> (long) number;
             case FLOAT -> number / 2f;
             case DOUBLE -> number / 2d;
-            case STRING -> random.pick(TEXTS);
+            case STRING -> random.pick(furtherTexts.isEmpty() || random.below(2) == 0 ? TEXTS : furtherTexts);
             case BYTES -> ByteString.copyFromUtf8(random.pick(TEXTS));
         };
     }

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
@@ -31,20 +32,21 @@ final class Transcript {
 
     private record Step(long sequence, Supplier<String> text) {}
 
+    private record Sent(Requester caller, RequestedOperation operation) {}
+
     private final RecordText text;
     private final List<Step> steps = new ArrayList<>();
-    private final Map<OperationId, RequestedOperation> operations = new TreeMap<>();
+    private final Map<OperationId, Sent> operations = new TreeMap<>();
 
     Transcript(RecordText text) {
         this.text = text;
     }
 
-    void add(long sequence, OperationId id, RequestedOperation operation, Reply reply) {
-        operations.put(id, operation);
+    void add(long sequence, OperationId id, Requester caller, RequestedOperation operation, Reply reply) {
+        operations.put(id, new Sent(caller, operation));
         add(
                 sequence,
-                () -> text.client(id.client()) + ": " + text.operation(operation) + " -> "
-                        + text.answer(operation, reply));
+                () -> text.caller(caller) + ": " + text.operation(operation) + " -> " + text.answer(operation, reply));
     }
 
     void add(long sequence, Supplier<String> step) {
@@ -122,9 +124,11 @@ final class Transcript {
         for (int i = 0; i < Math.min(expected.getResultsCount(), actual.getResultsCount()); i++) {
             OperationId id = new OperationId(
                     new ClientId(expected.getClient()), expected.getInstance(), expected.getFirstOperation() + i);
-            RequestedOperation operation = operations.get(id);
-            if (operation != null && !expected.getResults(i).equals(actual.getResults(i))) {
-                return Optional.of(text.operation(operation) + " of " + text.client(id.client()) + " is answered with "
+            Sent sent = operations.get(id);
+            if (sent != null && !expected.getResults(i).equals(actual.getResults(i))) {
+                RequestedOperation operation = sent.operation();
+                return Optional.of(text.operation(operation) + " of " + text.caller(sent.caller())
+                        + " is answered with "
                         + text.answer(operation, reply(actual.getResults(i))) + ", but by the service alone with "
                         + text.answer(operation, reply(expected.getResults(i))));
             }

@@ -28,8 +28,8 @@ public interface Actor {
     }
 
     /**
-     * Whether the actor sets the services up. It then sends without delay and is never Byzantine, and the others wait
-     * until it is done.
+     * Whether the actor sets the services up. It then sends through one instance without delay, and is never Byzantine.
+     * The others wait until it is done.
      */
     default boolean setsUp() {
         return false;
@@ -43,6 +43,14 @@ public interface Actor {
     default List<RequestedOperation> farewell(List<RequestedOperation> latest) {
         return latest;
     }
+
+    /** The mean pause before the actor's next step. The usual one spreads envelopes of average size over the phase of faults. */
+    default long thinkMicros(long usualMicros) {
+        return usualMicros;
+    }
+
+    /** Receives the action by which the actor reports that another actor has given it work. It may have been done before. */
+    default void wakesBy(Runnable action) {}
 
     /** Whether the actor subscribes to a topic. */
     default boolean listensTo(String topic) {

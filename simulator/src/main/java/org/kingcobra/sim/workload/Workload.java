@@ -2,6 +2,7 @@ package org.kingcobra.sim.workload;
 
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.Identity;
 
 /**
@@ -44,6 +45,14 @@ public interface Workload {
 
     /** The key of a client, if that is the same in every run. */
     default Optional<Identity> identity(int client) {
+        return Optional.empty();
+    }
+
+    /**
+     * The group's authority, whose keys are {@link #identity identities} of clients. If it has parties, they run the replicas
+     * in turn, and must permit the other clients. A scenario that reconfigures the group has its own authority instead.
+     */
+    default Optional<Authority> authority() {
         return Optional.empty();
     }
 

@@ -156,9 +156,13 @@ class ServiceSimTest {
 
         String report = failure(sim);
 
-        assertHas(report, "violates I21", "after Rent[time=PT8760H] of client 0: too many", "ServiceSimTest.java:");
+        assertHas(
+                report,
+                "violates I21",
+                "after Rent[time=PT8760H] of client 0 (party a): too many",
+                "ServiceSimTest.java:");
         assertHas(report, "the operator: Grant[to=client 0, coins=7] -> 7");
-        assertHas(report, "client 0: Rent[time=PT8760H] -> Locker[id=2, tenant=client 0]");
+        assertHas(report, "client 0 (party a): Rent[time=PT8760H] -> Locker[id=2, tenant=client 0]");
         assertHas(
                 report,
                 "lockers rented[2] = Locker[id=2, tenant=client 0]",
@@ -229,7 +233,10 @@ class ServiceSimTest {
         // Only the oracle is asked by a check, so only its count is off.
         lockers(sim, answering, random -> new Visits()).always((lockers, all) -> all.ask(new Visits()));
 
-        assertHas(failure(sim), "violates I6", "the read Visits[] is answered with 0, but by the service alone with ");
+        assertHas(
+                failure(sim),
+                "violates I6",
+                "the read Visits[] of client 0 (party a) is answered with 0, but by the service alone with ");
     }
 
     @Test
@@ -311,7 +318,7 @@ class ServiceSimTest {
     }
 
     private static List<String> run(Sim sim) {
-        return new SimRuns(sim, List.of(), new Settings(1), new ReportPage("page"), 0).run();
+        return new SimRuns(sim, Optional.empty(), new Settings(1), new ReportPage("page"), 0).run();
     }
 
     private static String failure(Sim sim) {

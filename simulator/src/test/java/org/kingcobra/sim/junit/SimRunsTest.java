@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.CoreStatus;
@@ -26,6 +28,7 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.workload.Session;
@@ -33,8 +36,10 @@ import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
+import org.kingcobra.testing.ShareOfTries;
 
 /** The outcomes of tests of good and of broken services. */
+@Tag("scaled")
 class SimRunsTest {
     private static final int SHRINKING_RUNS = 12;
 
@@ -51,6 +56,12 @@ class SimRunsTest {
         System.clearProperty(ReportPage.FOLDER_PROPERTY);
     }
 
+    @SimTest(schedules = 1)
+    void aGoodServicePassesOneSchedule(Sim sim) {
+        aGoodServicePasses(sim.clients(2, 10));
+    }
+
+    @Tag("full")
     @SimTest(schedules = 30)
     void aGoodServicePasses(Sim sim) {
         sim.stateMachine(Counting::new, SimRunsTest::add).byzantineClients(ClientFaultKind.CONFLICTING);
@@ -71,7 +82,7 @@ class SimRunsTest {
         Sim sim = new Sim().stateMachine(Counting::new, (client, number, random) -> {
             throw new IllegalStateException("no command");
         });
-        SimRuns runs = new SimRuns(sim, List.of(), new Settings(1, "", "thin"), new ReportPage("thin"), 0);
+        SimRuns runs = new SimRuns(sim, Optional.empty(), new Settings(1, "", "thin"), new ReportPage("thin"), 0);
 
         String failure =
                 String.valueOf(assertThrows(AssertionError.class, runs::run).getMessage());
@@ -105,6 +116,12 @@ class SimRunsTest {
         }
     }
 
+    @SimTest(schedules = 1)
+    void pathsThatMustBeTakenAreTakenInOneSchedule(Sim sim) {
+        pathsThatMustBeTakenAreTaken(sim.faults(FaultPlan.parse("crash,0,100000")));
+    }
+
+    @Tag("full")
     @SimTest(schedules = 20)
     void pathsThatMustBeTakenAreTaken(Sim sim) {
         sim.stateMachine(Counting::new, SimRunsTest::add).clients(2, 30).mustReach(Mark.DECIDED, Mark.LEADER_CHANGED);
@@ -142,6 +159,7 @@ class SimRunsTest {
                     runs.addAndGet(client == 0 && number == 0 ? 1 : 0);
                     return add(client, number, random);
                 })
+                .clients(2, 10)
                 .byzantineClients(ClientFaultKind.CONFLICTING);
         String message = String.valueOf(
                 assertThrows(AssertionError.class, () -> runs(sim, 1).run()).getMessage());
@@ -175,13 +193,19 @@ class SimRunsTest {
         Sim broken = new Sim().stateMachine(ClockReader::new, SimRunsTest::add);
         AssertionError again = assertThrows(
                 AssertionError.class,
-                () -> new SimRuns(broken, List.of(), new Settings(1, replay), page, SHRINKING_RUNS).run());
+                () -> new SimRuns(broken, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run());
         assertTrue(String.valueOf(again.getMessage()).startsWith("the schedule that was replayed violates I"));
         Sim mended = new Sim().stateMachine(Counting::new, SimRunsTest::add);
-        new SimRuns(mended, List.of(), new Settings(1, replay), page, SHRINKING_RUNS).run();
+        new SimRuns(mended, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run();
+    }
+
+    @SimTest(schedules = 1)
+    void anExpectedExceptionPassesOneSchedule(Sim sim) {
+        anExpectedExceptionPasses(sim.clients(2, 10).noFaults());
     }
 
     /** The group replies that the service has failed, and so must the model. */
+    @Tag("full")
     @SimTest(schedules = 20)
     void anExpectedExceptionPasses(Sim sim) {
         sim.stateMachine(Reader::new, SimRunsTest::number)
@@ -194,6 +218,7 @@ class SimRunsTest {
         Sim sim = new Sim()
                 .stateMachine(Reader::new, SimRunsTest::number)
                 .byzantineClients(ClientFaultKind.GARBAGE)
+                .clients(2, 10)
                 .expectingException(IllegalStateException.class)
                 .noFaults();
         String message = String.valueOf(
@@ -238,6 +263,7 @@ class SimRunsTest {
         Sim sim = new Sim()
                 .stateMachine(Counting::new, SimRunsTest::add)
                 .noFaults()
+                .clients(1, 5)
                 .mustReach(Mark.ALL_REPLICAS_CRASHED);
         AssertionError thrown =
                 assertThrows(AssertionError.class, () -> runs(sim, 3).run());
@@ -274,6 +300,7 @@ class SimRunsTest {
                         SimRunsTest::add,
                         (machine, command, reply) -> assertEquals(machine.snapshot(), reply.result()),
                         (machine, command, reply) -> assertTrue(!reply.text().equals("5"), "5 or more"))
+                .clients(1, 10)
                 .noFaults();
         String message = String.valueOf(
                 assertThrows(AssertionError.class, () -> runs(sim, 1).run()).getMessage());
@@ -308,7 +335,12 @@ class SimRunsTest {
     }
 
     private static SimRuns runs(Sim sim, int schedules) {
-        return new SimRuns(sim, List.of(), new Settings(schedules), new ReportPage("a broken service"), SHRINKING_RUNS);
+        return new SimRuns(
+                sim,
+                Optional.empty(),
+                new Settings(schedules),
+                new ReportPage("a broken service"),
+                ShareOfTries.of(SHRINKING_RUNS));
     }
 
     private static ByteString add(int client, int number, org.kingcobra.sim.random.RandomStream random) {

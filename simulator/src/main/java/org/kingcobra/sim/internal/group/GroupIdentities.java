@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.group;
 
+import com.google.common.collect.FluentIterable;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,7 +21,9 @@ import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -47,7 +50,7 @@ final class GroupIdentities {
     private final List<Identity> clients = new ArrayList<>();
     private final List<Identity> signers = new ArrayList<>();
     private final Genesis genesis;
-    private final Optional<Identity> authority;
+    private final List<Identity> authority;
     private final Set<ClientId> replicaKeys = new TreeSet<>();
     private Membership membership;
     private final CheckedEnvelopes envelopes;
@@ -71,12 +74,21 @@ final class GroupIdentities {
         int spares = shape.deployment().spareReplicas();
         int voters = replicas.size() - spares - shape.deployment().standbys();
         List<ClientId> ids = replicas.stream().map(Identity::id).toList();
-        authority = !shape.deployment().reconfigures() && !shape.workload().isUpgraded()
-                ? Optional.empty()
-                : Optional.of(keys.identity("authority"));
+        Optional<Authority> own =
+                shape.workload().authority().filter(any -> !shape.deployment().reconfigures());
+        boolean needsAuthority =
+                shape.deployment().reconfigures() || shape.workload().isUpgraded();
+        authority = own.map(held -> clients.stream()
+                        .filter(client -> held.includes(client.id()))
+                        .toList())
+                .orElseGet(() -> needsAuthority ? List.of(keys.identity("authority")) : List.of());
         replicas.forEach(replica -> replicaKeys.add(replica.id()));
         genesis = new Genesis(
-                        Digest.hasher().add(seed).digest().bytes(), ids.subList(0, voters), authority.map(Identity::id))
+                        Digest.hasher().add(seed).digest().bytes(),
+                        ids.subList(0, voters),
+                        authority.stream().map(Identity::id).toList(),
+                        own.map(Authority::threshold).orElse(authority.size()))
+                .withCharter(own.map(held -> charter(held, voters)).orElse(Charter.NONE))
                 .withStandbys(ids.subList(voters, ids.size() - spares));
         membership = Membership.first(ConfigurationChain.of(genesis), keys);
         envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), keys));
@@ -89,6 +101,14 @@ final class GroupIdentities {
                         + shape.deployment().standbys(),
                 REMEMBERED_BYTES_MAX,
                 PAGE_BYTES);
+    }
+
+    private static Charter charter(Authority authority, int replicas) {
+        List<String> operators = FluentIterable.from(authority.parties().values())
+                .cycle()
+                .limit(replicas)
+                .toList();
+        return new Charter(authority.parties(), operators, new TreeMap<>(), Optional.empty());
     }
 
     private Identity client(String name, Workload workload, RandomStream random) {
@@ -113,7 +133,12 @@ final class GroupIdentities {
     }
 
     Identity authority() {
-        return authority.orElseThrow();
+        return authority.get(0);
+    }
+
+    /** As many keys of the first authority as a change needs. */
+    List<Identity> approvers() {
+        return authority.subList(0, genesis.authorityThreshold());
     }
 
     Identity newReplicaKey() {

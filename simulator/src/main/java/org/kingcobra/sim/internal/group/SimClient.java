@@ -263,7 +263,8 @@ final class SimClient {
     void start() {
         if (!thinking && !isHeldBack && !role.actor().isDone() && questions.size() <= pace.envelopesInFlight()) {
             thinking = true;
-            group.after(setsUp() ? 0 : role.random().exponential(pace.thinkMeanMicros()), this::ask);
+            long meanMicros = role.actor().thinkMicros(pace.thinkMeanMicros());
+            group.after(setsUp() ? 0 : role.random().exponential(meanMicros), this::ask);
         }
     }
 
@@ -416,7 +417,8 @@ final class SimClient {
         reading.filter(read -> !reply.is(CoreStatus.RESULT_FORGOTTEN) && !reply.is(CoreStatus.CONFLICT))
                 .ifPresent(read -> {
                     group.reach(Mark.READ_FAST);
-                    group.publish(new Read(node(), read.sinceMicros(), group.nowMicros(), read.query(), reply));
+                    group.publish(
+                            new Read(node(), role.id(), read.sinceMicros(), group.nowMicros(), read.query(), reply));
                 });
         reading = Optional.empty();
     }

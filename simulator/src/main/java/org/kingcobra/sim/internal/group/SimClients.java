@@ -27,7 +27,16 @@ final class SimClients {
         RandomStream random = group.random("client " + node);
         Actor actor = group.session().actor(number, random);
         SimClient client = new SimClient(
-                group, new SimClient.Role(node, identity, actor, random), pace, () -> notDone.remove(node));
+                group,
+                new SimClient.Role(node, identity, actor, random),
+                actor.setsUp() ? pace.withInstances(1) : pace,
+                () -> notDone.remove(node));
+        actor.wakesBy(() -> {
+            if (!client.isDone()) {
+                notDone.add(node);
+                client.start();
+            }
+        });
         nodes.put(identity.id(), node);
         clients.add(client);
         group.network().attach(client::receive);

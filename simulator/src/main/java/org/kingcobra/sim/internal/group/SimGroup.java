@@ -445,9 +445,10 @@ final class SimGroup {
         return shape.replicas();
     }
 
-    /** The release that is installed on a replica. */
+    /** The release that is installed on a replica, for one start. */
     List<Mount> mounts(int replicaId) {
-        return isUpgraded() && !machines.isUpgraded(replicaId) ? session.earlierMounts() : session.mounts();
+        Session process = session.inNewProcess(replicaId);
+        return isUpgraded() && !machines.isUpgraded(replicaId) ? process.earlierMounts() : process.mounts();
     }
 
     boolean isUpgraded() {

@@ -149,8 +149,10 @@ public final class SimRun {
                         .isEmpty();
     }
 
+    /** A Byzantine client may go on sending meanwhile, and so give an honest one new work. */
     private void converge(long deadline) {
-        while (group.isDone() && !hasConverged() && group.nowMicros() < deadline) {
+        boolean wasDone = group.isDone();
+        while (wasDone && !(group.isDone() && hasConverged()) && group.nowMicros() < deadline) {
             group.settle(Math.min(deadline, group.nowMicros() + CONVERGED_EVERY_MICROS));
         }
     }

@@ -145,7 +145,11 @@ final class SimUpgrade implements Observer, OperatorScript {
             return false;
         }
         hasOrdered = true;
-        Identity authority = group.identities().authority();
+        group.identities().approvers().forEach(key -> approveSwitches(key, executor));
+        return true;
+    }
+
+    private void approveSwitches(Identity authority, BatchExecutor executor) {
         operation = Math.max(operation + group.session().mounts().size(), executor.firstFreeOperation(authority.id()));
         List<RequestedOperation> orders = group.session().mounts().stream()
                 .map(mount -> new RequestedOperation(
@@ -162,7 +166,6 @@ final class SimUpgrade implements Observer, OperatorScript {
                 group.identities().envelopes().check(bytes).toOptional().orElseThrow(),
                 false));
         group.broadcast(node, new SimMessage.Request(bytes));
-        return true;
     }
 
     private void pollLater() {

@@ -28,7 +28,7 @@ final class ModelAuthority {
     private final ModelMembers members;
     private final List<Approval> open = new ArrayList<>();
     private final Set<ClientId> listed = new TreeSet<>();
-    private ClientPolicyProto policy = ClientPolicyProto.getDefaultInstance();
+    private ClientPolicyProto policy;
 
     private final Map<ClientId, String> owners = new TreeMap<>();
     private final Set<ClientId> revoked = new TreeSet<>();
@@ -39,6 +39,9 @@ final class ModelAuthority {
     ModelAuthority(ModelMembers members, int keysPerPartyMax) {
         this.keysPerPartyMax = keysPerPartyMax;
         this.members = members;
+        this.policy = ClientPolicyProto.newBuilder()
+                .setRestricted(!members.newest().parties().isEmpty())
+                .build();
     }
 
     private boolean holdsAuthority(ClientId key) {

@@ -1,0 +1,150 @@
+package org.kingcobra.sim.service;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.sim.internal.check.GovernedCommands;
+
+/**
+ * The parties of one schedule, or its one owner. Their keys are clients of the simulated group, so their commands meet the
+ * same faults as all others.
+ *
+ * <ol>
+ *   <li>Each party permits its clients.
+ *   <li>A client sends a governed command, which the group refuses as {@code NOT_THE_AUTHORITY}.
+ *   <li>The first party proposes that command, and the next ones approve it until it runs.
+ * </ol>
+ *
+ * <p>A proposal stays open if the service refuses its command, and a key may have only 64 open approvals. So the parties
+ * decide one command at a time, and each retracts its old approval when it gives a new one.
+ */
+final class Parties {
+    private static final Pattern PROPOSAL = Pattern.compile("proposal (\\d+)");
+
+    private record Wish(RequestedOperation command, Consumer<Reply> then) {}
+
+    private final List<Sender> keys;
+    private final List<String> names;
+    private final boolean isAuthority;
+    private final Map<ClientId, String> partyByClient = new TreeMap<>();
+    /** The first one is being decided. */
+    private final ArrayDeque<Wish> wishes = new ArrayDeque<>();
+
+    private int permitsAwaited;
+
+    Parties(Genesis genesis, List<ClientId> ownKeys, List<ClientId> clients) {
+        Map<ClientId, String> charter = genesis.charter().parties();
+        keys = ownKeys.stream().map(key -> new Sender()).toList();
+        names = ownKeys.stream().filter(charter::containsKey).map(charter::get).toList();
+        isAuthority = genesis.authorityKeys().containsAll(ownKeys);
+        if (!names.isEmpty()) {
+            partyByClient.put(ServiceWorkload.OPERATOR.id(), names.get(0));
+            for (int number = 0; number < clients.size(); number++) {
+                partyByClient.put(clients.get(number), names.get(number % names.size()));
+            }
+        }
+    }
+
+    Sender key(int number) {
+        return keys.get(number);
+    }
+
+    List<String> names() {
+        return names;
+    }
+
+    Optional<String> of(ClientId client) {
+        return Optional.ofNullable(partyByClient.get(client));
+    }
+
+    void permitClients(Runnable then) {
+        for (int number = 0; number < names.size(); number++) {
+            String party = names.get(number);
+            List<RequestedOperation> permits = partyByClient.keySet().stream()
+                    .filter(client -> party.equals(partyByClient.get(client)))
+                    .map(client -> operation(AuthorityCommands.permit(client)))
+                    .toList();
+            if (!permits.isEmpty()) {
+                permitsAwaited++;
+                keys.get(number).send(permits, reply -> permitted(reply, then));
+            }
+        }
+        if (havePermitted()) {
+            then.run();
+        }
+    }
+
+    private void permitted(Reply reply, Runnable then) {
+        checkState(reply.isDone(), "expected the group to accept a party's permit, got %s", reply);
+        permitsAwaited--;
+        if (havePermitted()) {
+            then.run();
+        }
+    }
+
+    boolean havePermitted() {
+        return permitsAwaited == 0;
+    }
+
+    /** Whether a client's command was refused because it is governed, so that the parties will decide it. */
+    boolean takeUp(RequestedOperation command, Reply reply) {
+        return isAuthority && command.service() == NamedRequest.TAG && reply.is(CoreStatus.NOT_THE_AUTHORITY);
+    }
+
+    /** Passes on the final reply to a client's command. A governed command gets its approvals first. */
+    void settle(RequestedOperation command, Reply reply, Consumer<Reply> then) {
+        if (!takeUp(command, reply)) {
+            then.accept(reply);
+            return;
+        }
+        wishes.add(new Wish(command, then));
+        if (wishes.size() == 1) {
+            propose();
+        }
+    }
+
+    private void propose() {
+        if (!wishes.isEmpty()) {
+            approve(0, AuthorityCommands.request(wishes.element().command().payload()));
+        }
+    }
+
+    private void approve(int key, AuthorityCommands.Command command) {
+        RequestedOperation approval = operation(command);
+        keys.get(key).send(List.of(operation(AuthorityCommands.retract()), approval), reply -> {
+            if (GovernedCommands.decidedBy(approval, reply).isPresent()) {
+                Wish decided = wishes.remove();
+                propose();
+                decided.then().accept(reply);
+            } else if (reply.is(CoreStatus.APPROVAL_RECORDED) && key + 1 < keys.size()) {
+                approve(key + 1, command.approving(proposalOf(reply)));
+            } else {
+                propose(); // Under fast clocks, the first approvals may lapse before the last one arrives.
+            }
+        });
+    }
+
+    private static long proposalOf(Reply recorded) {
+        Matcher number = PROPOSAL.matcher(recorded.text());
+        checkState(number.lookingAt(), "expected the number of a proposal, got %s", recorded);
+        return Long.parseLong(number.group(1));
+    }
+
+    private static RequestedOperation operation(AuthorityCommands.Command command) {
+        return new RequestedOperation(AuthorityCommands.TAG, command.in(0));
+    }
+}
