@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.backup.BackupTaker;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
@@ -37,6 +39,9 @@ import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 final class BackupChecks {
     private static final int ALTERATIONS = 2;
 
+    /** {@link Hotfix#OF_ANSWERS} changes the answer to this query. */
+    private static final RequestedOperation STAMPS = RequestDraws.named(new ListStamps());
+
     private final PartyGroup group;
     private final RandomStream random;
     private final List<Mount> mounts = Factoring.release(Factoring.NEWEST);
@@ -48,10 +53,18 @@ final class BackupChecks {
 
     /** The replicas as donors. The hostile one seems the fastest, so a backup asks it often. */
     private final class SimDonors extends Ticker implements BackupTaker.Donors {
+        private final Set<Integer> unreachable;
         private Duration waited = Duration.ZERO;
+
+        SimDonors(Set<Integer> unreachable) {
+            this.unreachable = unreachable;
+        }
 
         @Override
         public CompletableFuture<BackupResponse> ask(int replica, BackupRequest.Builder request) {
+            if (unreachable.contains(replica)) {
+                return CompletableFuture.failedFuture(new IOException("no link"));
+            }
             PartyMachine donor = group.machines.get(replica);
             BackupResponse.Builder response = donor.answerBackup(request.build());
             if (group.forger.runs(donor)) {
@@ -81,8 +94,7 @@ final class BackupChecks {
     /** Takes a backup with the {@code group.yaml} of the first day, and checks it and some altered copies. */
     Path takeBackup(Identity operator) throws IOException, InterruptedException, MalformedStateException {
         Path file = group.newPath();
-        RequestedOperation query = RequestDraws.named(new ListStamps());
-        group.call(operator, query);
+        group.call(operator, STAMPS);
         boolean isQuiet = random.below(2) == 0;
         if (isQuiet) {
             group.awaitRest();
@@ -91,7 +103,7 @@ final class BackupChecks {
         Backups.Backup backup = new BackupTaker(
                         GroupRecord.of(group.founding()),
                         Optional.of(group.history()).filter(unused -> random.below(2) == 0),
-                        new SimDonors(),
+                        new SimDonors(Set.of()),
                         Long.MAX_VALUE)
                 .take(file, Duration.ofMinutes(20));
         Breach.unless(
@@ -100,20 +112,11 @@ final class BackupChecks {
                 "%s lacks batch %s, or has another size",
                 backup,
                 answered);
+        requireNoBackup(file, Set.of(), "over another file");
+        requireNoBackup(group.newPath(), Set.of(random.below(2), 2 + random.below(2)), "without a quorum");
         checkSource(file, backup.sequence());
-        long checkpoint =
-                new StoredGroup(file).restoreCheckpoint(mounts).executor().sequence();
-        if (isQuiet
-                && group.oracle.outcomes().subMap(checkpoint, false, answered, true).values().stream()
-                        .flatMap(each -> each.calls().stream())
-                        .anyMatch(call -> call.request().equals(query))) {
-            Breach.unless(
-                    new StoredGroup(file)
-                            .restore(Factoring.release(Factoring.NEWEST, Hotfix.OF_ANSWERS))
-                            .differingSequence()
-                            .isPresent(),
-                    "I30",
-                    "a backup is restored with other answers, and without a warning");
+        if (isQuiet) {
+            checkOtherAnswers(file, answered);
         }
         ByteString bytes = ByteString.copyFrom(Files.readAllBytes(file));
         requireRefused(group.forger.flipped(bytes), group.history(), "a damaged backup");
@@ -122,6 +125,44 @@ final class BackupChecks {
             requireRefused(group.forger.alteredBackup(bytes, backup.sequence()), group.history(), "an altered backup");
         }
         return file;
+    }
+
+    private void requireNoBackup(Path file, Set<Integer> unreachable, String when)
+            throws IOException, InterruptedException {
+        Set<Path> before = Set.copyOf(MoreFiles.listFiles(group.founding().keyFolder()));
+        try {
+            new BackupTaker(
+                            GroupRecord.of(group.config()),
+                            Optional.of(group.history()),
+                            new SimDonors(unreachable),
+                            Long.MAX_VALUE)
+                    .take(file, Duration.ZERO);
+        } catch (IOException e) {
+            Breach.unless(
+                    before.equals(
+                            Set.copyOf(MoreFiles.listFiles(group.founding().keyFolder()))),
+                    "I30",
+                    "a failed backup leaves or removes a file");
+            return;
+        }
+        throw new Breach("I30", "a backup is taken " + when);
+    }
+
+    /** A restore executes the batches after the checkpoint again, and must warn if the release answers them differently. */
+    private void checkOtherAnswers(Path source, long last) throws IOException, MalformedStateException {
+        StoredGroup stored = new StoredGroup(source);
+        long checkpoint = stored.restoreCheckpoint(mounts).executor().sequence();
+        if (group.oracle.outcomes().tailMap(checkpoint, false).values().stream()
+                .filter(each -> each.execution().sequence() <= last)
+                .flatMap(each -> each.calls().stream())
+                .anyMatch(call -> call.request().equals(STAMPS) && call.reply().isDone())) {
+            Breach.unless(
+                    stored.restore(Factoring.release(Factoring.NEWEST, Hotfix.OF_ANSWERS))
+                            .differingSequence()
+                            .isPresent(),
+                    "I30",
+                    "a copy is restored with other answers, and without a warning");
+        }
     }
 
     private void requireRefused(ByteString backup, Digest history, String what) throws IOException {
@@ -162,7 +203,7 @@ final class BackupChecks {
                 restored.differingSequence());
         group.oracle.checkState(restored.executor(), "I30", "a restored copy");
         if (sequence == group.oracle.reference().sequence()) {
-            group.oracle.checkRead(restored.executor(), ClientId.AUTHORITY, RequestDraws.named(new ListStamps()));
+            group.oracle.checkRead(restored.executor(), ClientId.AUTHORITY, STAMPS);
         }
         Mount one = random.pick(mounts);
         BatchExecutor part = stored.restoreCheckpoint(List.of(one)).executor();
@@ -178,34 +219,60 @@ final class BackupChecks {
     }
 
     /** Copies the folders of three replicas, and checks them together. One copy is older, and another is damaged. */
-    Path copyFolders(Runnable business) throws IOException, MalformedStateException {
+    Path copyFolders(Identity operator, Runnable business) throws IOException, MalformedStateException {
+        group.call(operator, STAMPS);
         Path parent = group.newPath();
         int first = random.below(group.machines.size());
         for (int i = 0; i < 3; i++) {
             group.awaitRest();
             PartyMachine machine = group.machines.get((first + i) % group.machines.size());
             Path folder = parent.resolve(machine.party);
-            Map<Path, ByteString> files = new TreeMap<>(
-                    Map.of(folder.resolve(GroupRecord.FILE), machine.record().toFile()));
-            machine.disk.files().forEach(name -> files.putIfAbsent(folder.resolve(name), machine.disk.read(name)));
-            machine.disk
-                    .archivedFiles()
-                    .forEach((name, bytes) ->
-                            files.put(folder.resolve("archive/" + name.substring(0, 2) + "/" + name), bytes));
-            for (Map.Entry<Path, ByteString> file : files.entrySet()) {
-                MoreFiles.createParentDirectories(file.getKey());
-                Files.write(
-                        file.getKey(),
-                        (i == 1 && random.below(4) == 0 ? group.forger.flipped(file.getValue()) : file.getValue())
-                                .toByteArray());
-            }
+            copyFolder(machine, folder, /* isDamaged= */ i == 1);
             if (i == 0) {
                 checkSource(folder, machine.state().sequence());
+                checkOtherAnswers(folder, machine.state().sequence());
                 business.run();
             }
         }
         checkSource(parent, group.oracle.reference().sequence());
         return parent;
+    }
+
+    private void copyFolder(PartyMachine machine, Path folder, boolean isDamaged) throws IOException {
+        Map<Path, ByteString> files = new TreeMap<>(
+                Map.of(folder.resolve(GroupRecord.FILE), machine.record().toFile()));
+        // A replica that distrusts its files moves them aside, and a recovery must still find them.
+        Path log = random.below(3) == 0 ? folder.resolve("set-aside/1") : folder;
+        machine.disk.files().forEach(name -> files.putIfAbsent(log.resolve(name), machine.disk.read(name)));
+        machine.disk
+                .archivedFiles()
+                .forEach((name, bytes) ->
+                        files.put(folder.resolve("archive/" + name.substring(0, 2) + "/" + name), bytes));
+        for (Map.Entry<Path, ByteString> file : files.entrySet()) {
+            MoreFiles.createParentDirectories(file.getKey());
+            Files.write(
+                    file.getKey(),
+                    (isDamaged && random.below(4) == 0 ? group.forger.flipped(file.getValue()) : file.getValue())
+                            .toByteArray());
+        }
+    }
+
+    /** An operator puts a folder of the recovered group beside those of the lost one. Only a {@code group.yaml} may choose between them. */
+    void checkBeside(Path lostFolders) throws IOException, MalformedStateException {
+        group.awaitRest();
+        Path own = lostFolders.resolve("recovered");
+        copyFolder(random.pick(group.machines), own, /* isDamaged= */ false);
+        checkSource(own, group.oracle.reference().sequence());
+        Succession from = group.founding().succession().orElseThrow();
+        long chosen = new StoredGroup(lostFolders, Optional.of(GroupRecord.of(from.predecessor())), Optional.empty())
+                .sequence();
+        Breach.unless(chosen == from.sequence(), "I30", "the lost group's folders claim batch %s", chosen);
+        try {
+            throw new Breach(
+                    "I30", "the folders of two groups pass for history " + new StoredGroup(lostFolders).history());
+        } catch (IOException e) {
+            Breach.unless(String.valueOf(e.getMessage()).contains("several histories"), "I30", "%s", e);
+        }
     }
 
     /** Puts the folder that a recovery has written onto a simulated disk. */

@@ -374,7 +374,9 @@ final class ConsortiumLife implements AutoCloseable {
     /** The group is lost some time after a copy was made. The honest parties found its successor on that copy. */
     private void recover() throws IOException, InterruptedException, MalformedStateException {
         BackupChecks backups = new BackupChecks(group);
-        Path source = random.below(2) == 0 ? backups.takeBackup(honestKeys().get(0)) : backups.copyFolders(this::trade);
+        Path source = random.below(2) == 0
+                ? backups.takeBackup(honestKeys().get(0))
+                : backups.copyFolders(honestKeys().get(0), this::trade);
         trade();
         HistoryChecks histories = new HistoryChecks(group, lostHistories);
         histories.awaitComplete();
@@ -395,6 +397,7 @@ final class ConsortiumLife implements AutoCloseable {
                 .filter(each -> !each.getKey().equals(hostile))
                 .map(each -> rebuilt.consent(requireNonNull(business.partyKeys.get(each.getKey())), each.getValue()))
                 .toList();
+        tryFalseConsents(rebuilt, consents);
         List<GroupConfig> copies = new ArrayList<>();
         for (Identity key : replicaKeys.values()) {
             copies.add(rebuilt.complete(consents, key.id(), Files.createDirectory(group.newPath())));
@@ -412,6 +415,34 @@ final class ConsortiumLife implements AutoCloseable {
             machine.start();
         }
         oracle.recovered(group.founding(), group.machines.get(0).state().snapshot());
+        if (Files.isDirectory(source)) {
+            business.round(group);
+            new BackupChecks(group).checkBeside(source);
+        }
+    }
+
+    /** Two true consents found nothing, whatever comes with them. */
+    private void tryFalseConsents(Backups.Rebuilt rebuilt, List<Consent> consents) throws IOException {
+        Consent third = consents.get(2);
+        List<Consent> given = new ArrayList<>(consents.subList(0, 2));
+        given.addAll(random.pick(List.of(
+                List.of(),
+                List.of(consents.get(0)),
+                List.of(new Consent(
+                        third.party(),
+                        third.successor(),
+                        third.sequence(),
+                        third.state(),
+                        third.key(),
+                        third.signature(),
+                        consents.get(0).vote())))));
+        try {
+            rebuilt.complete(
+                    given, requireNonNull(replicaKeys.get(third.party())).id(), Files.createDirectory(group.newPath()));
+        } catch (IllegalArgumentException e) {
+            return;
+        }
+        throw new Breach("I28", "a group is recovered with only two true consents");
     }
 
     @Override

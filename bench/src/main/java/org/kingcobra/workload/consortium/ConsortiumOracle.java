@@ -321,6 +321,7 @@ final class ConsortiumOracle {
                     execution
                             .leaves()
                             .subList(envelopes.size(), execution.leaves().size()));
+            MapBounds.check(reference);
             version = reference.services().get(0).versionInForce();
             if (version > 0) {
                 checkCharge(Factoring.NAME, model.storage.totalBytes());

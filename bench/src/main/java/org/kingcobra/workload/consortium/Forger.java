@@ -314,7 +314,7 @@ final class Forger {
         return Hashing.crc32c().hashBytes(body.toByteArray()).asInt();
     }
 
-    private static ByteString historyFile(List<HistoryEntryProto.Builder> entries) {
+    static ByteString historyFile(List<HistoryEntryProto.Builder> entries) {
         ByteArrayDataOutput out = ByteStreams.newDataOutput();
         for (HistoryEntryProto.Builder entry : entries) {
             ByteString body = entry.build().toByteString();

@@ -1,8 +1,11 @@
 package org.kingcobra.workload.consortium;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Multimap;
 import com.google.common.collect.TreeMultimap;
 import com.google.common.io.MoreFiles;
@@ -13,12 +16,15 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.history.HistoryException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.wire.HistoryEntryProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.random.RandomStream;
@@ -117,6 +123,7 @@ final class HistoryChecks {
         awaitComplete();
         Path folder = random.pick(group.machines).historyFolder;
         long end = group.oracle.reference().sequence();
+        checkSizes(folder);
         Path damaged = copyOf(random.pick(group.machines).historyFolder);
         damage(damaged);
         HistoryReplay.Result whole = replay(
@@ -136,10 +143,11 @@ final class HistoryChecks {
                 whole.notes());
         group.oracle.checkListing(whole.executor());
         requireRefused(folder, end + 1, Hotfix.NONE, "a batch after the last");
-        switch (random.below(4)) {
+        switch (random.below(5)) {
             case 0 -> requireRefused(folder, HistoryReplay.TO_THE_END, Hotfix.OF_STATE, "a release with another state");
             case 1 ->
                 requireRefused(folder, HistoryReplay.TO_THE_END, Hotfix.OF_ANSWERS, "a release with other answers");
+            case 2 -> auditBesideAnotherHistory(folder);
             default -> {
                 long last = random.pick(List.copyOf(group.oracle.outcomes().keySet()));
                 long reached = replay(List.of(folder), group.config(), last, Hotfix.NONE)
@@ -151,6 +159,68 @@ final class HistoryChecks {
         for (int i = 0; i < ALTERATIONS; i++) {
             auditAltered(copyOf(folder), i == 0);
         }
+    }
+
+    /** A file ends with the batch that takes it past 32 pages. It loses its decisions once a checkpoint in the folder covers it. */
+    private void checkSizes(Path folder) throws IOException {
+        long checkpoint = 0;
+        NavigableSet<Long> uncompactedEnds = new TreeSet<>();
+        for (Path file : filesIn(folder)) {
+            ByteString bytes = read(file);
+            List<HistoryEntryProto.Builder> entries = Forger.historyEntries(bytes);
+            List<HistoryBatchProto> batches = entries.stream()
+                    .filter(HistoryEntryProto.Builder::hasBatch)
+                    .map(HistoryEntryProto.Builder::getBatch)
+                    .toList();
+            long earlierBytes = Lists.reverse(batches).stream()
+                    .skip(1)
+                    .mapToLong(HistoryBatchProto::getSerializedSize)
+                    .sum();
+            Breach.unless(
+                    earlierBytes < 32L * group.founding().rules().pageBytes(),
+                    "I13",
+                    "a history file goes on after %s bytes",
+                    earlierBytes);
+            for (HistoryEntryProto.Builder entry : entries) {
+                checkpoint = Math.max(
+                        checkpoint,
+                        entry.getCheckpoint().getCertificate().getSlot().getSequence());
+            }
+            boolean isIntact = Forger.historyFile(entries).equals(bytes);
+            if (isIntact && batches.stream().anyMatch(HistoryBatchProto::hasDecision)) {
+                uncompactedEnds.add(entries.get(0).getStart().getSequence() + batches.size());
+            }
+        }
+        // A restarted replica learns of a checkpoint only when it writes one, so the newest may not count yet.
+        long covered = checkpoint - 3L * group.founding().rules().checkpointInterval();
+        Breach.unless(
+                uncompactedEnds.headSet(covered).isEmpty(),
+                "I13",
+                "the history keeps decisions up to the batches %s, despite checkpoint %s",
+                uncompactedEnds,
+                checkpoint);
+    }
+
+    /** The same keys may have begun another history. Files under its name must neither disturb an audit nor pass for that history. */
+    private void auditBesideAnotherHistory(Path folder) throws IOException {
+        Path other = copyOf(folder);
+        Path files = requireNonNull(filesIn(other).get(0).getParent());
+        Digest otherId = Digest.of(group.history().bytes());
+        Files.move(
+                files,
+                files.resolveSibling(String.valueOf(files.getFileName())
+                        .replace(group.history().toString(), otherId.toString())));
+        long last = group.oracle.reference().sequence();
+        replay(List.of(other, folder), group.config(), last, Hotfix.NONE);
+        if (group.founding().succession().isPresent()) {
+            return; // The group.yaml of a recovered group can name only one history.
+        }
+        try {
+            replay(List.of(other), group.config().withHistory(otherId), last, Hotfix.NONE);
+        } catch (HistoryException e) {
+            return;
+        }
+        throw new Breach("I30", "an audit accepts the files of one history for another");
     }
 
     private void requireRefused(Path folder, long last, Hotfix hotfix, String what) throws IOException {

@@ -42,6 +42,7 @@ import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.store.Compaction;
+import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.Explain;
@@ -388,6 +389,11 @@ public final class BatchExecutor {
     /** Passes on the pages that the state reads from its {@link Archive#pages store}. */
     public void forEachStoredPage(Consumer<Page> action) {
         env.services.maps().forEach(map -> map.forEachRunPage(action));
+    }
+
+    /** The space that each range of each stored map takes. */
+    public List<List<RunMap.RangeUsage>> mapUsage() {
+        return env.services.maps().stream().map(RunMap::usage).toList();
     }
 
     /** How much the services store. The caller must not change it. */

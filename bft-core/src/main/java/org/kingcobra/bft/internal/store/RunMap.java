@@ -25,6 +25,14 @@ import org.kingcobra.bft.state.StateSpace;
 public final class RunMap implements ReplicatedCollection, Journal.Undoable {
     private record Before(KeyRange range, @Nullable Buffered entry, Live live) {}
 
+    /**
+     * The space that one range takes.
+     *
+     * @param liveBytes the size of the entries that a reader sees
+     * @param runBytes the size of each run, newest first
+     */
+    public record RangeUsage(long liveBytes, long bufferBytes, long bufferHeapBytes, List<Long> runBytes) {}
+
     /** By their lower bounds. There is always one. */
     final TreeMap<SortKey, KeyRange> ranges = new TreeMap<>();
 
@@ -153,6 +161,17 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         if (ranges.isEmpty()) {
             ranges.put(SortKey.EMPTY, new KeyRange(SortKey.EMPTY, List.of(), Live.NONE));
         }
+    }
+
+    /** The sizes of the ranges, in the order of their keys. */
+    public List<RangeUsage> usage() {
+        return ranges.values().stream()
+                .map(range -> new RangeUsage(
+                        range.live().bytes(),
+                        range.bufferBytes(),
+                        range.bufferHeapBytes(),
+                        range.runs.stream().map(SortedRun::bytes).toList()))
+                .toList();
     }
 
     long bufferHeapBytes() {

@@ -1,0 +1,49 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.Iterables;
+import java.util.List;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.store.RunMap.RangeUsage;
+
+/**
+ * I13 for stored maps. A map that never flushes or merges still answers correctly, and fills the heap or the disk only after months.
+ * So each batch is held against the table in docs/explanation/state-on-disk.md, scaled to pages of at most 8 KiB.
+ */
+final class MapBounds {
+    private MapBounds() {}
+
+    static void check(BatchExecutor state) {
+        int pageBytes = state.pageBytes();
+        List<List<RangeUsage>> maps = state.mapUsage();
+        long heapBytes = 0;
+        for (RangeUsage range : Iterables.concat(maps)) {
+            Breach.unless(
+                    range.bufferBytes() <= range.bufferHeapBytes() && range.bufferHeapBytes() <= pageBytes / 4,
+                    "I13",
+                    "a full buffer is not flushed: %s",
+                    range);
+            heapBytes += range.bufferHeapBytes();
+        }
+        Breach.unless(heapBytes <= 2L * pageBytes, "I13", "all buffers take %s bytes after a batch", heapBytes);
+        // A batch may leave merges to later ones, but only after it has written something.
+        if (state.flushedBytes() == 0) {
+            maps.forEach(map ->
+                    map.forEach(range -> checkMerged(range, map.size() == 1 ? 1 : pageBytes / 2, pageBytes / 32)));
+        }
+    }
+
+    private static void checkMerged(RangeUsage range, long liveBytesMin, long slackBytes) {
+        long newerBytes = 0;
+        for (long bytes : range.runBytes()) {
+            Breach.unless(bytes > newerBytes, "I13", "an outgrown run is not merged: %s", range);
+            newerBytes += bytes;
+        }
+        Breach.unless(
+                range.runBytes().isEmpty()
+                        || (range.liveBytes() >= liveBytesMin
+                                && newerBytes + range.bufferBytes() <= range.liveBytes() * 3 / 2 + slackBytes),
+                "I13",
+                "a small or wasteful range is not merged: %s",
+                range);
+    }
+}
