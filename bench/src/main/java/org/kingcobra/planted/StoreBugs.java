@@ -71,7 +71,7 @@ final class StoreBugs {
                         new Edit(
                                 map,
                                 "work().spend(elementSteps);",
-                                "work().spend(elementSteps); cache.put(encoded, kept);"),
+                                "work().spend(elementSteps); cache.put(encoded, value);"),
                         new Edit(
                                 map,
                                 "V value = stored.value();",

@@ -62,14 +62,14 @@ public final class RecordCodec<T> implements Codec<T> {
     private final String name;
     private final int since;
     private final int newestVersion;
-    private final boolean isMutable;
+
     private final Supplier<Fingerprints> fingerprints = Lazy.of(() -> new Fingerprints(shape()));
 
     private RecordCodec(Type type) {
         Shapes shapes = new Shapes();
         shape = shapes.message(type);
         newestVersion = shapes.newestVersion();
-        isMutable = shapes.isMutable();
+
         Since annotation = type instanceof Class<?> named ? named.getAnnotation(Since.class) : null;
         since = annotation == null ? 1 : annotation.value();
         name = type instanceof Class<?> named ? Shapes.nameOf(named) : type.getTypeName();
@@ -207,14 +207,14 @@ public final class RecordCodec<T> implements Codec<T> {
     }
 
     /**
-     * The value as a replica would read it back under a version. Nobody can change the result.
+     * The value as a replica would read it back under a version. Nobody can change the result. It always passes
+     * through the constructor again: a shortcut for some types would differ between releases with other fields.
      *
      * @throws IllegalArgumentException if the value is null or cannot be encoded, or its constructor refuses the
      *     decoded fields
      */
     public T copy(T value, int version) {
-        checkArgument(value != null, "expected a %s, got null", name);
-        return !isMutable && version >= newestVersion ? value : readBack(encode(value, version));
+        return readBack(encode(value, version));
     }
 
     /**

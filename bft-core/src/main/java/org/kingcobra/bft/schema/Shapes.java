@@ -105,16 +105,10 @@ final class Shapes {
 
     private final Map<TypeToken<?>, Shape> known = new LinkedHashMap<>();
     private int newestVersion = 1;
-    private boolean isMutable;
 
     /** The newest version that any part of the derived shapes names. */
     int newestVersion() {
         return newestVersion;
-    }
-
-    /** Whether a value may hold a list that its maker can still change, or a message with unknown fields. */
-    boolean isMutable() {
-        return isMutable;
     }
 
     /** The shape of a type as a message, boxed if need be. */
@@ -169,7 +163,6 @@ final class Shapes {
             if (element instanceof ListOf || element instanceof OptionalOf) {
                 element = box(element, inner.getRawType());
             }
-            isMutable |= raw == List.class;
             return raw == List.class ? new ListOf(element) : new OptionalOf(element);
         } else if (raw.isEnum()) {
             return enumeration(raw);
@@ -178,7 +171,6 @@ final class Shapes {
         } else if (raw.isInterface() && raw.isSealed()) {
             return union(token);
         } else if (isGenerated(raw)) {
-            isMutable = true;
             checkNoMaps(prototype(raw).getDescriptorForType(), new TreeSet<>());
             return new Generated(prototype(raw));
         }

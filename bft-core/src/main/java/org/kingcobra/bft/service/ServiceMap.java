@@ -189,7 +189,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     private StoredValue<V> stored(@Nullable StoredValue<V> old, V value, int version) {
         long account = old != null ? old.account() : state.quota().account();
         ByteString encoded = state.encode(values, value, version);
-        V kept = values.copy(value, version);
+        V kept = values.readBack(encoded);
         int elementSteps = hasElements ? StoredValue.elementSteps(values.shape(), kept) : 0;
         work().spend(elementSteps); // So a value that could be written can be read.
         return StoredValue.of(values, new StoredValue.Header(account, version, elementSteps), encoded);
@@ -309,7 +309,6 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
                 meter.spend((long) ENTRY_STEPS + stored.valueBytes() / ServiceState.BYTES_PER_STEP);
                 V before = value;
                 V after = state.readOnly(() -> migration.getValue().apply(before));
-                values.encode(after, migration.getKey()); // Only a later release's copy would notice a null field.
                 value = values.copy(after, migration.getKey());
             }
         }

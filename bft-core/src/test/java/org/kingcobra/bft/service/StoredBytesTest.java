@@ -23,6 +23,29 @@ class StoredBytesTest {
 
     record Read(String collection) implements Query<String> {}
 
+    /** A release that adds a field to the record must decode it again, so the earlier release must do the same. */
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "event"})
+    void aKeyAndAnEventAreReadBackToo(String use) {
+        ServiceHarness harness = ServiceHarness.with(Services.mount("notes", service -> {
+            ServiceMap<Note, String> uses = service.map("uses", Note.class, String.class);
+            ServiceCell<String> heard = service.cell("heard", String.class, "");
+            service.event(Note.class);
+            service.on(Note.class, (note, call) -> heard.set(note.text()));
+            service.action(Write.class, (write, call) -> {
+                uses.put(new Note(write.text(), ""), "ab");
+                call.publish(new Note(write.text(), ""));
+            });
+            service.query(
+                    Read.class,
+                    read -> use.equals("key") ? uses.get(new Note("ab", "")).orElse("none") : heard.get());
+            return uses;
+        }));
+        harness.client("alice").call(new Write("ab c"));
+
+        assertEquals("ab", harness.client("alice").call(new Read(use)));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"map", "cell", "index"})
     void aWriterReadsWhatARestoredReplicaReads(String collection) {

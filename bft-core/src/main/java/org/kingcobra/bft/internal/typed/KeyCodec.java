@@ -62,11 +62,12 @@ public final class KeyCodec<K> {
 
     /** The key as a version has it. */
     public SortKey of(K key, int version) {
-        if (!(codec.shape() instanceof Struct struct && struct.isBox())) {
-            codec.encode(
-                    key, version); // The copy of a release that adds a field would refuse an invalid key, so all must.
-        }
-        K kept = codec.copy(key, version);
+        checkArgument(key != null, "expected a %s, got null", codec.name());
+        // A scalar has neither versions nor a constructor that could change it.
+        boolean isScalar = codec.shape() instanceof Struct struct
+                && struct.isBox()
+                && struct.fields().get(0).shape() instanceof Scalar;
+        K kept = isScalar ? key : codec.copy(key, version);
         Output output = new Output();
         output.value(codec.shape(), kept);
         return new SortKey(output.toArray());
