@@ -3,6 +3,7 @@ package org.kingcobra.cli.sim;
 import java.io.PrintWriter;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
@@ -30,6 +31,9 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class SimRunCommand implements Callable<Integer> {
     private static final int SECONDS_DEFAULT = 60;
+
+    /** A schedule of a small group takes a few seconds at most. */
+    private static final int OVERDUE_SECONDS = 60;
 
     @Spec
     private CommandSpec spec;
@@ -78,7 +82,7 @@ final class SimRunCommand implements Callable<Integer> {
         long end = endNanos(start);
         ScheduleWorkers.run(threads, offset -> offset < count && System.nanoTime() - end < 0, offset -> {
             long number = first + offset;
-            SimReport report = drawn.run(number);
+            SimReport report = runWatched(drawn, number);
             statistics.add(number, report);
             if (hashes) {
                 synchronized (traces) {
@@ -93,6 +97,29 @@ final class SimRunCommand implements Callable<Integer> {
             out.print(statistics.text(System.nanoTime() - start));
         }
         return printViolations(out, statistics);
+    }
+
+    /** A bug may crash the run or loop for ever, and the summary then never comes. So each suspect schedule is named at once. */
+    private SimReport runWatched(Schedules drawn, long number) {
+        PrintWriter err = spec.commandLine().getErr();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        var unused = ended.completeOnTimeout(false, OVERDUE_SECONDS, TimeUnit.SECONDS)
+                .thenAccept(isInTime -> {
+                    if (!isInTime) {
+                        err.println("kingcobra: schedule " + number + " has run for " + OVERDUE_SECONDS
+                                + " s. If it never ends, replay " + drawn.scenario(number));
+                    }
+                });
+        try {
+            SimReport report = drawn.run(number);
+            if (!report.isClean()) {
+                err.println("kingcobra: schedule " + number + " violates "
+                        + report.violations().get(0).invariant() + ": replay " + report.scenario());
+            }
+            return report;
+        } finally {
+            ended.complete(true);
+        }
     }
 
     private long endNanos(long startNanos) throws UsageException {
