@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;
+import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.scenario.Scenario;
 
 /** The simulator sees every planted bug. */
@@ -72,7 +73,10 @@ class PlantedBugsTest {
         Queue<PlantedBug> stale = new ConcurrentLinkedQueue<>();
         ScheduleWorkers.run(THREADS, number -> number < bugs.size(), number -> {
             PlantedBug bug = bugs.get((int) number);
-            if (!shows(bug, stored.of(bug).orElseThrow())) {
+            Scenario scenario = stored.of(bug).orElseThrow();
+            if (!shows(bug, scenario)) {
+                assertEquals(
+                        List.of(), Simulation.run(scenario).violations(), "The shipped classes fail in " + scenario);
                 System.out.println("A stored schedule is stale. Renew it to save the search: " + RENEW + bug.name());
                 stale.add(bug);
             }
