@@ -35,7 +35,8 @@ final class CommandTally implements Observer {
 
     private final List<String> declared;
     private final Set<String> succeeded = new TreeSet<>();
-    /** The statuses with which each command was refused. */
+    private final Set<String> answeredQueries = new TreeSet<>();
+    /** The statuses with which each request was refused. */
     private final Map<String, Set<String>> refusals = new TreeMap<>();
     /** The envelopes that honest clients wait for. */
     private final Map<OperationId, Envelope> sent = new TreeMap<>();
@@ -61,6 +62,8 @@ final class CommandTally implements Observer {
                     envelope.operations().stream(),
                     answered.replies().stream(),
                     (operation, reply) -> note(envelope.client(), operation, reply));
+        } else if (event instanceof SimEvent.Read read && read.operation().service() == NamedRequest.TAG) {
+            nameOf(read.operation()).ifPresent(name -> noteRead(name, read.reply()));
         } else if (event instanceof RunEnded) {
             sent.clear();
             isSetUp = true;
@@ -82,6 +85,15 @@ final class CommandTally implements Observer {
         };
     }
 
+    /** A check of a query's answer shows nothing if the query is always refused. */
+    private void noteRead(String name, Reply reply) {
+        if (reply.isDone()) {
+            answeredQueries.add(name);
+        } else {
+            refusals.computeIfAbsent(name, unused -> new TreeSet<>()).add(reply.statusName());
+        }
+    }
+
     private void count(String name, Reply reply) {
         if (reply.effective() && !reply.is(CoreStatus.SERVICE_FAILED)) {
             succeeded.add(name);
@@ -97,11 +109,11 @@ final class CommandTally implements Observer {
         return (hasClientFailed && !hasClientSucceeded) || (!declared.isEmpty() && succeeded.isEmpty());
     }
 
-    /** One line for each command that never succeeded, with the reason. */
+    /** One line for each command or query that never succeeded, with the reason. */
     List<String> neverSucceeded() {
         return Stream.concat(declared.stream(), refusals.keySet().stream())
                 .distinct()
-                .filter(name -> !succeeded.contains(name))
+                .filter(name -> !succeeded.contains(name) && !answeredQueries.contains(name))
                 .map(name -> name + " never succeeded: "
                         + (refusals.containsKey(name)
                                 ? "it was refused as " + String.join(", ", refusals.get(name))

@@ -11,6 +11,8 @@ import org.kingcobra.sim.workload.Workload;
  * long as they hold nothing but constants.
  */
 final class Processes {
+    static final int NO_REPLICA = -1;
+
     private record Copy(SeparateClasses classes, Workload workload) {}
 
     private final SeparateClasses first;
@@ -42,7 +44,11 @@ final class Processes {
         }
     }
 
+    /** The workload for a replica that starts. With {@link #NO_REPLICA}, it is always {@link #fresh}. */
     Workload start(int replicaId) {
+        if (replicaId == NO_REPLICA) {
+            return fresh();
+        }
         while (byReplica.size() <= replicaId) { // A replay string may name more replicas than its annotation.
             byReplica.add(reload());
         }

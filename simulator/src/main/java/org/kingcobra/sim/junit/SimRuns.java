@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -128,8 +129,7 @@ final class SimRuns {
      * fails with a fresh oracle.
      */
     private AssertionError replayableFailure(SimReport found, int number) {
-        if (!sim.hasTypedService()
-                || processes.filter(Processes::haveStaticState).isEmpty()) {
+        if (!hasStaticState()) {
             return failure(found, number);
         }
         hasFreshOracle = true;
@@ -142,7 +142,12 @@ final class SimRuns {
         hasFreshOracle = false;
         return new AssertionError(
                 failure(found, number).getMessage()
-                        + "\nThe schedule passes in fresh classes. Look for a static field that an earlier schedule or test has filled.");
+                        + "\nThe schedule passes in fresh classes, so its replay will pass too. Look for a static field that an earlier schedule or test has filled.");
+    }
+
+    private boolean hasStaticState() {
+        return sim.hasTypedService()
+                && processes.filter(Processes::haveStaticState).isPresent();
     }
 
     private Workload tested(Scenario scenario) {
@@ -150,6 +155,7 @@ final class SimRuns {
         return new TestedWorkload(
                 own,
                 id -> processes.map(all -> all.start(id)),
+                this::hasStaticState,
                 scenario.settings().checkpointInterval(),
                 sim::expects);
     }
@@ -269,7 +275,11 @@ final class SimRuns {
      * @param comparedEvery the number of sequences between two comparisons of the replicas' states
      */
     record TestedWorkload(
-            Workload own, IntFunction<Optional<Workload>> copies, int comparedEvery, Predicate<Throwable> isExpected)
+            Workload own,
+            IntFunction<Optional<Workload>> copies,
+            BooleanSupplier hasStaticState,
+            int comparedEvery,
+            Predicate<Throwable> isExpected)
             implements Workload {
         @Override
         public String name() {
@@ -319,7 +329,7 @@ final class SimRuns {
         @Override
         public Workload sized(Size size) {
             IntFunction<Optional<Workload>> sized = id -> copies.apply(id).map(copy -> copy.sized(size));
-            return new TestedWorkload(own.sized(size), sized, comparedEvery, isExpected);
+            return new TestedWorkload(own.sized(size), sized, hasStaticState, comparedEvery, isExpected);
         }
 
         @Override
@@ -363,6 +373,12 @@ final class SimRuns {
                     return ImmutableList.<Check>builder()
                             .add(new StateComparison(comparedEvery, findings))
                             .addAll(session.invariants(findings, order))
+                            .add(new ColdStarts(
+                                    hasStaticState,
+                                    () -> copies.apply(Processes.NO_REPLICA).orElseThrow(),
+                                    own,
+                                    setting,
+                                    findings))
                             .build();
                 }
             };

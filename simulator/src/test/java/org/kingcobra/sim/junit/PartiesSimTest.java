@@ -216,6 +216,14 @@ class PartiesSimTest {
     }
 
     @Test
+    void aTestWarnsOfAQueryThatIsAlwaysRefused() {
+        Sim sim = calm(1, 1);
+        checked(sim, Licences::new, draw -> new Count());
+
+        assertHas(run(sim).toString(), "Count never succeeded: it was refused as UNKNOWN_REQUEST");
+    }
+
+    @Test
     void aQueryIsAnsweredForItsReader() {
         Set<String> seen = new TreeSet<>();
         Sim sim = calm(2, 1);
@@ -346,7 +354,12 @@ class PartiesSimTest {
         Function<String, SimRuns> under =
                 faults -> new SimRuns(sim, processes, new Settings(1, CALM + faults), new ReportPage("page"), 0);
 
-        under.apply("none").run();
+        assertHas(
+                String.valueOf(assertThrows(AssertionError.class, under.apply("none")::run)
+                        .getMessage()),
+                "violates I1",
+                "a replica that has restarted has other answers",
+                "Assign[licence=1, to=b]");
         String report = String.valueOf(
                 assertThrows(AssertionError.class, under.apply("crash,1,250000+restart,1,260000,SYNCED_PREFIX")::run)
                         .getMessage());
