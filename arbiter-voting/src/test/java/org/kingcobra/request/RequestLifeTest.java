@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
@@ -74,7 +73,6 @@ class RequestLifeTest {
     }
 
     @Test
-    @Tag("full")
     void anOverdueRequestTakesNoReplyAndIsRefundedByAnyCommandOrTheNextAdvance() {
         List<ServiceRequest> open = manyPaidRequests();
         bench.harness.advanceTo(START + HOUR);

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.model.Decoded;
@@ -99,7 +98,6 @@ class DoubleSpendTest {
     }
 
     @Test
-    @Tag("full")
     void buryingHopsInTheArchiveDoesNotHideADoubleSpend() {
         PaymentSlip slip = Evidence.slip(ALICE, EscrowCommands.SLIP_MICROS_MAX, spend(2, 0, CAROL), spend(1, 0, CAROL));
         cast.transfers(ALICE, spend(1, 0, BOB));

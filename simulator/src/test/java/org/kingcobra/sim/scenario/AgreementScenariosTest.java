@@ -155,7 +155,6 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S5")
-    @Tag("full")
     void aNewLeaderThatShowsEachPeerOtherStopDatasDividesNobody() {
         int withDifferentSyncs = 0;
         for (int seed = 0; seed < 10; seed++) {
@@ -224,7 +223,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S9")
-    @Tag("full")
+    @Tag("scaled")
     void thirdsOfSevenAndTenThatConspireDivideNobody() {
         int convicted = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {

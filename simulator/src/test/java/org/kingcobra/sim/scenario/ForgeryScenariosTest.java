@@ -74,7 +74,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack("S4")
-    @Tag("full")
+    @Tag("scaled")
     void anOrderedEnvelopeThatIsProposedAgainExecutesNoSecondTime() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster few =
@@ -186,7 +186,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack({"E2", "L1", "L4", "S11"})
-    @Tag("full")
+    @Tag("scaled")
     void bytesWithoutSenseFromALeaderOrAFollowerHaltNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster leader = TestCluster.of(seed, 4).behaviours(0, Behaviour.GARBAGE);

@@ -46,7 +46,7 @@ class FreshTimeScenariosTest {
     /** A Byzantine leader proposes commands at any time. It gets no readings if it drops requests. */
     @ParameterizedTest
     @ValueSource(strings = {"FALSE_TIME", "DROPS_REQUESTS", "CENSOR"})
-    @Tag("full")
+    @Tag("scaled")
     void aFaultyLeaderCannotOrderACommandBeforeTheReadings(String behaviour) {
         holds("byz,0,0-ever," + behaviour + "+pause,1,300000-3500000+pause,2,300000-3500000+pause,3,300000-3500000");
     }
@@ -54,7 +54,7 @@ class FreshTimeScenariosTest {
     /** Every correct replica is needed for each quorum, and their clocks are hours apart. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1})
-    @Tag("full")
+    @Tag("scaled")
     void clocksThatDifferByHoursDelayNoCommandForGood(int fastest) {
         holds("byz,3,0-ever,SILENT+skew," + fastest + ",1000-2000,0,7200000000+skew,2,1000-2000,0,3600000000");
     }

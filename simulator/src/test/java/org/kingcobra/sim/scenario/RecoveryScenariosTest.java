@@ -55,7 +55,6 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"E9", "S7", "S8"})
-    @Tag("full")
     void aFaultyReplicaAmongTheDonorsCostsTimeAndNothingElse() {
         boolean hasGivenAManifest = false;
         boolean hasGivenAChunk = false;
@@ -111,7 +110,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("E8")
-    @Tag("full")
+    @Tag("scaled")
     void aReplicaCatchesUpWhileTheOthersGoOn() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 250)).cutOff(3, 2_000, 200_000);
@@ -124,7 +123,6 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L17")
-    @Tag("full")
     void aReplicaThatWasAwayForMinutesCatchesUp() {
         TestCluster cluster = new TestCluster(1, new TestCluster.Size(4, 4, 250))
                 .cutOff(2, 10_000, MINUTES_MICROS)
@@ -209,7 +207,6 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("E9")
-    @Tag("full")
     void aStateOfTheRightDigestUnderAnotherSequenceIsNotRestored() {
         long misplaced = 0;
         for (int seed = 0; seed < 8; seed++) {
@@ -232,7 +229,6 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L22")
-    @Tag("full")
     void theLogIsCutAtEachCheckpointHoweverLongItRuns() {
         TestCluster cluster = new TestCluster(1, new TestCluster.Size(4, 4, 250)).survives();
         assertTrue(

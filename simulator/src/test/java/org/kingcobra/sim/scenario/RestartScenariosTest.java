@@ -102,7 +102,7 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L14")
-    @Tag("full")
+    @Tag("scaled")
     void theMembershipChangesAgainAndAgainUnderLoad() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 500)).runUntil(10_000);
@@ -247,7 +247,6 @@ class RestartScenariosTest {
 
     /** Replica 1 wakes up in a membership whose leader has left the group since. It sees that link close. */
     @Test
-    @Tag("full")
     void aReplicaThatSleptThroughTheRemovalOfItsLeaderHasAReasonToLeaveIt() {
         String replay =
                 "v2:8:305685955466809604:counter:2.4.2.1048576.4.1000000.500000.5000000+1000.16384.1+ping20833:2"

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Client;
@@ -34,7 +33,6 @@ class VerificationCountTest {
             64, 1, ClientOptions.DEFAULT.envelopeBytes(), 0, 60_000, ClientOptions.DEFAULT.timeoutMillis());
 
     @Test
-    @Tag("full")
     void anEmbeddedGroupVerifiesAnEnvelopeOnceAndItsReplayVerifiesNone(@TempDir Path folder) {
         GroupOptions options =
                 GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC).withClient(ONE_OPERATION_PER_ENVELOPE);

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -134,6 +135,7 @@ class RemoteClientIT {
 
     /** The reader's file is wrong: its address of replica 1 leads to replica 0. */
     @Test
+    @Tag("smoke")
     void readsAndEventsShowWhatAnotherClientHasCompleted() {
         Client writer = group.client(Identities.generate());
         Address alias = new Address(

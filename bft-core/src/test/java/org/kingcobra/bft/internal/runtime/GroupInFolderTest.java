@@ -67,7 +67,6 @@ class GroupInFolderTest {
     }
 
     @Test
-    @Tag("full")
     void aGroupThatDoesNotWaitForItsDiskGoesOnIfItWasClosed() {
         GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
         for (int start = 1; start <= 3; start++) {

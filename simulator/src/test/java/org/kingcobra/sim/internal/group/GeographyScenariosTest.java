@@ -22,7 +22,6 @@ class GeographyScenariosTest {
     }
 
     @Test
-    @Tag("full")
     void largeCommandsFillAThinLinkWithoutFloodingIt() {
         DistantRun run = measured(DistantRun.bulk("thin", LARGE_BYTES, 8, 20));
 
@@ -39,7 +38,6 @@ class GeographyScenariosTest {
     }
 
     @Test
-    @Tag("full")
     void aFarReplicaDoesNotSlowTheNearOnes() {
         DistantRun run = measured(DistantRun.light("far-replica", 4, 40));
 
@@ -47,7 +45,6 @@ class GeographyScenariosTest {
     }
 
     @Test
-    @Tag("full")
     void aBusyGroupAnswersInNearlyTheFewestDelays() {
         DistantRun run = measured(DistantRun.light("rtt=80", 40, 21));
 
