@@ -40,6 +40,7 @@ class ReadmeCommandsIT {
     }
 
     @Test
+    @Tag("full")
     void theDemoChecksEveryInvariantAndFindsNoneBroken() throws IOException {
         List<String> lines = run(commands().get(0)).lines().toList();
         assertEquals("seed 7", lines.get(0));

@@ -335,6 +335,7 @@ class DrawnSchedulesTest {
     }
 
     @Test
+    @Tag("full")
     void theLogIsKeptUntilTheLastSliceOfASnapshotIsSynced() {
         Scenario scenario = Scenario.parse(
                 "v2:4:2581990973015536787:market:4.4.8.400.16.250000.125000.1250000+5000.16384.1:1.100.4.73"
@@ -350,6 +351,7 @@ class DrawnSchedulesTest {
 
     /** A run that still waited for that client would never check whether the replicas converge. */
     @Test
+    @Tag("full")
     void aRunEndsWhenAClientCrashesWithItsLastOperationUnsent() {
         Scenario scenario = Simulation.generate(13, 4, "market");
         long afterHealMicros = Simulation.run(scenario).virtualMicros() - scenario.healAtMicros();

@@ -10,6 +10,7 @@ import com.google.common.math.Stats;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -19,6 +20,7 @@ class ProofOfWorkTest {
     private static final ProofOfWork FF = new ProofOfWork(2);
 
     @Test
+    @Tag("full")
     void attemptsAreGeometricWithAMeanOf256() {
         int mints = 10_000;
         int binAttempts = 64;

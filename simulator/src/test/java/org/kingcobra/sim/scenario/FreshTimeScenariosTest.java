@@ -7,11 +7,12 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.internal.group.TestCluster;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.testing.ShareOfTries;
 
 /** Outages of 3 s, where the age limit of agreed time is 0.5 s. The invariant I16 judges each command. */
 @Tag("scaled")
@@ -21,6 +22,14 @@ class FreshTimeScenariosTest {
 
     int seeds() {
         return TestCluster.seeds(2);
+    }
+
+    static List<String> behaviours() {
+        return ShareOfTries.of(List.of("FALSE_TIME", "DROPS_REQUESTS", "CENSOR"));
+    }
+
+    static List<Integer> leaderAndFollower() {
+        return ShareOfTries.of(List.of(0, 1));
     }
 
     private void holds(String faults) {
@@ -45,16 +54,14 @@ class FreshTimeScenariosTest {
 
     /** A Byzantine leader proposes commands at any time. It gets no readings if it drops requests. */
     @ParameterizedTest
-    @ValueSource(strings = {"FALSE_TIME", "DROPS_REQUESTS", "CENSOR"})
-    @Tag("scaled")
+    @MethodSource("behaviours")
     void aFaultyLeaderCannotOrderACommandBeforeTheReadings(String behaviour) {
         holds("byz,0,0-ever," + behaviour + "+pause,1,300000-3500000+pause,2,300000-3500000+pause,3,300000-3500000");
     }
 
     /** Every correct replica is needed for each quorum, and their clocks are hours apart. */
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    @Tag("scaled")
+    @MethodSource("leaderAndFollower")
     void clocksThatDifferByHoursDelayNoCommandForGood(int fastest) {
         holds("byz,3,0-ever,SILENT+skew," + fastest + ",1000-2000,0,7200000000+skew,2,1000-2000,0,3600000000");
     }

@@ -102,7 +102,7 @@ class RestartScenariosTest {
 
     @Test
     @Attack("L14")
-    @Tag("scaled")
+    @Tag("full")
     void theMembershipChangesAgainAndAgainUnderLoad() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = new TestCluster(seed, new TestCluster.Size(4, 4, 500)).runUntil(10_000);

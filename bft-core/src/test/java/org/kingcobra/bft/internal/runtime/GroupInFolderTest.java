@@ -67,6 +67,7 @@ class GroupInFolderTest {
     }
 
     @Test
+    @Tag("full")
     void aGroupThatDoesNotWaitForItsDiskGoesOnIfItWasClosed() {
         GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
         for (int start = 1; start <= 3; start++) {

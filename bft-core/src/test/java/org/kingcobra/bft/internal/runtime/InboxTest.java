@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -101,6 +102,7 @@ class InboxTest {
     /** A bucket holds fewer than 100 of these proposals. */
     @ParameterizedTest
     @CsvSource({"1, 1, false", "1, 0, true", "1000000000, 1, true"})
+    @Tag("full")
     void aLeaderIsPausedOnlyForRepeatedProposalsAndForThoseBeyondTheLog(long first, long stride, boolean isPaused) {
         RunningReplica replica = startReplica(1);
         try {

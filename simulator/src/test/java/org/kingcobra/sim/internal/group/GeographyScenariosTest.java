@@ -22,6 +22,7 @@ class GeographyScenariosTest {
     }
 
     @Test
+    @Tag("full")
     void largeCommandsFillAThinLinkWithoutFloodingIt() {
         DistantRun run = measured(DistantRun.bulk("thin", LARGE_BYTES, 8, 20));
 
@@ -45,6 +46,7 @@ class GeographyScenariosTest {
     }
 
     @Test
+    @Tag("full")
     void aBusyGroupAnswersInNearlyTheFewestDelays() {
         DistantRun run = measured(DistantRun.light("rtt=80", 40, 21));
 

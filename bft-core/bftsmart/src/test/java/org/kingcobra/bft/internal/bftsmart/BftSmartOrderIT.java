@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.EngineGuarantees.Promise;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
@@ -27,7 +26,6 @@ class BftSmartOrderIT {
     private final AtomicLong nanos = new AtomicLong();
 
     @Test
-    @Tag("smoke")
     void envelopesHandedInDifferentOrdersAreExecutedInOneOrderAndNoneIsLostOrInvented() throws Exception {
         try (TestGroup group = new TestGroup(4, TestGroup.SETTINGS, nanos::get)) {
             Set<String> submitted = submitFromManyThreads(group, 4);
