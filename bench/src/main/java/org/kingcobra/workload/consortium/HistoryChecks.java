@@ -120,12 +120,15 @@ final class HistoryChecks {
     }
 
     void audit() throws IOException, InterruptedException {
+        Path damaged = completeCopy();
+        damage(damaged);
+        // Damage after the last batch may hide one more, so an audit rightly refuses it until another file has that
+        // batch.
+        group.advanceClocks(1);
         awaitComplete();
         Path folder = random.pick(group.machines).historyFolder;
         long end = group.oracle.reference().sequence();
         checkSizes(folder);
-        Path damaged = copyOf(random.pick(group.machines).historyFolder);
-        damage(damaged);
         HistoryReplay.Result whole = replay(
                 random.below(3) == 0 ? List.of(damaged, folder) : List.of(folder),
                 random.pick(List.of(group.config(), group.founding())),
