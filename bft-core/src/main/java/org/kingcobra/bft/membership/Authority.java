@@ -60,8 +60,7 @@ public record Authority(List<ClientId> keys, int threshold, SortedMap<ClientId, 
                                                 .distinct()
                                                 .count()
                                         == keys.size()),
-                "expected a different party for each key, named by at most 32 lower-case letters, digits and hyphens, got %s",
-                parties.values());
+                "expected a different party for each key, named by at most 32 lower-case letters, digits and hyphens");
         checkArgument(threshold > parties.size() / 2, "expected a majority of the parties as the threshold");
     }
 
