@@ -164,7 +164,8 @@ class GatewayIT {
             }
             group.run("authority", "enrol bob");
             group.run("bob", "define 1 translation");
-            group.run("bob", "offer 1 french 5 60");
+            // An offer holds its envelope's digest. Only the route of a client's first envelope is free of timing.
+            group.asAnotherProcess("bob").execute("offer 1 french 5 60", Optional.empty(), 0);
             List<String> replies = way.run(group.as("authority"));
             Map<String, Digest> roots = new TreeMap<>(group.status().stateRoots());
             assertNotNull(roots.remove("host")); // It remembers those batches.
