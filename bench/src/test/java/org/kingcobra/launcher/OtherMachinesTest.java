@@ -22,10 +22,12 @@ class OtherMachinesTest {
     @TempDir
     private Path folder;
 
+    /** The interpreter gets a fixed workload, because the real signatures of a consortium would take it many minutes. */
     @ParameterizedTest
-    @CsvSource({"-Xint, 1", "-XX:+UseParallelGC, 10"})
-    void schedulesLeaveTheSameTracesInAnotherJavaMachine(String option, String schedules) throws Exception {
-        List<String> command = List.of("sim", "run", "--schedules", schedules, "--hashes", "--seed", "49");
+    @CsvSource({"-Xint, 1, --workload=money", "-XX:+UseParallelGC, 10, --replicas=4"})
+    void schedulesLeaveTheSameTracesInAnotherJavaMachine(String option, String schedules, String choice)
+            throws Exception {
+        List<String> command = List.of("sim", "run", "--schedules", schedules, "--hashes", "--seed", "49", choice);
         CommandRun here = CommandRun.of(command.toArray(String[]::new));
         assertEquals(Integer.parseInt(schedules) + 1, here.lines().size(), here::out);
         CommandRun there = runElsewhere(option, command);
