@@ -16,7 +16,8 @@ public final class Invoices {
 
     public record Offer(String number, long amount, String bank) implements Command<Invoice> {}
 
-    public record Finance(Id id) implements Command<Invoice> {}
+    /** It names the amount, because the supplier may offer the invoice again after the bank has read it. */
+    public record Finance(Id id, long amount) implements Command<Invoice> {}
 
     public record Annul(Id id) implements Command<Invoice> {}
 
@@ -28,6 +29,7 @@ public final class Invoices {
         NO_PARTY,
         AMOUNT_OUT_OF_RANGE,
         NOT_YOURS,
+        OTHER_AMOUNT,
         FINANCED_ALREADY
     }
 
@@ -48,6 +50,7 @@ public final class Invoices {
 
     private Invoice offer(Offer offer, Invocation call) {
         Id id = new Id(call.party().orElseThrow(() -> new RefusedException(Refusal.NO_PARTY)), offer.number());
+        call.require(call.parties().containsKey(offer.bank()), Refusal.NO_PARTY);
         call.require(offer.amount() > 0 && offer.amount() <= amountMax, Refusal.AMOUNT_OUT_OF_RANGE);
         call.require(invoices.get(id).filter(Invoice::financed).isEmpty(), Refusal.FINANCED_ALREADY);
         return store(new Invoice(id, offer.amount(), offer.bank(), false), call);
@@ -57,6 +60,7 @@ public final class Invoices {
         Invoice invoice = visible(finance.id(), call);
         call.require(call.isOf(invoice.bank()), Refusal.NOT_YOURS);
         call.require(!invoice.financed(), Refusal.FINANCED_ALREADY);
+        call.require(invoice.amount() == finance.amount(), Refusal.OTHER_AMOUNT);
         return store(new Invoice(invoice.id(), invoice.amount(), invoice.bank(), true), call);
     }
 

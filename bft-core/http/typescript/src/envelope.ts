@@ -44,6 +44,7 @@ export interface RequestId {
 
 export const EXECUTE_ONCE = "idempotency.ExecuteOnce";
 
+export const ENVELOPE_LIFE_MICROS = 600_000_000;
 const CORE = 0;
 const TYPED = 2 ** 31 - 1;
 const OPERATION = record({ service: "UINT32", payload: "RAW" });
@@ -58,6 +59,9 @@ const BODY = record({
   floor: "UINT64",
   "operations*": OPERATION,
   instance: "FIXED64",
+  "leader?": "INT32",
+  repliers: "BYTES",
+  deadlineMicros: "INT64",
 });
 
 /** HostCommand.membership_status changes nothing, and its receipt shows the agreed time. */
@@ -77,8 +81,16 @@ export function orderedRead(query: Operation): Operation {
 }
 
 /** The floor is the number, so the execution of this envelope ends all earlier ones of the instance. */
-export async function seal(group: string, signer: Signer, instance: bigint, number: bigint, operation: Operation) {
+export async function seal(
+  group: string,
+  signer: Signer,
+  instance: bigint,
+  number: bigint,
+  operation: Operation,
+  agreedMicros: number,
+) {
+  const deadlineMicros = operation.service === CORE ? 0 : agreedMicros + ENVELOPE_LIFE_MICROS;
   const fields = { group, client: signer.id, firstOperation: number, floor: number, operations: [operation], instance };
-  const body = encode(BODY, fields);
+  const body = encode(BODY, { ...fields, repliers: "", deadlineMicros });
   return encode(SIGNED, { body, signature: await signer.sign(await sha256(sized("kingcobra envelope 1"), body)) });
 }

@@ -1,5 +1,5 @@
 import { type Bytes, concat, textOf } from "./bytes.js";
-import { type Operation, type Signer, seal } from "./envelope.js";
+import { ENVELOPE_LIFE_MICROS, type Operation, type Signer, seal } from "./envelope.js";
 import { InvalidReceiptError, type Proven, ReceiptCheck, TooFewSignersError } from "./receipt.js";
 import type { Trust } from "./trust.js";
 
@@ -16,6 +16,7 @@ export class GatewayError extends Error {
   }
 }
 
+const DEADLINE_EXCEEDED = 21;
 const LANES = 8;
 const RESPONSE_BYTES_MAX = 4 << 20;
 const ATTEMPT_MILLIS_MAX = 30_000;
@@ -60,6 +61,8 @@ async function bodyOf(response: Response): Promise<Bytes> {
 
 /** Gets verified answers from an untrusted gateway. */
 export class Gateway {
+  /** The latest agreed time that a receipt has proven. Deadlines count from it. */
+  #agreedMicros = 0;
   readonly #receipts: ReceiptCheck;
   readonly #idle = Array.from({ length: LANES }, (): Lane => ({}));
   readonly #waiting: ((lane: Lane) => void)[] = [];
@@ -103,8 +106,13 @@ export class Gateway {
       instance: crypto.getRandomValues(new BigUint64Array(1))[0],
       next: BigInt.asUintN(62, BigInt(JSON.parse(textOf(await this.#fetch({ signal }))).operation)) || 1n,
     });
-    const envelope = await seal(this.trust.group, this.signer, numbering.instance, numbering.next++, operation);
-    return this.#receipts.verify(await this.#fetch({ method: "POST", body: concat([envelope]), signal }), envelope);
+    const [number, signedAt] = [numbering.next++, this.#agreedMicros];
+    const envelope = await seal(this.trust.group, this.signer, numbering.instance, number, operation, signedAt);
+    const file = await this.#fetch({ method: "POST", body: concat([envelope]), signal });
+    const proven = await this.#receipts.verify(file, envelope);
+    this.#agreedMicros = Math.max(this.#agreedMicros, proven.agreedTimeMicros);
+    const isLate = proven.reply.status === DEADLINE_EXCEEDED && proven.agreedTimeMicros > signedAt + ENVELOPE_LIFE_MICROS;
+    return isLate ? this.#attempt(lane, operation, signal) : proven;
   }
 
   async #fetch(request: RequestInit): Promise<Bytes> {

@@ -35,7 +35,7 @@ test("envelopes are those of the Java library", async () => {
   for (const { name, value, requestId, instance, number, bytes } of vectors.envelopes) {
     const request = name && named(entryOf(trust, name), encode(typeOf(name), value));
     const operation = requestId ? once(request, requestId) : name ? orderedRead(request) : ASK_TIME;
-    assert.equal(hex(await seal(trust.group, signer, BigInt(instance), BigInt(number), operation)), bytes);
+    assert.equal(hex(await seal(trust.group, signer, BigInt(instance), BigInt(number), operation, 0)), bytes);
   }
 });
 

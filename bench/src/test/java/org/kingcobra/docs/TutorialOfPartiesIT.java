@@ -29,6 +29,15 @@ class TutorialOfPartiesIT {
         follow(home, Installation.script());
     }
 
+    @Test
+    void partiesJoinRenewAndLeaveByCard(@TempDir Path home) throws IOException {
+        try {
+            TutorialsIT.follow(List.of("second-year"), home, ResidentJvm.script(home), () -> {});
+        } finally {
+            ResidentJvm.killAll(home);
+        }
+    }
+
     private static void follow(Path home, Path installed) throws IOException {
         KeyWatch keys = new KeyWatch(home.resolve("parties"));
         TutorialsIT.follow(List.of("four-parties"), home, installed, keys::check);

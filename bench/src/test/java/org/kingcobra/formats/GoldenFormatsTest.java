@@ -149,7 +149,6 @@ class GoldenFormatsTest {
                         ConfigurationChain.of(genesis),
                         rules,
                         ImmutableSortedMap.of(0, new Address("host", 1)),
-                        ImmutableSortedMap.of("client", FormatSamples.CLIENT.id()),
                         ImmutableSortedMap.of("name", "value"),
                         folder)
                 .save(folder.resolve(GroupConfig.FILE_NAME));

@@ -86,12 +86,6 @@ public record Consortium(List<PartyCard> cards, int threshold) {
                         threshold)
                 .withCharter(charter);
         return new GroupConfig(
-                genesis,
-                ConfigurationChain.of(genesis),
-                rules,
-                addresses,
-                new TreeMap<>(),
-                charter.settings(),
-                keyFolder);
+                genesis, ConfigurationChain.of(genesis), rules, addresses, charter.settings(), keyFolder);
     }
 }

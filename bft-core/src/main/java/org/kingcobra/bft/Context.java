@@ -1,10 +1,13 @@
 package org.kingcobra.bft;
 
+import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -82,6 +85,24 @@ public interface Context {
 
     /** The party that holds a key, or has permitted it. It is empty for any other key, and in a group of one owner. */
     default Optional<String> partyOf(ClientId key) {
+        return Optional.empty();
+    }
+
+    /** The key with which each party governs, by the party's name. It is empty in a group of one owner. */
+    default SortedMap<String, ClientId> parties() {
+        return configurations()
+                .flatMap(chain -> chain.newest().authority())
+                .map(Authority::keysByParty)
+                .orElse(ImmutableSortedMap.of());
+    }
+
+    /** Whether a key was a party's, and acts for none any more. It was revoked or renewed, or its party has left. */
+    default boolean isRevoked(ClientId key) {
+        return false;
+    }
+
+    /** The party that has held a key, or has permitted it with its consent. That stays so after a revocation, and after the party has left. */
+    default Optional<String> ownerOf(ClientId key) {
         return Optional.empty();
     }
 

@@ -60,6 +60,10 @@ public enum CoreStatus implements Status {
     RECONFIGURATION_REFUSED(19),
     /** The group does not serve this client: ask its authority for a permit. */
     CLIENT_NOT_PERMITTED(20),
+    /** The deadline of the envelope has passed, so this operation has not run and never will. The result is the agreed time in ISO 8601. */
+    DEADLINE_EXCEEDED(21),
+    /** The deadline of the envelope lies more than ten minutes ahead, as with a wrong clock. The result is the agreed time in ISO 8601. */
+    DEADLINE_TOO_DISTANT(22),
     /** The service cannot switch to this version; the result says why. */
     UPGRADE_REFUSED(25),
     /** The approval was recorded. The command takes effect when more keys of the authority approve; the result names its proposal. */

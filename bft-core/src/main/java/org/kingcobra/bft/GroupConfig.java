@@ -13,7 +13,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
@@ -26,7 +25,6 @@ import org.kingcobra.bft.model.Identity;
  * @param chain the configurations known when the file was written. A new process does not trust the keys they retired
  * @param rules the limits that must be equal at all replicas
  * @param addresses the replicas' addresses, by replica id
- * @param clients public keys by name, for tools. The list grants no access
  * @param services settings from which tools make the services. The id of a group of parties covers them
  * @param keyFolder where the key files are; at first the folder of {@code group.yaml}
  * @param history the only history that replicas and clients accept. With it, replicas on empty folders wait for their
@@ -38,7 +36,7 @@ public record GroupConfig(
         ConfigurationChain chain,
         Rules rules,
         SortedMap<Integer, Address> addresses,
-        SortedMap<String, ClientId> clients,
+
         SortedMap<String, String> services,
         Path keyFolder,
         Optional<Digest> history,
@@ -123,7 +121,6 @@ public record GroupConfig(
                 ImmutableSet.copyOf(addresses.values()).size() == addresses.size(),
                 "expected a different address for each replica, got %s",
                 addresses);
-        clients = ImmutableSortedMap.copyOf(clients);
         services = ImmutableSortedMap.copyOf(services);
         Charter charter = genesis.charter();
         checkArgument(
@@ -144,10 +141,9 @@ public record GroupConfig(
             ConfigurationChain chain,
             Rules rules,
             SortedMap<Integer, Address> addresses,
-            SortedMap<String, ClientId> clients,
             SortedMap<String, String> services,
             Path keyFolder) {
-        this(genesis, chain, rules, addresses, clients, services, keyFolder, Optional.empty(), Optional.empty());
+        this(genesis, chain, rules, addresses, services, keyFolder, Optional.empty(), Optional.empty());
     }
 
     /** As {@link #create(Path, List, Rules)}, for replicas with a heap of at least 2 GiB. */
@@ -202,6 +198,11 @@ public record GroupConfig(
         keys().saveIdentity(name, identity);
     }
 
+    /** The name of the party's own key, if this is a group of parties and the key folder has it. Tools sign with it by default. */
+    public Optional<String> partyKeyName() {
+        return Optional.of(AUTHORITY).filter(name -> !chain.newest().parties().isEmpty() && keys().has(name));
+    }
+
     /** The keys in the key folder. */
     public KeyFolder keys() {
         return new KeyFolder(keyFolder);
@@ -217,34 +218,27 @@ public record GroupConfig(
     /** A copy with these addresses, by replica id. */
     public GroupConfig withAddresses(Map<Integer, Address> byReplica) {
         return new GroupConfig(
-                genesis, chain, rules, new TreeMap<>(byReplica), clients, services, keyFolder, history, succession);
+                genesis, chain, rules, new TreeMap<>(byReplica), services, keyFolder, history, succession);
     }
 
     /** A copy with another chain of this group's configurations. */
     public GroupConfig withChain(ConfigurationChain known) {
-        return new GroupConfig(genesis, known, rules, addresses, clients, services, keyFolder, history, succession);
-    }
-
-    /** A copy with these named client keys. */
-    public GroupConfig withClients(Map<String, ClientId> byName) {
-        return new GroupConfig(
-                genesis, chain, rules, addresses, new TreeMap<>(byName), services, keyFolder, history, succession);
+        return new GroupConfig(genesis, known, rules, addresses, services, keyFolder, history, succession);
     }
 
     /** A copy with these settings of services. */
     public GroupConfig withServices(Map<String, String> settings) {
         return new GroupConfig(
-                genesis, chain, rules, addresses, clients, new TreeMap<>(settings), keyFolder, history, succession);
+                genesis, chain, rules, addresses, new TreeMap<>(settings), keyFolder, history, succession);
     }
 
     /** A copy that reads its key files from another folder. */
     public GroupConfig withKeyFolder(Path folder) {
-        return new GroupConfig(genesis, chain, rules, addresses, clients, services, folder, history, succession);
+        return new GroupConfig(genesis, chain, rules, addresses, services, folder, history, succession);
     }
 
     /** A copy that accepts only this history. */
     public GroupConfig withHistory(Digest only) {
-        return new GroupConfig(
-                genesis, chain, rules, addresses, clients, services, keyFolder, Optional.of(only), succession);
+        return new GroupConfig(genesis, chain, rules, addresses, services, keyFolder, Optional.of(only), succession);
     }
 }

@@ -2,15 +2,24 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.io.MoreFiles;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.kingcobra.bft.crypto.KeyFiles;
 import org.kingcobra.bft.internal.signer.AgentIdentity;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +33,7 @@ public record KeyFolder(Path path) {
     public static final String REPLICA = "replica";
 
     private static final String BUILT_IN_PASSWORD = "kingcobra";
+    private static final String NAME_ENDING = ".id";
     private static final Logger LOG = LoggerFactory.getLogger(GroupConfig.class);
 
     /** Whether the folder has a key of this name. */
@@ -101,6 +111,49 @@ public record KeyFolder(Path path) {
     }
 
     /** If no password is set, this also tries the empty one, which a file of another tool may have. */
+    /**
+     * The owner's names for public keys. Each is a file {@code NAME.id} with 64 hexadecimal digits. A name grants no access.
+     *
+     * @throws GroupStartException if such a file cannot be read, or holds no key
+     */
+    public SortedMap<String, ClientId> names() {
+        SortedMap<String, ClientId> names = new TreeMap<>();
+        try {
+            for (Path file : Files.isDirectory(path) ? MoreFiles.listFiles(path) : List.<Path>of()) {
+                if (file.toString().endsWith(NAME_ENDING)
+                        && !String.valueOf(file.getFileName()).startsWith(".")) {
+                    String digits =
+                            Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+                    if (!digits.matches("\\p{XDigit}{64}")) {
+                        throw new GroupStartException(
+                                "expected 64 hexadecimal digits in " + file + ": correct the file, or delete it");
+                    }
+                    names.put(MoreFiles.getNameWithoutExtension(file), new ClientId(ByteString.fromHex(digits)));
+                }
+            }
+        } catch (IOException e) {
+            throw new GroupStartException("cannot read the names in " + path + ": " + e, e);
+        }
+        return names;
+    }
+
+    /**
+     * Adds one of the {@link #names}, or replaces it atomically.
+     *
+     * @throws GroupStartException if the folder cannot be written
+     */
+    public void saveName(String name, ClientId key) {
+        Path file = keyFile(name).resolveSibling(name + NAME_ENDING);
+        try {
+            Path draft = Files.writeString(
+                    path.resolve(name + NAME_ENDING + ".new"),
+                    HexFormat.of().formatHex(key.key().toByteArray()) + "\n");
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            throw new GroupStartException("cannot write " + file + ": " + e, e);
+        }
+    }
+
     private static Identity readKey(Path file) throws KeyFiles.KeyFileException {
         try {
             return KeyFiles.read(file, password());

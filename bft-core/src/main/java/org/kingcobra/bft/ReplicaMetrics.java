@@ -1,5 +1,6 @@
 package org.kingcobra.bft;
 
+import java.util.Map;
 import java.util.SortedMap;
 import org.kingcobra.bft.model.Usage;
 
@@ -37,6 +38,9 @@ public interface ReplicaMetrics {
      * its retained events and request ids. The others are {@link #ALL_SERVICES} and {@link #FILE_SYSTEM}.
      */
     SortedMap<String, Usage> storage();
+
+    /** What each party uses, by its name. It is empty in a group of one owner. */
+    Map<String, PartyUsage> parties();
 
     /** Adds a listener, which cannot be removed. Phases are timed only if there is a listener. */
     void listen(MetricsListener listener);
@@ -145,6 +149,9 @@ public interface ReplicaMetrics {
 
     /** Receives measurements. The replica's threads call it, so it must neither block nor throw. */
     interface MetricsListener {
+        /** Is called at least once for each of the {@link #parties}. */
+        default void partyKnown(String party) {}
+
         /** Reports the duration of one phase, in microseconds. */
         void phaseEnded(Phase phase, long micros);
 

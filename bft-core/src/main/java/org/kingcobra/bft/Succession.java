@@ -2,7 +2,6 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -45,7 +44,7 @@ public record Succession(
                 predecessor.history().isPresent()
                         && predecessor.chain().newest().authority().isPresent(),
                 "expected a predecessor with a history and an authority");
-        predecessor = predecessor.withClients(ImmutableMap.of()).withKeyFolder(Path.of(""));
+        predecessor = predecessor.withKeyFolder(Path.of(""));
         consents = ImmutableSortedMap.copyOf(consents);
     }
 

@@ -200,7 +200,8 @@ final class EscrowCommands {
         int mark = state.mark();
         lock(payer, payee, coins, newestHops(coins)).orRefuse(); // It finds a coin that is named twice.
         state.undoTo(mark);
-        escrows.pay(payer, payee, coins, stamp(call), call.caller().isPresent() ? HopKind.PAID : HopKind.SENT);
+        boolean isSigned = call.caller().isEmpty() && payer == state.participants.number(call.client());
+        escrows.pay(payer, payee, coins, stamp(call), isSigned ? HopKind.SENT : HopKind.PAID);
         Payment payment = book.add(payer, state.value(coins), coins.size(), reference, call);
         index.receive(state.participants.number(payee), coins, stamp(call));
         return payment;

@@ -96,7 +96,7 @@ public final class Ledger implements Service, StakeRegistry {
         transactionCommands = new TransactionCommands(state, rule, receipts, service);
         reaper = new Reaper(state, rule, space);
         queries = new QueryHandler(state, escrows, book, rootProofs);
-        PaymentCommands payments = new PaymentCommands(state, escrowCommands, index, change, reaper);
+        PaymentCommands payments = new PaymentCommands(state, escrowCommands, index, change, reaper, service);
 
         service.temporaryRefusals(
                 LedgerStatus.AMOUNT_NOT_PAYABLE,
@@ -115,6 +115,15 @@ public final class Ledger implements Service, StakeRegistry {
         service.command(OpenEscrow.class, balancing(escrowCommands::hold));
         service.command(Money.Release.class, balancing(escrowCommands::release));
         service.command(Money.Refund.class, balancing(escrowCommands::refund));
+        definePayments(payments);
+        service.command(
+                Redeem.class, balancing(new SlipCommands(state, rule, escrows, book, Ed25519.fastest())::redeem));
+        service.command(Commit.class, balancing(transactionCommands::commit));
+        service.command(ProveTrail.class, queries::proveTrail);
+        defineQueries(book, receipts);
+    }
+
+    private void definePayments(PaymentCommands payments) {
         service.command(Money.ReleasePart.class, balancing(payments::releasePart));
         service.command(LedgerCommands.MergeCoins.class, (merge, call) -> payments.merge(call));
         service.command(Money.Pay.class, balancing(payments::pay));
@@ -125,11 +134,9 @@ public final class Ledger implements Service, StakeRegistry {
         service.command(Money.Burn.class, balancing(payments::burn));
         service.command(Money.Hold.class, balancing(payments::hold));
         service.command(Money.HoldCoins.class, balancing(payments::hold));
-        service.command(
-                Redeem.class, balancing(new SlipCommands(state, rule, escrows, book, Ed25519.fastest())::redeem));
-        service.command(Commit.class, balancing(transactionCommands::commit));
-        service.command(ProveTrail.class, queries::proveTrail);
-        defineQueries(book, receipts);
+        service.command(Money.Collect.class, balancing(payments::collect));
+        service.governedBy(state.configuration.mint(), LedgerStatus.NOT_THE_MINT)
+                .action(Money.Grant.class, (grant, call) -> payments.grant(grant));
     }
 
     private void defineQueries(PaymentBook book, ReceiptBook receipts) {
@@ -183,7 +190,7 @@ public final class Ledger implements Service, StakeRegistry {
     public Reply apply(Ordered command, Context context) {
         try {
             state.books.undone(); // A call by a service above may have thrown.
-            Reply reply = transfer(Framed.read(command.payload()), command);
+            Reply reply = transfer(Framed.read(command.payload()), command, context);
             if (reply.effective()) {
                 state.books.balance();
             }
@@ -198,7 +205,7 @@ public final class Ledger implements Service, StakeRegistry {
         }
     }
 
-    private Reply transfer(Framed framed, Ordered command) throws InvalidProtocolBufferException {
+    private Reply transfer(Framed framed, Ordered command, Context context) throws InvalidProtocolBufferException {
         boolean isBatch = framed.field() == LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER;
         if (!isBatch && framed.field() != LedgerCommand.TRANSFER_FIELD_NUMBER) {
             throw new MalformedCommandException("a transfer, got field " + framed.field());
@@ -206,7 +213,7 @@ public final class Ledger implements Service, StakeRegistry {
         columns.read(framed.body());
         state.work.spend((long) COIN_STEPS * columns.count()
                 + (long) RECEIVER_STEPS * columns.table().size());
-        return isBatch ? transfers.each(command) : transfers.allOrNothing(command);
+        return isBatch ? transfers.each(command, context) : transfers.allOrNothing(command, context);
     }
 
     /** Refunds the escrows that are due, then runs the reaper if its interval has passed. */

@@ -156,6 +156,14 @@ final class LedgerState {
         return group.orElseThrow();
     }
 
+    /** Refuses a direct payment to a key that could not spend it. Escrows and payouts settle debts, so they arrive anyway. */
+    static void requireInUse(ClientId receiver, Invocation call) {
+        call.require(
+                !call.context().isRevoked(receiver),
+                LedgerStatus.RECEIVER_REVOKED,
+                "ask the receiver for its present key");
+    }
+
     static HopHistory.Stamp stamp(Invocation call) {
         return new HopHistory.Stamp(call.ordered().sequence(), call.ordered().index());
     }

@@ -42,6 +42,8 @@ public enum LedgerStatus implements Status {
     COIN_WORN_OUT(110),
     /** The coin has used up its moves of this period. The answer says when the next period begins. */
     COIN_MOVED_TOO_OFTEN(112),
+    /** The receiver's key is revoked or renewed, or its party has left. Ask the receiver for its present key. */
+    RECEIVER_REVOKED(114),
     /** The command has no coin, or more coins than a command or an escrow can hold. */
     COIN_COUNT_OUT_OF_RANGE(111),
 
@@ -92,6 +94,10 @@ public enum LedgerStatus implements Status {
     AMOUNT_NOT_PAYABLE(174),
     /** No payment has this number, or the ledger has forgotten it. */
     PAYMENT_UNKNOWN(175),
+    /** The service has no {@link Money.Grant}, so it may take money only from its caller. */
+    NOT_GRANTED(176),
+    /** The key is still in use, or the sender may not {@link Money.Collect collect} from it. */
+    NOT_COLLECTABLE(177),
 
     // payment slips
     /** The slip lacks its payer's signature, or belongs to another group. */

@@ -27,6 +27,7 @@ final class Minting {
     Minted mint(Mint mint, Invocation call) {
         Ordered command = call.ordered();
         check(mint).orRefuse();
+        LedgerState.requireInUse(mint.receiver(), call);
         int first = state.coins.count() + 1;
         ProofOfWork work = state.configuration.proofOfWork();
         if (work.digits() > 0 && !work.isProved(mint, state.group(command), first, state.work)) {

@@ -80,11 +80,8 @@ public final class Money {
      * {@link Burn} take coins out of it. A service fills it with {@link Pay}.
      */
     public static ClientId account(int serviceTag) {
-        return new ClientId(Digest.hasher()
-                .addSized(ACCOUNT_DOMAIN)
-                .add(serviceTag)
-                .digest()
-                .bytes());
+        return ClientId.keyless(
+                Digest.hasher().addSized(ACCOUNT_DOMAIN).add(serviceTag).digest());
     }
 
     /**
@@ -105,7 +102,21 @@ public final class Money {
     /** As {@link Payout}, and retires the coins. */
     public record Burn(long amount) implements Command<Long> {}
 
-    /** As {@link Pay}, with the money of a key that has agreed to it in an earlier command. The calling service answers for that. */
+    /**
+     * Moves free coins of a party's former key to the sender, which must be that party's own key. The authority collects from the keys
+     * of a party that has left. It answers with the value, and moves at most 4,096 coins, so repeat it until it answers 0.
+     *
+     * @param formerKey a renewed key of the party, or a revoked client that has consented to its permit
+     */
+    public record Collect(ClientId formerKey) implements Command<Long> {}
+
+    /**
+     * Lets a service use {@link PayFor} and {@link HoldFor} with any key's money, or ends that. The mint gives this command. The tags 4
+     * and 5 of the standard market and court begin with the grant.
+     */
+    public record Grant(int serviceTag, boolean isGranted) implements Command<Done> {}
+
+    /** As {@link Pay}, with the money of a key that has agreed to it in an earlier command. The calling service needs a {@link Grant}. */
     public record PayFor(ClientId payer, Pay pay) implements Command<Payment> {}
 
     /** As {@link PayFor}, for a {@link Hold}. */

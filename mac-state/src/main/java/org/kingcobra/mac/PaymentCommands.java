@@ -2,17 +2,24 @@ package org.kingcobra.mac;
 
 import static org.kingcobra.mac.LedgerState.stamp;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.math.LongMath;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.state.Codec;
 
 /** Handles the payments and holds of {@link Money}. */
 final class PaymentCommands {
+    /** The market passes orders on, and the court takes fees, while their payers send nothing. */
+    private static final ImmutableSet<Integer> GRANTED_AT_FIRST = ImmutableSet.of(4, 5);
+
+    private final ServiceMap<Integer, Boolean> grants;
     private final LedgerState state;
     private final EscrowCommands escrowCommands;
     private final CoinIndex index;
@@ -20,7 +27,13 @@ final class PaymentCommands {
     private final Reaper reaper;
 
     PaymentCommands(
-            LedgerState state, EscrowCommands escrowCommands, CoinIndex index, ChangeMaker change, Reaper reaper) {
+            LedgerState state,
+            EscrowCommands escrowCommands,
+            CoinIndex index,
+            ChangeMaker change,
+            Reaper reaper,
+            Definition service) {
+        this.grants = service.map("grants", Integer.class, Boolean.class);
         this.state = state;
         this.escrowCommands = escrowCommands;
         this.index = index;
@@ -37,30 +50,71 @@ final class PaymentCommands {
         if (pay.amount() == 0 && call.caller().isPresent()) {
             return new Payment(0, call.now(), from, pay.to(), 0, Optional.of(reference), 0, 0);
         }
+        LedgerState.requireInUse(pay.to(), call);
         int payer = state.participants.number(from);
         return escrowCommands.pay(payer, pay.to(), choose(payer, pay.to(), pay.amount(), call), reference, call);
     }
 
     long pay(Money.PayCoins pay, Invocation call) {
         requireService(call);
+        LedgerState.requireInUse(pay.payee(), call);
         return escrowCommands
                 .pay(payer(call), pay.payee(), EscrowCommands.serials(pay.coins()), "", call)
                 .amount();
     }
 
     Payment payFor(Money.PayFor order, Invocation call) {
-        requireService(call);
+        requireRightTo(order.payer(), call);
         return pay(order.payer(), order.pay(), call);
     }
 
     Money.Held holdFor(Money.HoldFor order, Invocation call) {
-        requireService(call);
+        requireRightTo(order.payer(), call);
         int payer = state.participants.number(order.payer());
         return hold(
                 payer,
                 order.hold(),
                 choose(payer, order.hold().payee(), order.hold().amount(), call),
                 call);
+    }
+
+    private void requireRightTo(ClientId payer, Invocation call) {
+        requireService(call);
+        int tag = call.caller().orElseThrow();
+        call.require(
+                payer.equals(call.client()) || grants.getOrDefault(tag, GRANTED_AT_FIRST.contains(tag)),
+                LedgerStatus.NOT_GRANTED,
+                "the service with tag " + tag + " needs a Money.Grant to take another key's money");
+    }
+
+    void grant(Money.Grant grant) {
+        grants.put(grant.serviceTag(), grant.isGranted());
+    }
+
+    long collect(Money.Collect collect, Invocation call) {
+        ClientId key = collect.formerKey();
+        call.require(call.context().isRevoked(key), LedgerStatus.NOT_COLLECTABLE, "the key is not revoked");
+        String party = call.context()
+                .ownerOf(key)
+                .orElseThrow(() -> new RefusedException(
+                        LedgerStatus.NOT_COLLECTABLE,
+                        "the key has not consented to its permit: permit it again, and let it pay"));
+        call.require(
+                call.parties().getOrDefault(party, ClientId.AUTHORITY).equals(call.client()),
+                LedgerStatus.NOT_COLLECTABLE,
+                "expected the own key of " + party + ", or the authority once that party has left");
+        int holder = state.participants.number(key);
+        long balance = holder == 0 ? 0 : state.participants.balance(holder);
+        return balance == 0
+                ? 0
+                : escrowCommands
+                        .pay(
+                                holder,
+                                call.client(),
+                                index.instalment(holder, balance, payer(call) == 0, stamp(call)),
+                                "collected",
+                                call)
+                        .amount();
     }
 
     long payOut(Money.Payout payout, Invocation call) {

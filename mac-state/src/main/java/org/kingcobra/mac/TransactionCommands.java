@@ -96,6 +96,9 @@ final class TransactionCommands {
         if (!missing.isEmpty()) {
             throw new RefusedException(LedgerStatus.SIGNATURE_MISSING, "expected a signature of " + missing.get(0));
         }
+        transaction
+                .payments()
+                .forEach(payment -> LedgerState.requireInUse(payment.spend().receiver(), call));
         // Coins move first, so that a deposit never locks a coin of the transaction.
         payAll(transaction, new Stamp(command.sequence(), command.index()));
         deliverAll(transaction, call.nowMicros());

@@ -3,7 +3,10 @@ package org.kingcobra.mac;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
@@ -19,6 +22,9 @@ final class Transfers {
     /** The slots of the cache that adds up each receiver's credits before its balance is written. */
     private static final int CREDITS = 256;
 
+    /** The cost of asking the group about one receiver. */
+    private static final int RECEIVER_STEPS = 64;
+
     private final LedgerState state;
     private final TransferRule rule;
 
@@ -30,6 +36,10 @@ final class Transfers {
     private final int[] credited = new int[CREDITS];
     private final long[] credits = new long[CREDITS];
     private final BitSet usedCredits = new BitSet(CREDITS);
+
+    /** The transfers whose receivers are revoked. */
+    private final BitSet toRevoked = new BitSet();
+
     private long debit;
 
     Transfers(LedgerState state, TransferRule rule, SpendColumns columns) {
@@ -40,12 +50,12 @@ final class Transfers {
     }
 
     /** Executes all transfers or none. The first failure in the order of the columns gives the status. A success answers with the value, for receipts. */
-    Reply allOrNothing(Ordered command) {
+    Reply allOrNothing(Ordered command, Context context) {
         if (state.hops.remaining() < columns.count()) {
             return Reply.refused(LedgerStatus.LEDGER_FULL);
         }
         long hopsBefore = state.hops.size();
-        int signer = begin(command);
+        int signer = begin(command, context);
         Stamp stamp = stamp(command);
         for (int i = transferRuns(signer, 0, stamp); i < columns.count(); i = transferRuns(signer, i + 1, stamp)) {
             LedgerStatus status = transfer(signer, i, stamp);
@@ -68,11 +78,11 @@ final class Transfers {
     }
 
     /** Answers with one status each, or with nothing if all are done. */
-    Reply each(Ordered command) {
+    Reply each(Ordered command, Context context) {
         if (state.hops.remaining() < columns.count()) {
             return Reply.refused(LedgerStatus.LEDGER_FULL);
         }
-        int signer = begin(command);
+        int signer = begin(command, context);
         Stamp stamp = stamp(command);
         int count = columns.count();
         for (int i = transferRuns(signer, 0, stamp); i < count; i = transferRuns(signer, i + 1, stamp)) {
@@ -101,8 +111,12 @@ final class Transfers {
         return answer.build().toByteString();
     }
 
-    private int begin(Ordered command) {
+    private int begin(Ordered command, Context context) {
         receivers.resolve();
+        toRevoked.clear();
+        if (!context.parties().isEmpty()) {
+            findRevoked(context);
+        }
         statuses.clear();
         for (int slot = usedCredits.nextSetBit(0); slot >= 0; slot = usedCredits.nextSetBit(slot + 1)) {
             credited[slot] = 0;
@@ -111,6 +125,22 @@ final class Transfers {
         usedCredits.clear();
         debit = 0;
         return state.participants.number(command.client());
+    }
+
+    private void findRevoked(Context context) {
+        Map<Integer, Boolean> isRevoked = new LinkedHashMap<>();
+        for (int i = 0; i < columns.count(); i++) {
+            toRevoked.set(
+                    i,
+                    receivers.number(i) != TransferRule.NOBODY
+                            && isRevoked.computeIfAbsent(columns.receiver(i), receiver -> {
+                                state.work.spend(RECEIVER_STEPS);
+                                return context.isRevoked(
+                                        columns.table().isEmpty()
+                                                ? state.participants.id(receiver)
+                                                : columns.table().get(receiver));
+                            }));
+        }
     }
 
     private static Stamp stamp(Ordered command) {
@@ -136,13 +166,13 @@ final class Transfers {
         return next;
     }
 
-    /** Stops at a coin that does not exist or a receiver without a number. */
+    /** Stops at a coin that does not exist, or at a receiver that is revoked or has no number. */
     private int fillRun(int from) {
         int count = Math.min(CoinRun.COINS_MAX, columns.count() - from);
         for (int i = 0; i < count; i++) {
             long serial = columns.coin(from + i);
             int receiver = receivers.number(from + i);
-            if (!state.exists(serial) || receiver <= TransferRule.NEWCOMER) {
+            if (!state.exists(serial) || receiver <= TransferRule.NEWCOMER || toRevoked.get(from + i)) {
                 return i;
             }
             run.set(i, (int) serial, receiver);
@@ -167,6 +197,8 @@ final class Transfers {
         LedgerStatus status = rule.check(signer, serial, columns.hop(i), receiver);
         if (!status.isDone()) {
             return status;
+        } else if (toRevoked.get(i)) {
+            return LedgerStatus.RECEIVER_REVOKED;
         }
         int coin = (int) serial;
         if (receiver == TransferRule.NEWCOMER) {

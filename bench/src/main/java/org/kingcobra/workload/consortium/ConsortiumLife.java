@@ -224,8 +224,7 @@ final class ConsortiumLife implements AutoCloseable {
     private void permitClients(Identity party) {
         group.order(List.of(group.sign(
                 party,
-                Stream.generate(() -> business.ofAuthority(
-                                AuthorityCommands.permit(business.newKey(group).id())))
+                Stream.generate(() -> business.permit(group, party, business.newKey(group)))
                         .limit(2)
                         .toList())));
     }
@@ -306,7 +305,7 @@ final class ConsortiumLife implements AutoCloseable {
         HistoryChecks histories = new HistoryChecks(group, lostHistories);
         Optional<Path> earlier = random.below(4) == 0 ? Optional.of(histories.completeCopy()) : Optional.empty();
         SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
-        next.put(random.pick(List.copyOf(next.keySet())), business.newKey(group));
+        next.put(random.pick(List.copyOf(next.keySet())), keys.identity("party"));
         handOver(next);
         if (earlier.isPresent()) {
             histories.auditOutdated(earlier.get());
@@ -314,9 +313,8 @@ final class ConsortiumLife implements AutoCloseable {
     }
 
     private void handOver(SortedMap<String, Identity> next) {
-        decide(AuthorityCommands.transferTo(Authority.ofParties(Maps.transformValues(next, Identity::id), THRESHOLD)));
-        business.partyKeys.clear();
-        business.partyKeys.putAll(next);
+        decide(business.changeTo(Authority.ofParties(Maps.transformValues(next, Identity::id), THRESHOLD)));
+        business.follow(next);
         Map<ClientId, String> parties = oracle.reference().configuration().parties();
         Breach.unless(
                 parties.size() == next.size()
@@ -357,7 +355,7 @@ final class ConsortiumLife implements AutoCloseable {
         group.call(honestKeys().get(0), new RequestedOperation(CoreCommands.TAG, accusation));
         SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
         next.remove(hostile);
-        next.put(NEWCOMER, business.newKey(group));
+        next.put(NEWCOMER, keys.identity("party"));
         handOver(next);
         permitClients(requireNonNull(next.get(NEWCOMER)));
         trade();

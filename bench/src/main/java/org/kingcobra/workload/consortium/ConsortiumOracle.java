@@ -27,6 +27,7 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.Execution;
@@ -377,7 +378,13 @@ final class ConsortiumOracle {
                     continue;
                 }
                 journal.put(replies, call.cause(), given.get(i));
-                if (isPermitted) {
+                if (isPermitted
+                        && nowMicros > envelope.deadlineMicros()
+                        && (operation.service() != CoreCommands.TAG
+                                || CoreModel.parse(operation.payload()).hasAuthority())) {
+                    compare(Reply.refused(CoreStatus.DEADLINE_EXCEEDED), given.get(i), operation, call);
+                    record(envelope, i, given.get(i));
+                } else if (isPermitted) {
                     compare(
                             journal.atomically(() -> predict(operation, call, /* isRead= */ false)),
                             given.get(i),

@@ -1,5 +1,8 @@
 package org.kingcobra.workload.consortium;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -14,6 +17,7 @@ import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
@@ -36,8 +40,15 @@ final class DailyBusiness {
         this.oracle = oracle;
         this.random = random;
         this.draws = new RequestDraws(random, oracle);
-        partyKeys.putAll(founders);
-        everybody.addAll(founders.values());
+        follow(founders);
+    }
+
+    /** The parties govern with these keys from now on. */
+    void follow(Map<String, Identity> keys) {
+        partyKeys.clear();
+        partyKeys.putAll(keys);
+        everybody.addAll(
+                keys.values().stream().filter(key -> !everybody.contains(key)).toList());
     }
 
     Identity newKey(PartyGroup group) {
@@ -50,6 +61,20 @@ final class DailyBusiness {
         return new RequestedOperation(
                 AuthorityCommands.TAG,
                 command.in(oracle.reference().configurations().newest().number()));
+    }
+
+    /** A party's permit, which the client has signed or not. */
+    RequestedOperation permit(PartyGroup group, Identity party, Identity client) {
+        return ofAuthority(AuthorityCommands.permit(
+                client.id(),
+                random.below(2) == 0
+                        ? ByteString.EMPTY
+                        : client.sign(AuthorityCommands.consentTo(group.id(), party.id()))));
+    }
+
+    AuthorityCommands.Command changeTo(Authority next) {
+        return AuthorityCommands.changeParties(
+                oracle.reference().configurations().newest().authority().orElseThrow(), next, List.of());
     }
 
     private String partyOf(Identity key) {
@@ -83,10 +108,14 @@ final class DailyBusiness {
                 .toList());
         read(group);
         if (random.below(3) == 0) {
+            // A leader may keep an envelope while time passes.
+            Identity payer = anybody();
+            Envelope held = group.sign(payer, List.of(draws.command(partyOf(payer))));
             group.advanceClocks(
                     random.below(10) == 0
                             ? TimeUnit.DAYS.toMicros(random.pick(List.of(4, 7)))
                             : TimeUnit.SECONDS.toMicros(1L + random.below(8)));
+            group.order(List.of(held));
         }
     }
 
@@ -111,9 +140,7 @@ final class DailyBusiness {
                 .toList();
         return switch (random.below(open.isEmpty() ? 8 : 16)) {
             case 0, 1 -> RequestDraws.named(draws.decree());
-            case 2 ->
-                ofAuthority(AuthorityCommands.permit(
-                        (isHostile && everybody.size() < 24 ? newKey(group) : random.pick(everybody)).id()));
+            case 2 -> permit(group, key, isHostile && everybody.size() < 24 ? newKey(group) : random.pick(everybody));
             case 3 ->
                 ofAuthority(AuthorityCommands.permit(random.pick(List.of(
                         random.pick(everybody).id(),
@@ -124,8 +151,12 @@ final class DailyBusiness {
             case 5 -> new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.proposalsAfter(random.below(4)));
             case 6 ->
                 isHostile
-                        ? ofAuthority(AuthorityCommands.transferTo(
-                                Authority.ofParties(Map.of(group.forger.party, key.id()), 1)))
+                        ? ofAuthority(changeTo(Authority.ofParties(
+                                Map.of(
+                                        group.forger.party,
+                                        requireNonNull(partyKeys.get(group.forger.party))
+                                                .id()),
+                                1)))
                         : draws.command(partyOf(key));
             case 7 ->
                 random.below(3) == 0

@@ -6,13 +6,12 @@ import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.typed.KeyCodec;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The model of the storage quota. It keeps one charge for each entry, and adds them up anew for each decision. */
 final class ModelStorage {
     /** The owner is empty for an entry of the group itself. */
-    private record Charge(Optional<ClientId> owner, int bytes) {}
+    private record Charge(Optional<?> owner, int bytes) {}
 
     private final ModelJournal journal;
     private final Map<Object, Charge> charges = new LinkedHashMap<>();
@@ -48,14 +47,17 @@ final class ModelStorage {
             resize(entry, bytes);
             return;
         }
-        Optional<ClientId> owner = Optional.of(call.client());
+        Optional<?> owner = call.caller().party().isPresent() ? call.caller().party() : Optional.of(call.client());
         int mark = journal.mark();
         journal.put(charges, entry, new Charge(owner, bytes));
         long held = charges.values().stream()
                 .filter(each -> each.owner().equals(owner))
                 .mapToLong(Charge::bytes)
                 .sum();
-        if (call.hasQuota() && held > Factoring.capacityBytes(call.version()) - totalBytes()) {
+        // Each of the four parties has an eighth of the capacity, whatever the others hold. So has the authority.
+        if (call.hasQuota()
+                && held > Factoring.capacityBytes(call.version()) / 8
+                && held > Factoring.capacityBytes(call.version()) - totalBytes()) {
             journal.undoTo(mark);
             throw new RefusedException(CoreStatus.STORAGE_QUOTA_EXHAUSTED);
         }

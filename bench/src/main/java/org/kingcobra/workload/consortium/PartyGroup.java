@@ -100,7 +100,9 @@ final class PartyGroup implements AutoCloseable {
     }
 
     Envelope sign(Identity key, long number, List<RequestedOperation> operations) {
-        return read(new EnvelopeSigner(id(), key).sign(number, number, operations));
+        return read(new EnvelopeSigner(id(), key)
+                .at(oracle.reference().agreedTimeMicros())
+                .sign(number, number, operations));
     }
 
     /** Gives the envelopes to each replica in one turn, so that they compete for one batch. */

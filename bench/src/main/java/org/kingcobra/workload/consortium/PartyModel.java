@@ -38,7 +38,11 @@ final class PartyModel {
         BANNED
     }
 
-    private record Permit(String party, Standing standing) {}
+    private record Permit(String party, Standing standing, boolean isBound) {
+        Permit ended(Standing how) {
+            return new Permit(party, how, isBound);
+        }
+    }
 
     private final ModelJournal journal;
     private final int keysPerPartyMax;
@@ -62,6 +66,12 @@ final class PartyModel {
 
     /** On a recovery: keep the permits, and forget the proposals. */
     void recovered(ConfigurationChain first) {
+        chain.newestFirst()
+                .forEach(each -> each.parties().forEach((key, party) -> {
+                    if (!first.newest().isAuthorityKey(key)) {
+                        journal.put(permits, key, new Permit(party, Standing.BANNED, /* isBound= */ true));
+                    }
+                }));
         chain = first;
         List.copyOf(proposals.keySet()).forEach(number -> journal.remove(proposals, number));
         lastProposal.set(0L);
@@ -71,8 +81,10 @@ final class PartyModel {
     Requester requester(ClientId key) {
         Map<ClientId, String> parties = chain.newest().parties();
         Permit permit = permits.get(key);
-        boolean isPermitted =
-                permit != null && permit.standing() == Standing.PERMITTED && parties.containsValue(permit.party());
+        boolean isPermitted = permit != null
+                && permit.standing() == Standing.PERMITTED
+                && !hasOffice(key)
+                && parties.containsValue(permit.party());
         return Requester.of(
                 key, Optional.ofNullable(isPermitted ? requireNonNull(permit).party() : parties.get(key)));
     }
@@ -117,9 +129,12 @@ final class PartyModel {
         RefusedException.unless(
                 command.getConfiguration() == chain.newest().number(), CoreStatus.CONFIGURATION_CHANGED);
         if (command.hasPermit()) {
-            permit(new ClientId(command.getPermit()), call.party());
+            permit(
+                    new ClientId(command.getPermit()),
+                    call.party(),
+                    !command.getConsent().isEmpty());
         } else if (command.hasRevoke() && isOf(new ClientId(command.getRevoke()), call.party())) {
-            journal.put(permits, new ClientId(command.getRevoke()), new Permit(call.party(), Standing.REVOKED));
+            end(new ClientId(command.getRevoke()), Standing.REVOKED);
         } else if (command.hasRetract()) {
             open(call.nowMicros())
                     .forEach(each -> journal.put(proposals, each.number(), with(each, ofOthers(each, call))));
@@ -134,16 +149,25 @@ final class PartyModel {
         return permit != null && permit.party().equals(party) && permit.standing() != Standing.BANNED;
     }
 
-    private void permit(ClientId key, String party) {
-        boolean isUnused = !permits.containsKey(key)
-                && !key.equals(ClientId.AUTHORITY)
-                && chain.newestFirst().noneMatch(each -> each.isAuthorityKey(key) || each.replicaIdOf(key) >= 0);
+    private void end(ClientId key, Standing how) {
+        journal.put(permits, key, requireNonNull(permits.get(key)).ended(how));
+    }
+
+    private boolean hasOffice(ClientId key) {
+        return chain.newestFirst().anyMatch(each -> each.isAuthorityKey(key) || each.replicaIdOf(key) >= 0);
+    }
+
+    /** Every consent that the workload draws is genuine. */
+    private void permit(ClientId key, String party, boolean consents) {
+        RefusedException.unless(!key.equals(ClientId.AUTHORITY) && !hasOffice(key), CoreStatus.RECONFIGURATION_REFUSED);
+        Permit old = permits.get(key);
+        boolean isUnused = old == null || (consents && !old.isBound() && old.standing() != Standing.BANNED);
         long used = permits.values().stream()
                 .filter(each -> each.party().equals(party))
                 .count();
         RefusedException.unless(
                 isOf(key, party) || (isUnused && used < keysPerPartyMax), CoreStatus.RECONFIGURATION_REFUSED);
-        journal.put(permits, key, new Permit(party, Standing.PERMITTED));
+        journal.put(permits, key, new Permit(party, Standing.PERMITTED, consents || (old != null && old.isBound())));
     }
 
     /** A request joins another party's proposal only by its number. A change of the group joins any equal one. */
@@ -151,9 +175,7 @@ final class PartyModel {
         ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
         Optional<Proposal> joined = open(call.nowMicros()).stream()
                 .filter(each -> each.encoded().equals(encoded))
-                .filter(each -> command.getProposal() != 0
-                        ? each.number() == command.getProposal()
-                        : !command.hasRequest() || each.approvers().contains(call.client()))
+                .filter(each -> command.getProposal() == 0 || each.number() == command.getProposal())
                 .findFirst();
         RefusedException.unless(joined.isPresent() || command.getProposal() == 0, CoreStatus.PROPOSAL_REFUSED);
         Supplier<Reply> effect = command.hasRequest() ? request : changeOf(command);
@@ -184,10 +206,7 @@ final class PartyModel {
             ClientId key = new ClientId(command.getRevoke());
             RefusedException.unless(permits.containsKey(key), CoreStatus.RECONFIGURATION_REFUSED);
             return () -> {
-                journal.put(
-                        permits,
-                        key,
-                        new Permit(requireNonNull(permits.get(key)).party(), Standing.BANNED));
+                end(key, Standing.BANNED);
                 return Reply.DONE;
             };
         }

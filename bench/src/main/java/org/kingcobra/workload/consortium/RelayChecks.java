@@ -57,7 +57,7 @@ final class RelayChecks implements ReplicaKeys {
         for (PartyMachine machine : group.machines) {
             LinkRelayReply.Verdict verdict = RelayOffers.judge(offer, machine.state());
             if (verdict == LinkRelayReply.Verdict.OPEN) {
-                machine.offers().add(RELAY, offer);
+                machine.offers().add(RELAY, RELAY.client(), offer);
             }
             relayed.receive(
                     machine.replicaId,

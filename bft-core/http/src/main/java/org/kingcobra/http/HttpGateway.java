@@ -255,7 +255,7 @@ public final class HttpGateway implements AutoCloseable {
             boolean commands = servesCommands;
             Predicate<ApiSchema.Entry> isServed = entry -> (commands || entry.kind() != ApiSchema.Kind.COMMAND)
                     && (named.isEmpty() || named.contains(entry.service()));
-            Map<String, ClientId> names = group.isPresent() ? group.get().clients() : Map.of();
+            Map<String, ClientId> names = group.isPresent() ? group.get().keys().names() : Map.of();
             GatewayApi api = isRelay
                     ? new RelayApi(client, named, onClientEnded)
                     : new HttpApi(client, names, isServed, token, onClientEnded);

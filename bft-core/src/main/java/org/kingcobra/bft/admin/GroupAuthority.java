@@ -3,16 +3,27 @@ package org.kingcobra.bft.admin;
 import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.PartyUsage;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -25,6 +36,8 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -199,7 +212,96 @@ public final class GroupAuthority {
     /** Hands the group over to other keys, or changes the threshold. The old keys can change nothing afterwards. */
     public Configuration transferTo(Authority next) {
         next.keys().forEach(GroupAuthority::usable);
-        return change(AuthorityCommands.transferTo(next));
+        Authority present = configuration().authority().orElse(next);
+        return change(
+                present.parties().isEmpty()
+                        ? AuthorityCommands.transferTo(next)
+                        : AuthorityCommands.changeParties(present, next, List.of()));
+    }
+
+    /**
+     * Admits a party with its replica, in one proposal. The replica gets the lowest free id, and votes once it has caught up.
+     *
+     * @param threshold the approvals that a command needs afterwards; empty for a quorum of the parties
+     * @throws IllegalArgumentException if the group has this party already, or has no parties
+     */
+    public Configuration admit(PartyCard card, OptionalInt threshold) {
+        Configuration now = configuration();
+        Map<String, ClientId> keys = keysByParty(now);
+        checkArgument(
+                keys.put(card.party(), card.key()) == null,
+                "%s is a party already: renew its keys instead",
+                card.party());
+        int replicaId = IntStream.iterate(0, id -> id + 1)
+                .filter(id -> now.holder(id).isEmpty())
+                .findFirst()
+                .orElseThrow();
+        return changeParties(
+                now,
+                keys,
+                threshold,
+                List.of(AuthorityCommands.add(
+                                replicaId, card.replicaKey(), card.address().toString())
+                        .runBy(card.party())));
+    }
+
+    /**
+     * Gives a party and its voter the keys of a new card, in one proposal. Its clients keep their permits. The replica counts against f
+     * until it has caught up.
+     *
+     * @throws IllegalArgumentException if the group lacks this party, or the party runs no replica
+     */
+    public Configuration renew(PartyCard card) {
+        Configuration now = configuration();
+        Map<String, ClientId> keys = keysByParty(now);
+        checkArgument(keys.put(card.party(), card.key()) != null, "%s is no party: admit it instead", card.party());
+        int replicaId = replicasOf(card.party(), now)
+                .filter(id -> !now.isStandby(id))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(card.party() + " runs no replica: add one first"));
+        return changeParties(
+                now,
+                keys,
+                OptionalInt.of(now.authority().orElseThrow().threshold()),
+                List.of(AuthorityCommands.replace(
+                                replicaId, card.replicaKey(), card.address().toString())
+                        .runBy(card.party())));
+    }
+
+    /**
+     * Removes a party with its replicas, in one proposal. Its clients lose their permits. A party that leaves proposes this itself.
+     *
+     * @param threshold as for {@link #admit}
+     * @param mayLowerF whether the group may tolerate fewer faults afterwards
+     * @throws IllegalArgumentException if the group lacks this party
+     */
+    public Configuration expel(String party, OptionalInt threshold, boolean mayLowerF) {
+        Configuration now = configuration();
+        Map<String, ClientId> keys = keysByParty(now);
+        checkArgument(keys.remove(party) != null, "expected one of the parties %s", keys.keySet());
+        return changeParties(
+                now,
+                keys,
+                threshold,
+                replicasOf(party, now)
+                        .map(id -> AuthorityCommands.remove(id, mayLowerF))
+                        .toList());
+    }
+
+    private static Map<String, ClientId> keysByParty(Configuration now) {
+        checkArgument(!now.parties().isEmpty(), "expected a group of parties, but this one has one owner");
+        return new TreeMap<>(now.authority().orElseThrow().keysByParty());
+    }
+
+    private static Stream<Integer> replicasOf(String party, Configuration now) {
+        return Maps.filterValues(now.members(), member -> member.party().equals(party)).keySet().stream();
+    }
+
+    private Configuration changeParties(
+            Configuration now, Map<String, ClientId> keys, OptionalInt threshold, List<Command> replicas) {
+        Authority next = Authority.ofParties(keys, threshold.orElseGet(() -> new GroupSize(keys.size()).quorum()));
+        return expecting(expectedConfiguration.orElse(now.number()))
+                .change(AuthorityCommands.changeParties(now.authority().orElseThrow(), next, replicas));
     }
 
     /** Takes back all approvals of this key that still wait for other keys. */
@@ -226,9 +328,64 @@ public final class GroupAuthority {
         order(AuthorityCommands.serve(policy));
     }
 
-    /** Puts a client on the list. A party does this alone and within its quota, and the key then belongs to that party. */
+    /**
+     * Permits a client whose private key is at hand, with its consent. A party does this alone and within its quota. The key is then
+     * bound to that party for good, and the party can collect its coins after a revocation.
+     */
+    public void permit(Identity key) {
+        permit(
+                key.id(),
+                configuration().parties().isEmpty()
+                        ? ByteString.EMPTY
+                        : key.sign(AuthorityCommands.consentTo(client.groupId(), client.id())));
+    }
+
+    /** As {@link #permit(Identity)}, for a client that has signed {@link AuthorityCommands#consentTo} elsewhere. */
+    public void permit(ClientId key, ByteString consent) {
+        order(AuthorityCommands.permit(key, consent));
+    }
+
+    /** Puts a client on the list without its consent. A party's permit of this kind yields to another party's that has the consent. */
     public void permit(ClientId key) {
         order(AuthorityCommands.permit(key));
+    }
+
+    /** All client keys of this party, revoked ones included. */
+    public List<Permit> permits() {
+        List<Permit> all = new ArrayList<>();
+        List<Permit> page;
+        do {
+            ByteString query = AuthorityCommands.permitsAfter(
+                    Streams.findLast(all.stream()).map(Permit::key));
+            page = decode(RecordCodec.of(Permit.Listing.class), client.read(AuthorityCommands.TAG, query))
+                    .permits();
+        } while (all.addAll(page));
+        return List.copyOf(all);
+    }
+
+    /**
+     * Takes back all permits that this party's keys have given from a batch on, as after a theft. Keys that were new since then are
+     * forgotten, and leave the quota. So revoke those with coins first, and collect the coins. Older keys are revoked.
+     *
+     * @return the number of permits
+     */
+    public long dropPermitsSince(long batch) {
+        return LongStream.generate(() -> decode(Codec.LONG, order(AuthorityCommands.dropPermitsSince(batch))))
+                .takeWhile(dropped -> dropped > 0)
+                .sum();
+    }
+
+    /** What each party uses. Only a party's own key may ask. */
+    public List<PartyUsage> usage() {
+        return decode(
+                        RecordCodec.of(PartyUsage.Listing.class),
+                        client.read(AuthorityCommands.TAG, AuthorityCommands.partyUsage()))
+                .parties();
+    }
+
+    /** Sets the bytes of envelopes that each party may have ordered in a day, from 1 MiB to 32 TiB. The default is 16 GiB. */
+    public void limitOrderedBytes(long bytesPerDay) {
+        order(AuthorityCommands.limitOrderedBytes(bytesPerDay));
     }
 
     /** Takes a client off the list; refused if it is not there. A party revokes its own clients alone. */

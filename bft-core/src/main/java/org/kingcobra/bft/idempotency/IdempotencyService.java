@@ -34,7 +34,7 @@ import org.kingcobra.bft.service.Services;
  *   <li>Ids belong to the signing key, and every key that the group serves may use them.
  *   <li>An outcome is always the reply of the command that ran. No client can supply one.
  *   <li>An id holds for the retention. Time in which the group stands still does not count.
- *   <li>A key may hold twice as many bytes as remain free of the budget. Beyond that, its new ids are refused.
+ *   <li>A party, or a key without one, may hold twice as many bytes as remain free of the budget. Beyond that, its new ids are refused.
  *   <li>For a key with money, the budget is an eighth larger.
  * </ul>
  *
@@ -191,7 +191,7 @@ public final class IdempotencyService {
             // The command is effective, because the ids that it has dropped must stay dropped.
             RefusedException full = new RefusedException(
                     IdempotencyStatus.NO_ROOM_FOR_IDS,
-                    "this key's request ids fill its share of the storage: repeat the command later, under the same id");
+                    "this account's request ids fill its share of the storage: repeat the command later, under the same id");
             return new Outcome(full.reply(), false, call.ordered().sequence(), call.nowMicros());
         }
         // Nothing can undo a StateMachine's command. So nothing after this line may refuse, or run out of work.

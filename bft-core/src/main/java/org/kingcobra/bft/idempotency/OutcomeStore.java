@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
-import org.kingcobra.bft.internal.store.Accounts;
 import org.kingcobra.bft.internal.store.NumberedMap;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.internal.store.StorageUsage;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
@@ -44,7 +45,7 @@ final class OutcomeStore {
     private static final int SPARE_SHARE = 16;
 
     private static final long SPARE_BYTES_MAX = 32 << 20;
-    /** A key may hold this many times the free bytes: the dynamic threshold of Choudhury and Hahne (1998). */
+    /** An account may hold this many times the free bytes: the dynamic threshold of Choudhury and Hahne (1998). */
     private static final int HELD_PER_FREE = 2;
 
     /** Keys with money may exceed the budget by this part of it. So keys that cost nothing cannot keep them from paying safely. */
@@ -83,13 +84,17 @@ final class OutcomeStore {
     private static final RecordCodec<Recorded> RECORDED = RecordCodec.of(Recorded.class);
 
     private final long tickMicros;
+
+    /** A repeat may be signed at the end of the retention, and be held back. So an id also outlives that envelope. */
+    private final long ticksKept;
+
     private final WorkMeter work;
     /** Each value is the account in eight bytes, then the encoded {@link Recorded}. */
     private final RunMap outcomes;
     /** By ascending number, so the oldest is first. */
     private final NumberedMap<Cohort> cohorts;
 
-    private final Accounts accounts;
+    private final StorageUsage accounts;
     private final StorageBudget group;
     private final OptionalLong ownBudgetBytes;
     private final ReplicatedCell<Clock> clock;
@@ -97,14 +102,15 @@ final class OutcomeStore {
 
     OutcomeStore(Definition service, long retentionMicros, OptionalLong budgetBytes) {
         tickMicros = LongMath.divide(retentionMicros, TICKS_PER_RETENTION, RoundingMode.CEILING);
+        ticksKept = TICKS_TO_EXPIRY + LongMath.divide(Limits.ENVELOPE_LIFE_MICROS, tickMicros, RoundingMode.CEILING);
         StateSpace space = service.space();
         work = space.work();
         outcomes = RunMap.in(space, "outcomes");
         cohorts = new NumberedMap<>(space, "cohorts", RecordCodec.of(Cohort.class));
-        accounts = new Accounts(space, "");
+        accounts = new StorageUsage(space, "");
         ownBudgetBytes = budgetBytes;
         group = space.journal().storage();
-        group.register(space, "/ids", accounts::totalBytes, this::budgetBytes);
+        group.register(space, "/ids", accounts::totalBytes, this::budgetBytes, accounts::heldBy);
         clock = space.cell("clock", RecordCodec.of(Clock.class), new Clock(0, false));
         expiredUntilMicros = space.cell("expired-until", Codec.LONG, 0L);
         service.timer(Tick.class, (tick, call) -> tick(call));
@@ -133,7 +139,7 @@ final class OutcomeStore {
      * the last one that is admitted may exceed the budget.
      */
     boolean makeRoom(Invocation call) {
-        long account = Accounts.of(call.client());
+        ClientId account = group.accounts().of(call.client());
         if (accounts.totalBytes() > Math.min(SPARE_BYTES_MAX, budgetBytes() / SPARE_SHARE) || !hasRoom(account)) {
             int dropped = 0;
             long stepsBefore = work.stepsLeft();
@@ -156,10 +162,11 @@ final class OutcomeStore {
     /** Records the outcome of an id that has none. It counts its work, and never refuses. */
     void add(ClientId key, String id, Recorded recorded) {
         SortKey slot = slotOf(key, id);
-        ByteString stored = joined(Codec.LONG.encode(Accounts.of(key)), RECORDED.encode(recorded));
+        long account = StorageUsage.of(group.accounts().of(key));
+        ByteString stored = joined(Codec.LONG.encode(account), RECORDED.encode(recorded));
         work.count(stored.size() / BYTES_PER_STEP);
         outcomes.write(slot, null, stored);
-        accounts.book(Accounts.of(key), ENTRY_BYTES + stored.size());
+        accounts.book(account, ENTRY_BYTES + stored.size());
 
         long tick = clock.get().tick();
         Optional<Map.Entry<Long, Cohort>> last = cohorts.last();
@@ -178,7 +185,7 @@ final class OutcomeStore {
     private void tick(Invocation call) {
         long tick = clock.get().tick() + 1;
         boolean hasYoungIds = cohorts.last()
-                .filter(cohort -> tick - cohort.getValue().tick() < TICKS_TO_EXPIRY)
+                .filter(cohort -> tick - cohort.getValue().tick() < ticksKept)
                 .isPresent();
         clock.set(new Clock(tick, hasYoungIds));
         if (hasYoungIds) {
@@ -188,7 +195,7 @@ final class OutcomeStore {
 
     private boolean hasExpiredCohort() {
         return cohorts.first()
-                .filter(cohort -> clock.get().tick() - cohort.getValue().tick() >= TICKS_TO_EXPIRY)
+                .filter(cohort -> clock.get().tick() - cohort.getValue().tick() >= ticksKept)
                 .isPresent();
     }
 
@@ -211,13 +218,15 @@ final class OutcomeStore {
         expiredUntilMicros.set(LongMath.saturatedAdd(cohort.lastMicros(), tickMicros));
     }
 
-    private boolean hasRoom(long account) {
+    private boolean hasRoom(ClientId account) {
         return hasRoom(account, 0);
     }
 
-    private boolean hasRoom(long account, long reserveBytes) {
-        return accounts.heldBy(account) / HELD_PER_FREE - reserveBytes
-                < Math.min(budgetBytes() - accounts.totalBytes(), group.freeBytes(accounts.totalBytes()));
+    private boolean hasRoom(ClientId account, long reserveBytes) {
+        long held = accounts.heldBy(account);
+        return held / HELD_PER_FREE - reserveBytes
+                        < Math.min(budgetBytes() - accounts.totalBytes(), group.freeBytes(accounts.totalBytes()))
+                || held < group.shareBytes(account, budgetBytes());
     }
 
     private long budgetBytes() {

@@ -2,6 +2,7 @@ package org.kingcobra.bft.membership;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableBiMap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
@@ -79,6 +80,11 @@ public record Authority(List<ClientId> keys, int threshold, SortedMap<ClientId, 
     /** One key that acts alone. */
     public static Authority of(ClientId key) {
         return new Authority(List.of(key), 1);
+    }
+
+    /** The key of each party, by its name; empty if all keys have one owner. */
+    public SortedMap<String, ClientId> keysByParty() {
+        return ImmutableSortedMap.copyOf(ImmutableBiMap.copyOf(parties).inverse());
     }
 
     /** Whether the key is one of the authority's. */

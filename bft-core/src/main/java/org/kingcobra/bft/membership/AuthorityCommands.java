@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.wire.MembershipStatusProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.Codec;
 
 /** The payloads of a group's authority, for service {@link #TAG}. {@code GroupAuthority} submits and explains them. */
@@ -153,7 +154,21 @@ public final class AuthorityCommands {
         return encode(of(ReconfigureProto.Kind.WITHDRAW, 0));
     }
 
-    /** Hands the group over to another authority. */
+    /**
+     * Changes the parties, and with them some replicas. The group refuses it unless its authority is the present one.
+     *
+     * @param replicas from {@link #add}, {@link #addStandby}, {@link #replace} and {@link #remove}; at most one concerns a voter
+     */
+    public static Command changeParties(Authority present, Authority next, List<Command> replicas) {
+        return new Command(AuthorityCommandProto.newBuilder()
+                .setReplaced(present.encode())
+                .setAuthority(next.encode())
+                .addAllReplicas(replicas.stream()
+                        .map(change -> change.encoded.getReconfigure())
+                        .toList()));
+    }
+
+    /** Hands a group of one owner over to another authority. */
     public static Command transferTo(Authority next) {
         return new Command(AuthorityCommandProto.newBuilder().setAuthority(next.encode()));
     }
@@ -171,6 +186,44 @@ public final class AuthorityCommands {
     /** Puts a client on the list of permitted clients. */
     public static Command permit(ClientId client) {
         return new Command(AuthorityCommandProto.newBuilder().setPermit(client.key()));
+    }
+
+    /** A party's permit, with the client's signature of {@link #consentTo}. It binds the key to the party for good. */
+    public static Command permit(ClientId client, ByteString consent) {
+        return new Command(
+                AuthorityCommandProto.newBuilder().setPermit(client.key()).setConsent(consent));
+    }
+
+    /** The digest that a client signs to join the party that governs with this key. */
+    public static Digest consentTo(Digest group, ClientId partyKey) {
+        return Digest.hasher()
+                .addSized(ByteString.copyFromUtf8("kingcobra permit 1"))
+                .add(group)
+                .add(partyKey.key())
+                .digest();
+    }
+
+    /** Takes back some of the sending party's permits from a batch on, and answers with their number. Repeat it until that is 0. */
+    public static Command dropPermitsSince(long batch) {
+        return new Command(AuthorityCommandProto.newBuilder().setDropPermitsSince(batch));
+    }
+
+    /** Sets the bytes of envelopes that each party may have ordered in a day. */
+    public static Command limitOrderedBytes(long bytesPerDay) {
+        return new Command(AuthorityCommandProto.newBuilder().setOrderedBytesPerDay(bytesPerDay));
+    }
+
+    /** Asks for the sending party's permits after a key, or for its first ones, as a command or as a read. */
+    public static ByteString permitsAfter(Optional<ClientId> last) {
+        return HostCommand.newBuilder()
+                .setPermitsAfter(last.map(ClientId::key).orElse(ByteString.EMPTY))
+                .build()
+                .toByteString();
+    }
+
+    /** Asks what each party uses, as a command or as a read. Only a party's own key may. */
+    public static ByteString partyUsage() {
+        return HostCommand.newBuilder().setPartyUsage(true).build().toByteString();
     }
 
     /** Takes a client off the list of permitted clients. */

@@ -1,12 +1,17 @@
 package org.kingcobra.bft.membership;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.SortedMapDifference;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
+import org.kingcobra.bft.model.ClientId;
 
 /** Describes a command of the authority to those who are asked to approve it. Keys are never abbreviated. */
 final class CommandText {
@@ -18,7 +23,9 @@ final class CommandText {
             case CLIENT_POLICY -> of(command.getClientPolicy());
             case PERMIT -> "permit the client " + hex(command.getPermit());
             case REVOKE -> "revoke the client " + hex(command.getRevoke());
-            case AUTHORITY -> of(Authority.decode(command.getAuthority()));
+            case AUTHORITY -> ofTransfer(command);
+            case DROP_PERMITS_SINCE -> "drop the sender's permits since batch " + command.getDropPermitsSince();
+            case ORDERED_BYTES_PER_DAY -> "let each party order " + command.getOrderedBytesPerDay() + " bytes a day";
             case UPGRADE ->
                 "switch the service with tag " + command.getUpgrade().getTag() + " to version "
                         + command.getUpgrade().getVersion();
@@ -55,6 +62,36 @@ final class CommandText {
                 : ", and those with a deposit of " + policy.getDepositMin() + " in the service with tag "
                         + policy.getDepositService();
         return policy.getRestricted() ? "serve only the permitted clients" + deposit : "serve every client";
+    }
+
+    private static String ofTransfer(AuthorityCommandProto command) {
+        Authority next = Authority.decode(command.getAuthority());
+        List<String> changes = new ArrayList<>(
+                command.getReplaced().getPartiesCount() == 0
+                        ? List.of(of(next))
+                        : difference(Authority.decode(command.getReplaced()), next));
+        command.getReplicasList().forEach(change -> changes.add(of(change)));
+        return String.join("; ", changes);
+    }
+
+    private static List<String> difference(Authority present, Authority next) {
+        SortedMapDifference<String, ClientId> keys = Maps.difference(present.keysByParty(), next.keysByParty());
+        List<String> changes = new ArrayList<>();
+        keys.entriesOnlyOnLeft().keySet().forEach(party -> changes.add("expel " + party));
+        keys.entriesOnlyOnRight()
+                .forEach((party, key) -> changes.add("admit " + party + " with the key " + hex(key.key())));
+        keys.entriesDiffering()
+                .forEach((party, key) -> changes.add(
+                        "give " + party + " the new key " + hex(key.rightValue().key())));
+        if (next.parties().isEmpty()) {
+            changes.add(of(next));
+        } else if (changes.isEmpty()
+                || next.threshold() != present.threshold()
+                || next.keys().size() != present.keys().size()) {
+            changes.add("require " + next.threshold() + " of " + next.keys().size() + " approvals instead of "
+                    + present.threshold() + " of " + present.keys().size());
+        }
+        return changes;
     }
 
     private static String of(Authority next) {

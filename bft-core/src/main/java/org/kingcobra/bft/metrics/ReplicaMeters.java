@@ -13,11 +13,14 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
 import org.kingcobra.bft.ReplicaMetrics.Count;
@@ -60,6 +63,11 @@ public final class ReplicaMeters implements MeterBinder {
                     .tags(tags.and("state", word(health)))
                     .register(registry);
         }
+        bindAnnounced(registry);
+    }
+
+    /** Binds the meters that the replica announces while it runs. */
+    private void bindAnnounced(MeterRegistry registry) {
         // The buckets range from 100 us to 13 s.
         Duration[] buckets = IntStream.range(0, 18)
                 .mapToObj(power -> Duration.ofNanos(100_000L << power))
@@ -74,6 +82,14 @@ public final class ReplicaMeters implements MeterBinder {
         metrics.listen(new ReplicaMetrics.MetricsListener() {
             private final Set<Integer> peers = ConcurrentHashMap.newKeySet();
             private final Set<String> stores = ConcurrentHashMap.newKeySet();
+            private final Set<String> parties = ConcurrentHashMap.newKeySet();
+
+            @Override
+            public void partyKnown(String party) {
+                if (parties.add(party)) {
+                    bindParty(registry, party);
+                }
+            }
 
             @Override
             public void storeKnown(String store) {
@@ -105,6 +121,29 @@ public final class ReplicaMeters implements MeterBinder {
         Gauge.builder("kingcobra.capacity.bytes", () -> usage.get().capacityBytes())
                 .description("Bytes that a store can hold")
                 .tags(tags.and("store", store))
+                .register(registry);
+    }
+
+    private void bindParty(MeterRegistry registry, String party) {
+        bindUsage(registry, party, "keys", "Client keys of a party", PartyUsage::keys);
+        bindUsage(registry, party, "stored.bytes", "Bytes that a party stores", PartyUsage::storedBytes);
+        bindUsage(
+                registry,
+                party,
+                "ordered.bytes",
+                "Bytes that count against a party's daily budget",
+                PartyUsage::orderedBytes);
+    }
+
+    private void bindUsage(
+            MeterRegistry registry, String party, String name, String help, Function<PartyUsage, Long> figure) {
+        Gauge.builder(
+                        "kingcobra.party." + name,
+                        () -> Optional.ofNullable(metrics.parties().get(party))
+                                .map(figure)
+                                .orElse(0L))
+                .description(help)
+                .tags(tags.and("party", party))
                 .register(registry);
     }
 

@@ -14,6 +14,8 @@ public record ClientId(ByteString key) implements Comparable<ClientId> {
     /** The length of a key. */
     public static final int BYTES = 32;
 
+    private static final ByteString KEYLESS_ENDING = ByteString.copyFrom(new byte[BYTES / 2]);
+
     /** The id under which a command runs once a group's authority has approved it. It is a hash, so nobody can sign for it. */
     public static final ClientId AUTHORITY = new ClientId(
             Digest.of(ByteString.copyFromUtf8("kingcobra authority")).bytes());
@@ -54,5 +56,15 @@ public record ClientId(ByteString key) implements Comparable<ClientId> {
     @Override
     public String toString() {
         return "client " + abbreviated();
+    }
+
+    /** An id for which nobody can sign, such as that of an account. It is the first half of the digest, followed by zeros. */
+    public static ClientId keyless(Digest name) {
+        return new ClientId(name.bytes().substring(0, BYTES / 2).concat(KEYLESS_ENDING));
+    }
+
+    /** Whether this is {@link #AUTHORITY} or a {@link #keyless} id. No party can claim such an id. */
+    public boolean isKeyless() {
+        return key.endsWith(KEYLESS_ENDING) || equals(AUTHORITY);
     }
 }

@@ -78,7 +78,7 @@ final class EventLog {
         this.span = state.space()
                 .cell("$event-span", RecordCodec.of(Span.class), new Span(Position.START, Position.START, 0));
         this.group = state.space().journal().storage();
-        group.register(state.space(), "/events", () -> span.get().chargedBytes, group::bytesMax);
+        group.register(state.space(), "/events", () -> span.get().chargedBytes, group::bytesMax, account -> 0);
     }
 
     void setRetention(int since, long count, long bytes) {

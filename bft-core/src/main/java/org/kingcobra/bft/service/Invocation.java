@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Context;
@@ -45,7 +46,17 @@ public final class Invocation implements Requester {
 
     @Override
     public Optional<String> party() {
-        return context.partyOf(client());
+        return partyOf(client());
+    }
+
+    /** The party that holds a key, or has permitted it. It is empty for any other key, and in a group of one owner. */
+    public Optional<String> partyOf(ClientId key) {
+        return context.partyOf(key);
+    }
+
+    /** The parties by their names, each with the key by which it governs now. Store the name, because the key can be renewed. */
+    public SortedMap<String, ClientId> parties() {
+        return context.parties();
     }
 
     /**

@@ -247,7 +247,6 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         }
         long account = quota.account();
         quota.require(
-                account,
                 old != null && old.account() == account ? after - before : after,
                 after - before,
                 state.versionFor(since));

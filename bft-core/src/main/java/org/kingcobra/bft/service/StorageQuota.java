@@ -6,16 +6,17 @@ import java.util.TreeMap;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.internal.store.Accounts;
+import org.kingcobra.bft.internal.store.StorageUsage;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.state.WorkMeter.Payer;
 
 /**
- * Charges the lasting bytes of one service to clients. A client may hold as many bytes as remain free. So k greedy keys
- * leave about 1/(k+1) of the capacity if they grow together. This is the dynamic threshold of Choudhury and Hahne
- * (IEEE/ACM Transactions on Networking 6(2), 1998).
+ * Charges the lasting bytes of one service to accounts. An account may hold as many bytes as remain free. This is the dynamic
+ * threshold of Choudhury and Hahne (IEEE/ACM Transactions on Networking 6(2), 1998). Timers and migrations can use up the free
+ * bytes, so a party may always hold its {@link StorageBudget#shareBytes share}.
  */
 final class StorageQuota {
     /** The account of entries that the constructor or the group itself has written. */
@@ -27,16 +28,16 @@ final class StorageQuota {
     private static final int GRAIN_BYTES = 32;
 
     private final WorkMeter work;
-    private final Accounts accounts;
+    private final StorageUsage accounts;
     private final StorageBudget group;
 
     private final TreeMap<Integer, Long> capacityByVersion = new TreeMap<>();
 
     StorageQuota(StateSpace space) {
         work = space.work();
-        accounts = new Accounts(space, "$");
+        accounts = new StorageUsage(space, "$");
         group = space.journal().storage();
-        group.register(space, "", accounts::totalBytes, () -> capacityIn(space.version()));
+        group.register(space, "", accounts::totalBytes, () -> capacityIn(space.version()), accounts::heldBy);
         capacityByVersion.put(Mount.FIRST_VERSION, Definition.DEFAULT_CAPACITY_BYTES);
     }
 
@@ -53,23 +54,27 @@ final class StorageQuota {
         return ENTRY_BYTES + (encodedBytes + GRAIN_BYTES - 1) / GRAIN_BYTES * GRAIN_BYTES;
     }
 
-    /** The account of the current client: the first 64 bits of its public key. */
+    /** The account of the current client, in its stored form. */
     long account() {
-        return work.payer().map(payer -> Accounts.of(payer.client())).orElse(GROUP);
+        return work.payer()
+                .map(payer -> StorageUsage.of(group.accounts().of(payer.client())))
+                .orElse(GROUP);
     }
 
-    /** Refuses the command if an account may not take an entry's new size instead of its old one. Changes nothing. */
-    void require(long account, long accountGrowth, long totalGrowth, int version) {
+    /** Refuses the command if its account may not take an entry's new size instead of its old one. Changes nothing. */
+    void require(long accountGrowth, long totalGrowth, int version) {
         if (!work.payer().map(Payer::hasQuota).orElse(false) || capacityIn(version) == Long.MAX_VALUE) {
             return;
         }
+        ClientId account = group.accounts().of(work.payer().orElseThrow().client());
         long held = accounts.heldBy(account) + accountGrowth;
         long freeInService = capacityIn(version) - accounts.totalBytes() - totalGrowth;
         long free = Math.min(freeInService, group.freeBytes(accounts.totalBytes()) - totalGrowth);
-        if (held > free) {
+        if (held > free && held > group.shareBytes(account, capacityIn(version))) {
             throw new RefusedException(
                     CoreStatus.STORAGE_QUOTA_EXHAUSTED,
-                    "this client would hold " + held + " bytes, with " + Math.max(0, free)
+                    (account.isKeyless() ? "this party" : "this client") + " would hold " + held + " bytes, with "
+                            + Math.max(0, free)
                             + " left free: remove entries, or "
                             + (free == freeInService
                                     ? "raise the service's capacity in a new version"

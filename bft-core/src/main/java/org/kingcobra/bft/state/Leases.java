@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
 
@@ -142,6 +143,7 @@ public final class Leases<K extends Comparable<K>> {
 
     private final Terms terms;
     private final WorkMeter work;
+    private final StorageBudget group;
     private final ReplicatedMap<K, Lease> leases;
     private final ReplicatedMap<Use<K>, Long> uses;
     private final ReplicatedMap<ClientId, Long> owned;
@@ -150,6 +152,7 @@ public final class Leases<K extends Comparable<K>> {
     public Leases(StateSpace space, String collection, Codec<K> keys, Terms terms) {
         this.terms = terms;
         this.work = space.work();
+        this.group = space.journal().storage();
         this.leases = space.map(collection + ".leases", keys, Lease.CODEC);
         this.uses = space.map(collection + ".uses", Use.codec(keys), Codec.LONG);
         this.owned = space.map(collection + ".owned", Codec.CLIENT, Codec.LONG);
@@ -170,7 +173,7 @@ public final class Leases<K extends Comparable<K>> {
         Optional<K> displaced = Optional.empty();
         Optional<ClientId> formerOwner = Optional.empty();
         if (leases.size() >= terms.places) {
-            displaced = weakest(stakes.applyAsLong(owner) / (others + 1), nowMicros, stakes);
+            displaced = yielding(owner, nowMicros, stakes);
             if (displaced.isEmpty()) {
                 return Outcome.refused(Admission.FULL);
             }
@@ -182,8 +185,34 @@ public final class Leases<K extends Comparable<K>> {
         return new Outcome<>(Admission.ADMITTED, displaced, formerOwner);
     }
 
+    /** Each party has a share of the places. Its leases within that never yield, and it takes back the rest of it from the others. */
+    private Optional<K> yielding(ClientId owner, long nowMicros, ToLongFunction<ClientId> stakes) {
+        Accounts accounts = group.accounts();
+        Map<ClientId, Long> held = new TreeMap<>();
+        if (accounts.partyCount() > 0) {
+            work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
+            owned.view().forEach((key, places) -> held.merge(accounts.of(key), places, Long::sum));
+        }
+        ToLongFunction<ClientId> excess =
+                key -> held.getOrDefault(accounts.of(key), 0L) - accounts.equalPart(accounts.of(key), terms.places / 2);
+        if (excess.applyAsLong(owner) < 0) {
+            return leases.view().entrySet().stream()
+                    .map(each ->
+                            new Standing<>(excess.applyAsLong(each.getValue().owner), each.getValue(), each.getKey()))
+                    .max(Comparator.<Standing<K>>comparingLong(Standing::share)
+                            .thenComparingLong(each -> each.lease.openedMicros))
+                    .map(Standing::key);
+        }
+        return weakest(
+                stakes.applyAsLong(owner) / (placesOf(owner) + 1),
+                nowMicros,
+                stakes,
+                key -> held.isEmpty() || excess.applyAsLong(key) > 0);
+    }
+
     /** The lease that yields to a newcomer with this stake per lease. */
-    private Optional<K> weakest(long stake, long nowMicros, ToLongFunction<ClientId> stakes) {
+    private Optional<K> weakest(
+            long stake, long nowMicros, ToLongFunction<ClientId> stakes, Predicate<ClientId> mayYield) {
         work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
         Map<ClientId, Long> shares = shares(stakes);
         long[] opened =
@@ -191,6 +220,7 @@ public final class Leases<K extends Comparable<K>> {
         Arrays.sort(opened);
         long laterHalfMicros = opened[opened.length / 2];
         return leases.view().entrySet().stream()
+                .filter(candidate -> mayYield.test(candidate.getValue().owner))
                 .map(candidate -> new Standing<>(
                         shares.getOrDefault(candidate.getValue().owner, 0L), candidate.getValue(), candidate.getKey()))
                 .filter(candidate -> {
@@ -236,7 +266,7 @@ public final class Leases<K extends Comparable<K>> {
                 .toList();
     }
 
-    /** A lease, and its owner's stake per lease. */
+    /** A lease, and the figure of its owner by which it is ranked. */
     private record Standing<K>(long share, Lease lease, K key) {}
 
     /** Records that a lease was used. An unknown key is ignored. */

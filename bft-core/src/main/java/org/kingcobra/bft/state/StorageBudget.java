@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Usage;
 
 /**
@@ -14,16 +16,53 @@ import org.kingcobra.bft.model.Usage;
 public final class StorageBudget {
     private static final int RESERVE_PARTS = 16;
 
-    private record User(StateSpace space, String name, LongSupplier bytes, LongSupplier capacityBytes) {}
+    private record User(
+            StateSpace space,
+            String name,
+            LongSupplier bytes,
+            LongSupplier capacityBytes,
+            ToLongFunction<ClientId> heldBy) {}
 
     private final List<User> users = new ArrayList<>();
     private long bytesMax = Long.MAX_VALUE;
+    private Accounts accounts = Accounts.OF_KEYS;
 
     StorageBudget() {}
 
     /** For the executor: sets the budget, before the first batch. */
     public void limitTo(long bytes) {
         bytesMax = bytes;
+    }
+
+    /** For the executor: sets the accounts, before the first batch. */
+    public void shareAmong(Accounts ofGroup) {
+        accounts = ofGroup;
+    }
+
+    /** The accounts that share this budget. */
+    public Accounts accounts() {
+        return accounts;
+    }
+
+    /**
+     * The bytes that an account may store in a part of this capacity, whatever the others hold. The shares of all parties in all
+     * services make up half of the budget at most.
+     */
+    public long shareBytes(ClientId account, long capacityBytes) {
+        long services = users.stream()
+                .map(User::space)
+                .filter(StateSpace::isInForce)
+                .distinct()
+                .count();
+        return accounts.equalPart(account, Math.min(capacityBytes, bytesMax / Math.max(1, services)) / 2);
+    }
+
+    /** The bytes that an account holds in all services. This reads stored pages. */
+    public long heldBy(ClientId account) {
+        return users.stream()
+                .filter(user -> user.space.isInForce())
+                .mapToLong(user -> user.heldBy.applyAsLong(account))
+                .sum();
     }
 
     /** The whole budget. */
@@ -36,9 +75,15 @@ public final class StorageBudget {
      *
      * @param suffix follows the service's name in {@link #usage}
      * @param bytes reads replicated state in the heap, and counts no work
+     * @param heldBy gives the bytes of one account
      */
-    public void register(StateSpace space, String suffix, LongSupplier bytes, LongSupplier capacityBytes) {
-        users.add(new User(space, space.name() + suffix, bytes, capacityBytes));
+    public void register(
+            StateSpace space,
+            String suffix,
+            LongSupplier bytes,
+            LongSupplier capacityBytes,
+            ToLongFunction<ClientId> heldBy) {
+        users.add(new User(space, space.name() + suffix, bytes, capacityBytes, heldBy));
     }
 
     /** The bytes that all services store. */

@@ -238,7 +238,13 @@ public final class ServiceHarness {
 
     /** As {@link #execute}, for several operations in one envelope. */
     public List<Reply> executeTogether(Identity signer, int service, List<ByteString> payloads) {
-        return order(sign(signer, service, payloads));
+        List<Reply> replies = order(sign(signer, service, payloads));
+        if (!signer.id().equals(REPLICA.id())) { // The replica puts a change of the parties in force.
+            executor.toEndorse(REPLICA.id())
+                    .ifPresent(next -> executeAsVoters(CoreCommands.endorse(
+                            REPLICA.sign(executor.configurations().statement(next)))));
+        }
+        return replies;
     }
 
     private ByteString sign(Identity signer, int service, List<ByteString> payloads) {
@@ -249,7 +255,9 @@ public final class ServiceHarness {
         List<RequestedOperation> operations = payloads.stream()
                 .map(payload -> new RequestedOperation(service, payload))
                 .toList();
-        return new EnvelopeSigner(genesis.groupId(), signer).sign(first, first, operations);
+        return new EnvelopeSigner(genesis.groupId(), signer)
+                .at(agreedTimeMicros())
+                .sign(first, first, operations);
     }
 
     /** Orders any bytes as an envelope, and executes it. There are no replies if the bytes are not a valid envelope. */

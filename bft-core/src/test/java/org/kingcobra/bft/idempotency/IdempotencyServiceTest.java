@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -154,7 +155,7 @@ class IdempotencyServiceTest {
         group = ServiceHarness.with(COUNTER, IdempotencyService.mount(RETENTION, (512L << 20) / 16));
         String text = "x".repeat(43);
         List<Outcome> firsts = new ArrayList<>();
-        for (int step = 0; step < 90; step++) {
+        for (int step = 0; step < 130; step++) {
             firsts.add(send(ALICE, count("step-" + step, text)));
             flood(1_500 * 10 / 16, text);
             int oldest = Math.max(0, step - 60);
@@ -169,7 +170,7 @@ class IdempotencyServiceTest {
         run(RETENTION.multipliedBy(3)); // An outcome holds its batch and its time, which are shorter at first.
         counted("a");
         int added = fill(ALICE);
-        run(RETENTION);
+        run(RETENTION.plus(Limits.ENVELOPE_LIFE_MICROS, ChronoUnit.MICROS));
         assertRefused(IdempotencyStatus.NO_ROOM_FOR_IDS, send(ALICE, count("b", "")));
         assertEquals("1", counted("a"));
 
@@ -197,7 +198,7 @@ class IdempotencyServiceTest {
     @Test
     void aFewIdsAreKeptBeyondTheirTime() {
         counted("a");
-        run(RETENTION.multipliedBy(2));
+        run(RETENTION.multipliedBy(3));
         counted("b");
         assertEquals("1", counted("a"));
     }
@@ -207,7 +208,7 @@ class IdempotencyServiceTest {
         group.advanceTo(1_000);
         counted("a");
         fill(ALICE);
-        run(RETENTION.multipliedBy(2));
+        run(RETENTION.multipliedBy(3));
         counted("b");
         assertRefused(IdempotencyStatus.ID_TOO_OLD, send(ALICE, new ExecuteOnce("a", 1, ByteString.EMPTY, "", 1_000)));
         assertTrue(send(ALICE, new ExecuteOnce("c", 1, ByteString.EMPTY, "", group.agreedTimeMicros()))

@@ -28,7 +28,7 @@ import org.kingcobra.mac.Supply;
  * All that the console shows of a group. At least f+1 replicas have given each part, except for {@code status}. The
  * parts are separate reads, so in a busy group they may be some batches apart.
  *
- * @param names the operator's own names for keys, as in group.yaml. They take precedence over the names that members
+ * @param names the operator's own names for keys, from its key folder. They take precedence over the names that members
  *     choose
  * @param readAt by the reader's clock; empty if the group has not answered yet
  * @param status each replica's own report
@@ -95,7 +95,7 @@ public record ConsoleSnapshot(
     /** The names in a group's file, and one for the key under which the commands of its authority run. */
     public static Map<ClientId, String> namesOf(GroupConfig config) {
         Map<ClientId, String> names = new TreeMap<>(Map.of(ClientId.AUTHORITY, "the authority"));
-        new TreeMap<>(config.clients()).forEach((name, key) -> names.putIfAbsent(key, name));
+        new TreeMap<>(config.keys().names()).forEach((name, key) -> names.putIfAbsent(key, name));
         return names;
     }
 

@@ -468,7 +468,8 @@ final class ServiceOracle implements Check {
             long number = executor().firstFreeOperation(key);
             ByteString bytes = ByteString.copyFromUtf8("reading " + number + " of replica " + replicaId);
             lateReadings.put(
-                    bytes, new Envelope(bytes, Digest.of(bytes), new ClientInstance(key, 0), number, number, reading));
+                    bytes,
+                    new Envelope(bytes, Digest.of(bytes), new ClientInstance(key, 0), number, number, 0, reading));
         }
         var unused = apply(List.copyOf(lateReadings.keySet()));
     }

@@ -266,7 +266,7 @@ class ForgeryScenariosTest {
     @Tag("scaled")
     void contentUnderAnotherDigestIsTakenByNobody() {
         long byFollowers = 0;
-        for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(SEEDS) || (byFollowers == 0 && seed < SEEDS); seed++) {
             TestCluster leader = TestCluster.of(seed, 4)
                     .behaviours(0, Behaviour.TWIN_PROPOSALS)
                     .survives();

@@ -280,7 +280,10 @@ final class OpenApi {
             case BYTES, DIGEST -> ImmutableMap.of("type", "string", "contentEncoding", "base16");
             case CLIENT_ID ->
                 ImmutableMap.of(
-                        "type", "string", "description", "A key of 64 hexadecimal digits, or its name in group.yaml.");
+                        "type",
+                        "string",
+                        "description",
+                        "A key of 64 hexadecimal digits, or its name in the gateway's folder.");
             case UUID -> typed("string", "uuid");
             case LOCAL_DATE -> typed("string", "date");
             case INSTANT -> typed("string", "date-time");

@@ -5,6 +5,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
@@ -91,6 +95,9 @@ public final class ClientCore<C> {
          */
         long freshOperation();
 
+        /** An agreed time that the group has reached, in microseconds since the epoch. The client never reads a wall clock. */
+        long agreedTimeMicros();
+
         /** Whether there is a link to the replica, as far as the shell knows. */
         boolean isLinked(int replica);
 
@@ -107,8 +114,8 @@ public final class ClientCore<C> {
          */
         C successor(C caller, boolean isInFlight);
 
-        /** A caller for an accusation, whose outcome nobody awaits. */
-        C accuser();
+        /** A caller for an outcome that nobody awaits, such as that of an accusation. */
+        C nobody();
     }
 
     private final ClientIo<C> io;
@@ -140,6 +147,9 @@ public final class ClientCore<C> {
 
     /** Positive if one of the last envelopes was large: how many small ones may follow until that is forgotten. */
     private int smallUntilRouted;
+
+    /** The latest agreed time that a refusal has named. */
+    private long refusedAtMicros;
 
     private long lastPartial;
     private Configuration configuration;
@@ -319,9 +329,10 @@ public final class ClientCore<C> {
         // The rest of an envelope keeps that envelope's time, so it would seem late at the leader.
         Optional<Routing> routing =
                 route(asked, isOpenAudit || settings.verifiesAll() || sentMicros < nowMicros, nowMicros);
+        long agreedMicros = Math.max(refusedAtMicros, io.agreedTimeMicros());
         ByteString bytes;
         try {
-            bytes = signer.sign(first, floor, operations, routing);
+            bytes = signer.at(agreedMicros).sign(first, floor, operations, routing);
         } catch (RuntimeException e) {
             effects.add(new ClientEffect.Unsigned<>(
                     operation(first),
@@ -338,7 +349,7 @@ public final class ClientCore<C> {
             nextAuditMicros = nowMicros + AUDIT_MICROS;
         }
         OutgoingEnvelope<C> outgoing = new OutgoingEnvelope<>(bytes, first, asked, collector);
-        outgoing.setRouting(routing);
+        outgoing.setSigned(routing, agreedMicros);
         outgoing.sendingAt(sentMicros, firstRetryMicros(bytes));
         sent.put(outgoing);
         if (asked.get(0).wantsReceipt()) {
@@ -558,7 +569,7 @@ public final class ClientCore<C> {
 
     private void addAccusation(ByteString command) {
         if (!hasEnded) {
-            add(new RequestedOperation(CoreCommands.TAG, command), io.accuser());
+            add(new RequestedOperation(CoreCommands.TAG, command), io.nobody());
         }
     }
 
@@ -668,9 +679,42 @@ public final class ClientCore<C> {
         }
         return new ClientEffect.Answered<>(
                 operation(first),
-                callers.subList(0, replies.size()),
+                queueLateAgain(envelope, replies),
                 replies,
                 envelope.collector().accepted().orElse(ByteString.EMPTY));
+    }
+
+    /**
+     * Agreed time leaps after an outage, so even a new envelope can miss its deadline. Its operations have then not run, and never will.
+     * If all callers still wait, those operations are queued again under new numbers.
+     *
+     * @return who gets each reply
+     */
+    private List<C> queueLateAgain(OutgoingEnvelope<C> envelope, List<Reply> replies) {
+        List<C> callers = new ArrayList<>(replies.size());
+        for (Reply reply : replies) {
+            Asked<C> asked = envelope.operations().get(callers.size());
+            long micros = refusalTimeMicros(reply);
+            boolean isLate = !envelope.isAbandoned() && envelope.isLateAt(micros);
+            if (isLate) {
+                refusedAtMicros = Math.max(refusedAtMicros, micros);
+                receipts.remove(envelope.firstOperation());
+                queue.add(asked);
+            }
+            callers.add(isLate ? io.nobody() : asked.caller());
+        }
+        return callers;
+    }
+
+    /** The agreed time at which a deadline was missed; 0 for any other reply. */
+    private static long refusalTimeMicros(Reply reply) {
+        try {
+            return reply.is(CoreStatus.DEADLINE_EXCEEDED) && !reply.effective()
+                    ? TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, Instant.parse(reply.text())))
+                    : 0;
+        } catch (DateTimeException e) {
+            return 0; // A service has used the status for a deadline of its own.
+        }
     }
 
     private OperationId operation(long number) {

@@ -23,6 +23,7 @@ import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.message.Routing;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.Limits;
 
 /** A client's sent envelopes: those in flight, those that have timed out but can be retried, and answered ones. */
 final class InFlight<C> {
@@ -303,6 +304,7 @@ final class InFlight<C> {
         private final long firstOperation;
         private final ReplyCollector collector;
         private final List<Asked<C>> operations;
+        private long signedAtMicros;
         private long sentMicros;
         private long nextRetryMicros;
         private long retryMicros;
@@ -335,8 +337,14 @@ final class InFlight<C> {
             return collector;
         }
 
-        void setRouting(Optional<Routing> signed) {
+        void setSigned(Optional<Routing> signed, long agreedMicros) {
             routing = signed;
+            signedAtMicros = agreedMicros;
+        }
+
+        /** Whether its deadline has passed at this agreed time. */
+        boolean isLateAt(long agreedMicros) {
+            return agreedMicros - signedAtMicros > Limits.ENVELOPE_LIFE_MICROS;
         }
 
         /** Whether the replica is the leader to which it went alone. */

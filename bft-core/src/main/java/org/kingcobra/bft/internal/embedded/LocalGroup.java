@@ -308,6 +308,14 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
         return Limits.freshOperation(executed(replicas));
     }
 
+    @Override
+    public long agreedTimeMicros() {
+        return replicas.stream()
+                .mapToLong(replica -> replica.stateTime().agreedMicros())
+                .max()
+                .orElse(0);
+    }
+
     private static long executed(List<? extends ReplicaHandle> replicas) {
         return replicas.stream().mapToLong(ReplicaHandle::executed).max().orElse(0);
     }

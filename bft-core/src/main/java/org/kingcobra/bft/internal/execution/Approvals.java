@@ -67,8 +67,8 @@ final class Approvals {
      * On a command without a {@link #refusal}: count it for the proposal that holds it, or open one. On the last approval that
      * is needed: execute the command.
      *
-     * <p>A service's command may be wanted twice, such as minting. So it is approved only by its number, and a late approval
-     * can never open a second proposal.
+     * <p>A service's command may be wanted twice, such as minting. So an equal command after the last approval opens a new proposal.
+     * An approval that names its proposal's number never does.
      */
     Reply approve(Ordered ordered, AuthorityCommandProto command, Supplier<Reply> effect) {
         journal.work().spend((long) PROPOSAL_STEPS * open.size());
@@ -81,7 +81,8 @@ final class Approvals {
 
         ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
         Proposal found = open.view().values().stream()
-                .filter(each -> each.encoded().equals(encoded) && isMeant(each, command, own.key()))
+                .filter(each -> each.encoded().equals(encoded)
+                        && (command.getProposal() == 0 || each.number() == command.getProposal()))
                 .findFirst()
                 .orElseGet(() -> new Proposal(lastNumber.get() + 1, command.getConfiguration(), encoded, List.of()));
         if (command.getProposal() != 0 && !open.contains(found.number())) {
@@ -91,13 +92,6 @@ final class Approvals {
         return command.hasRequest()
                 ? approveRequest(approved, own.key(), effect)
                 : approveChange(approved, own.key(), effect);
-    }
-
-    /** Another key's equal request is never in the way, or that key could block it by retracting and proposing it again. */
-    private static boolean isMeant(Proposal equal, AuthorityCommandProto command, ClientId sender) {
-        return command.getProposal() == 0
-                ? !command.hasRequest() || equal.approvers().contains(sender)
-                : equal.number() == command.getProposal();
     }
 
     /** If the service refuses the command, its proposal stays open without the last approval. */

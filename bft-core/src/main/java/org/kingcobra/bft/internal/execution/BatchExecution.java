@@ -70,7 +70,9 @@ final class BatchExecution {
                             envelope.operations().size()),
                     ByteString.EMPTY);
         } else {
-            ClientWindow window = windows.open(envelope.sender());
+            ClientWindow window = windows.open(
+                    envelope.sender(),
+                    env.state().parties.partyOf(envelope.client()).orElse(""));
             window.raiseFloor(envelope.floor());
             execute(envelope, window);
             windows.close(window);
@@ -84,7 +86,7 @@ final class BatchExecution {
     /** On RECALL: answer the earlier envelope again. Like an event, this leaf follows those of the batch's envelopes. */
     private void answerAgain(ClientInstance sender, RecallProto recall) {
         ByteString leaf = recalled(sender, recall.getFirstOperation(), recall.getOperations());
-        shares.of(sender.client()).answered(recall.getOperations(), leaf.size());
+        shares.of(env.state().parties.turnOf(sender.client())).answered(recall.getOperations(), leaf.size());
         answerBytes += leaf.size();
         events.add(new Execution.Answer(Optional.of(sender), Optional.empty(), leaf));
     }
@@ -96,7 +98,8 @@ final class BatchExecution {
     }
 
     private void execute(Envelope envelope, ClientWindow window) {
-        WorkShares.Share share = shares.of(envelope.client());
+        ClientId account = env.state().parties.turnOf(envelope.client());
+        WorkShares.Share share = shares.of(account);
         boolean isReplica = env.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
         boolean isPermitted = env.permits(envelope.client());
         // A client without a permit may still learn what it was answered.
@@ -122,11 +125,21 @@ final class BatchExecution {
                 && replies.get(replies.size() - 1).is(CoreStatus.AHEAD);
         workDone.add(new EnvelopeWork(
                 envelope.digest(),
-                envelope.client(),
+                account,
                 envelope.bytes().size(),
                 stepsBefore - share.ownLeft,
                 execution.hasProgressed(),
                 !isCutShort && !execution.isPutOff()));
+        if (execution.hasProgressed()) { // A leader could repeat a rival's envelope.
+            env.journal().work().start(Long.MAX_VALUE);
+            env.state()
+                    .parties
+                    .partyOf(envelope.client())
+                    .ifPresent(party -> env.state()
+                            .orderedBytes
+                            .charge(party, envelope.bytes().size()));
+            env.journal().commit();
+        }
 
         answer(
                 envelope,
@@ -187,7 +200,11 @@ final class BatchExecution {
                 timeBefore,
                 new Origin(envelope.bytes(), index));
         int mark = env.journal().mark();
-        Transition transition = runGuarded(command, operation.service());
+        Optional<Reply> untimely =
+                envelope.refusalAt(timeBefore).filter(refusal -> CoreCommands.hasDeadline(operation));
+        Transition transition = untimely.isPresent()
+                ? new Transition(untimely.get(), List.of())
+                : runGuarded(command, operation.service());
         Reply reply = bounded(transition.reply());
         if (reply.effective()) {
             for (int i = 0; i < transition.publications().size(); i++) {
@@ -349,7 +366,7 @@ final class BatchExecution {
     }
 
     /**
-     * The work budget of each client in one batch, in steps of {@link org.kingcobra.bft.state.WorkMeter}. A command
+     * The work budget of each account in one batch, in steps of {@link org.kingcobra.bft.state.WorkMeter}. A command
      * that exceeds the remaining budget is not executed in this batch: it is AHEAD, and its envelope stays pending.
      */
     static final class WorkShares {
@@ -359,7 +376,7 @@ final class BatchExecution {
 
         private static final int PAYLOAD_BYTES_PER_STEP = 16;
 
-        private final Map<ClientId, Share> byClient = new LinkedHashMap<>();
+        private final Map<ClientId, Share> byAccount = new LinkedHashMap<>();
 
         /** One share pays for half of a batch's answers. That is a step for 8 bytes, or for fewer on a small heap. */
         private final long answerBytesPerShare;
@@ -370,8 +387,8 @@ final class BatchExecution {
             answerBytesPerShare = Math.max(1, batchAnswerBytesMax / 2);
         }
 
-        Share of(ClientId client) {
-            return byClient.computeIfAbsent(client, unused -> new Share());
+        Share of(ClientId account) {
+            return byAccount.computeIfAbsent(account, unused -> new Share());
         }
 
         /** Whether {@code steps} is the largest budget that any batch gives to a command of this size. */
@@ -383,7 +400,7 @@ final class BatchExecution {
             return OPERATION_STEPS + payloadBytes / PAYLOAD_BYTES_PER_STEP;
         }
 
-        /** One client's budget. */
+        /** One account's budget. */
         final class Share {
             private long ownLeft = EnvelopeWork.CLIENT_STEPS_MAX;
 

@@ -29,6 +29,7 @@ import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -40,6 +41,7 @@ import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.execution.Envelope.EnvelopeReader;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
+import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.store.Compaction;
 import org.kingcobra.bft.internal.store.RunMap;
@@ -126,6 +128,7 @@ public final class BatchExecutor {
         Journal journal = new Journal(rules.pageBytes());
         journal.storage().limitTo(rules.storedBytesMax());
         CoreState state = new CoreState(genesis, journal, rules);
+        journal.storage().shareAmong(state.parties);
         CoreCommands commands = new CoreCommands(signatures, state, rules, this::query);
         MountedServices services = new MountedServices(release.mounts(), journal);
         env = new Environment(rules, check, journal, state, commands, services, new ServiceFailure.Log());
@@ -217,6 +220,27 @@ public final class BatchExecutor {
     /** Whether the group serves this client now. */
     public boolean permits(ClientId client) {
         return env.permits(client);
+    }
+
+    /** The account in whose turn a key is served: its party's, or else its own. A party's own key is served apart from its clients. */
+    public ClientId turnOf(ClientId key) {
+        return env.state.parties.turnOf(key);
+    }
+
+    Validation.Credit creditOf(ClientId key) {
+        return permits(key)
+                ? env.state
+                        .parties
+                        .partyOf(key)
+                        .map(env.state.orderedBytes::creditOf)
+                        .orElse(Validation.Credit.GOOD)
+                : Validation.Credit.STRANGER;
+    }
+
+    /** What each party uses, for reading between two batches. */
+    public List<PartyUsage> partyUsage() {
+        env.journal.work().start(Long.MAX_VALUE);
+        return archive().guard(env.state::partyUsage);
     }
 
     /** The proposed configuration, if it still lacks the endorsement of this voter. */
@@ -452,7 +476,7 @@ public final class BatchExecutor {
         env.journal.work().start(GUARD_STEPS_MAX);
         try {
             return archive()
-                    .guard(() -> env.services.mayRead(env.state.permitted.requester(reader), topic) && permits(reader));
+                    .guard(() -> env.services.mayRead(env.state.parties.requester(reader), topic) && permits(reader));
         } catch (RefusedException e) {
             return false;
         } catch (Throwable thrown) {
@@ -486,7 +510,7 @@ public final class BatchExecutor {
                 : query(
                         query.service(),
                         query.payload(),
-                        (service, request) -> service.ask(request, env.state.permitted.requester(reader)));
+                        (service, request) -> service.ask(request, env.state.parties.requester(reader)));
     }
 
     @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
@@ -697,7 +721,7 @@ public final class BatchExecutor {
     /** A key with its party, for reading as with {@link #service}. */
     public Requester requester(ClientId key) {
         env.journal.work().start(Long.MAX_VALUE);
-        return env.state.permitted.requester(key);
+        return env.state.parties.requester(key);
     }
 
     /** A sequence at which the two executors have executed different batches; empty if none is known. */

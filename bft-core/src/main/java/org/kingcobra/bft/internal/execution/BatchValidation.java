@@ -145,7 +145,10 @@ public final class BatchValidation implements Validation {
                     "expected a replica's key to sign only a few of its own commands, and one clock reading at most,"
                             + " as instance 0");
         }
-        return new Applicant(Optional.of(valid.client()), "", !executor.get().permits(valid.client()));
+        return new Applicant(
+                Optional.of(executor.get().turnOf(valid.client())),
+                "",
+                executor.get().creditOf(valid.client()));
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,8 @@ import org.kingcobra.bft.state.ReplicatedCollection;
  *   <li>The memory of one key is limited, and so is that of all keys. While results take more than half of it, the
  *       instance that was idle for longest loses its results. Otherwise a window without results is reduced to its
  *       floor.
+ *   <li>Where the table or its memory is full, only the party that has the most of it loses anything. All keys without a party
+ *       count as one.
  * </ul>
  */
 final class ClientTable implements ReplicatedCollection {
@@ -60,8 +63,8 @@ final class ClientTable implements ReplicatedCollection {
     private final ExecutionLimits rules;
     private final Set<ClientId> replicas;
     private Predicate<ClientId> isMember = client -> false;
-    /** The least recently used window comes first. */
-    private final LinkedHashMap<ClientInstance, ClientWindow> windows = new LinkedHashMap<>();
+
+    private final Map<ClientInstance, ClientWindow> windows = new LinkedHashMap<>();
 
     /** The same windows by key. The order of a list is not part of the state. */
     private final Map<ClientId, List<ClientWindow>> byKey = new LinkedHashMap<>();
@@ -71,18 +74,29 @@ final class ClientTable implements ReplicatedCollection {
     /** The windows that were evicted in the last W sequences, for {@link #wasSpentAfter}. */
     private final TreeMap<WindowKey, ClientWindow> evicted = new TreeMap<>();
 
-    /** The windows that hold results, by when they were last used. */
-    private final TreeMap<Long, ClientWindow> withResults = new TreeMap<>();
+    /** The windows of one party. */
+    private static final class Holding {
+        /** The least recently used window comes first. Those of the founding replicas are left out. */
+        final Set<ClientWindow> windows = new LinkedHashSet<>();
 
-    /** The windows without results, by when they were last used. */
-    private final TreeMap<Long, ClientWindow> withoutResults = new TreeMap<>();
+        /** The windows that hold results, by when they were last used. */
+        final TreeMap<Long, ClientWindow> withResults = new TreeMap<>();
+
+        /** The windows without results, likewise. */
+        final TreeMap<Long, ClientWindow> withoutResults = new TreeMap<>();
+
+        long bytes;
+        long resultBytes;
+    }
+
+    private final TreeMap<String, Holding> byParty = new TreeMap<>();
 
     /** The windows that have a history. The one whose history ends first comes first. */
     private final LinkedHashMap<ClientInstance, ClientWindow> changing = new LinkedHashMap<>();
 
     private final EntryPages<WindowKey, ClientWindow> pages;
     private long bytes;
-    private long resultBytes;
+
     private long opened;
     private long sequence;
 
@@ -168,14 +182,17 @@ final class ClientTable implements ReplicatedCollection {
     }
 
     /** The instance's window, to be changed and then {@link #close closed}. */
-    ClientWindow open(ClientInstance owner) {
-        ClientWindow found = windows.remove(owner);
+    ClientWindow open(ClientInstance owner, String party) {
+        ClientWindow found = windows.get(owner);
         if (found == null) {
             long floor = watermark(owner.client()); // Its own earlier numbers are below.
-            found = new ClientWindow(owner, floor, sequence, evictFor(owner.client()));
+            found = new ClientWindow(owner, party, floor, sequence, evictFor(owner.client()));
             add(found);
         } else {
-            windows.put(owner, found);
+            Set<ClientWindow> byUse = holdingOf(found).windows;
+            if (byUse.remove(found)) {
+                byUse.add(found);
+            }
         }
         changing(found);
         opened++;
@@ -184,7 +201,14 @@ final class ClientTable implements ReplicatedCollection {
         return found;
     }
 
+    private Holding holdingOf(ClientWindow window) {
+        return byParty.computeIfAbsent(window.party(), unused -> new Holding());
+    }
+
     private void add(ClientWindow window) {
+        if (!replicas.contains(window.owner().client())) {
+            holdingOf(window).windows.add(window);
+        }
         windows.put(window.owner(), window);
         byKey.computeIfAbsent(window.owner().client(), unused -> new ArrayList<>(1))
                 .add(window);
@@ -203,8 +227,13 @@ final class ClientTable implements ReplicatedCollection {
             return drop(Collections.min(windowsOf(key), IDLE_FIRST));
         }
         if (windows.size() >= rules.clientsMax() + replicas.size()) {
-            windows.values().stream()
-                    .filter(window -> !isReplica(window.owner().client()))
+            byParty.values().stream()
+                    .sorted(Comparator.comparingInt(holding -> -holding.windows.size()))
+                    .flatMap(
+                            holding -> holding.windows.stream()
+                                    .filter(window -> !isReplica(window.owner().client()))
+                                    .findFirst()
+                                    .stream())
                     .findFirst()
                     .ifPresent(this::dropForAnybody);
         }
@@ -219,6 +248,7 @@ final class ClientTable implements ReplicatedCollection {
     /** Returns the watermark that must stand in for the window from now on. */
     private long drop(ClientWindow idle) {
         windows.remove(idle.owner());
+        holdingOf(idle).windows.remove(idle);
         List<ClientWindow> ofKey = windowsOf(idle.owner().client());
         ofKey.remove(idle);
         if (ofKey.isEmpty()) {
@@ -254,8 +284,12 @@ final class ClientTable implements ReplicatedCollection {
      * leave none for them.
      */
     private void freeMemory() {
-        boolean dropsResults = withoutResults.isEmpty() || resultBytes > rules.rememberedBytesMax() / 2;
-        shrink((dropsResults ? withResults : withoutResults).firstEntry().getValue());
+        Holding largest = Collections.max(byParty.values(), Comparator.comparingLong(holding -> holding.bytes));
+        boolean dropsResults = largest.withoutResults.isEmpty()
+                || largest.resultBytes > Math.min(largest.bytes, rules.rememberedBytesMax()) / 2;
+        shrink((dropsResults ? largest.withResults : largest.withoutResults)
+                .firstEntry()
+                .getValue());
     }
 
     /** The same rule within the windows of one key. */
@@ -291,17 +325,21 @@ final class ClientTable implements ReplicatedCollection {
 
     private void enter(ClientWindow closed) {
         bytes += closed.bytes();
-        resultBytes += closed.resultBytes();
+        Holding holding = holdingOf(closed);
+        holding.bytes += closed.bytes();
+        holding.resultBytes += closed.resultBytes();
         if (closed.bytes() > 0) {
-            (closed.resultBytes() > 0 ? withResults : withoutResults).put(closed.lastActive(), closed);
+            (closed.resultBytes() > 0 ? holding.withResults : holding.withoutResults).put(closed.lastActive(), closed);
         }
     }
 
     private void leave(ClientWindow changing) {
         bytes -= changing.bytes();
-        resultBytes -= changing.resultBytes();
-        withResults.remove(changing.lastActive());
-        withoutResults.remove(changing.lastActive());
+        Holding holding = holdingOf(changing);
+        holding.bytes -= changing.bytes();
+        holding.resultBytes -= changing.resultBytes();
+        holding.withResults.remove(changing.lastActive());
+        holding.withoutResults.remove(changing.lastActive());
     }
 
     /** Numbers below this have expired for the key's instances without a window. */
@@ -464,12 +502,11 @@ final class ClientTable implements ReplicatedCollection {
         windows.clear();
         byKey.clear();
         evicted.clear();
-        withResults.clear();
-        withoutResults.clear();
+        byParty.clear();
         changing.clear();
         pages.clear();
         bytes = 0;
-        resultBytes = 0;
+
         opened = 0;
         List<ClientWindow> placed = new ArrayList<>();
         for (WindowCodec.Stored stored : decode(given)) {

@@ -19,6 +19,7 @@ import org.kingcobra.bft.state.Page;
  */
 final class ClientWindow {
     private final ClientInstance owner;
+    private final String party;
     private final long keyWatermark;
     private final long openedAt;
     private final TreeMap<Long, ExecutedRun> runs = new TreeMap<>();
@@ -37,6 +38,12 @@ final class ClientWindow {
      * @param keyWatermark above all numbers of the key's instances that this one has evicted; 0 if there are none
      */
     ClientWindow(ClientInstance owner, long floor, long openedAt, long keyWatermark) {
+        this(owner, "", floor, openedAt, keyWatermark);
+    }
+
+    /** The same for a client of a party. */
+    ClientWindow(ClientInstance owner, String party, long floor, long openedAt, long keyWatermark) {
+        this.party = party;
         this.owner = owner;
         this.keyWatermark = keyWatermark;
         this.floor = floor;
@@ -61,6 +68,11 @@ final class ClientWindow {
 
     ClientInstance owner() {
         return owner;
+    }
+
+    /** The party whose share of the table it takes; empty for a key that had none when it was opened. */
+    String party() {
+        return party;
     }
 
     long keyWatermark() {

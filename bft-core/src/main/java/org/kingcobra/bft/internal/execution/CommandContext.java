@@ -351,7 +351,17 @@ final class CommandContext {
 
         @Override
         public Optional<String> partyOf(ClientId key) {
-            return env.state().permitted.partyOf(key);
+            return env.state().parties.partyOf(key);
+        }
+
+        @Override
+        public boolean isRevoked(ClientId key) {
+            return env.state().permitted.isRevoked(key);
+        }
+
+        @Override
+        public Optional<String> ownerOf(ClientId key) {
+            return env.state().parties.ownerOf(key);
         }
 
         @Override

@@ -12,13 +12,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.StoredLinkProto;
@@ -182,8 +185,57 @@ final class Configurations {
     }
 
     /** On the authority's command that names its successor. The old keys govern until the link is complete. */
-    Reply transfer(AuthorityProto next) {
-        return propose(now -> now.with(successor(next)), /* mayLowerF= */ false);
+    Reply transfer(AuthorityCommandProto command, Function<ClientId, Optional<String>> ownerOf) {
+        return propose(
+                now -> {
+                    Authority next = successor(command.getAuthority());
+                    checkArgument(
+                            command.hasReplaced()
+                                    ? command.getReplaced()
+                                            .toByteString()
+                                            .equals(Authority.CODEC.encode(
+                                                    now.authority().orElseThrow()))
+                                    : now.parties().isEmpty(),
+                            "expected a command that names the present parties, so that its approvers read the difference: propose it anew");
+                    next.parties()
+                            .forEach((key, party) -> checkArgument(
+                                    party.equals(now.parties().get(key))
+                                            || (!key.isKeyless()
+                                                    && ownerOf.apply(key)
+                                                            .orElse(party)
+                                                            .equals(party)),
+                                    "the new key of %s belongs to another party or to the group: generate a new one",
+                                    party));
+                    return withReplicas(now.with(next), command.getReplicasList());
+                },
+                command.getReplicasList().stream().anyMatch(ReconfigureProto::getMayLowerF));
+    }
+
+    /** A party comes and goes with its replicas. As in any other change, one voter leaves at most. */
+    private Configuration withReplicas(Configuration handedOver, List<ReconfigureProto> changes) {
+        checkArgument(
+                changes.stream().map(ReconfigureProto::getReplica).distinct().count() == changes.size()
+                        && changes.stream()
+                                        .map(ReconfigureProto::getReplica)
+                                        .filter(handedOver::votes)
+                                        .count()
+                                <= 1,
+                "expected one change of each replica, and one of a voter at most: change the others first");
+        Configuration next = handedOver;
+        for (ReconfigureProto change : changes) {
+            checkArgument(
+                    !change.getMayLowerF() || change.getKind() == ReconfigureProto.Kind.REMOVE,
+                    "expected a lower f only with a removal");
+            checkArgument(
+                    Stream.concat(
+                                    next.authority().orElseThrow().keys().stream(),
+                                    next.members().values().stream().map(Member::key))
+                            .map(ClientId::key)
+                            .noneMatch(change.getKey()::equals),
+                    "expected a key of its own for each replica");
+            next = changed(next, change);
+        }
+        return new Configuration(handedOver.number(), next.members(), next.authority());
     }
 
     /** A replica's key signs the replica's own commands only, so it could approve nothing. */

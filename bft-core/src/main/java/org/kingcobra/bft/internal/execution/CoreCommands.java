@@ -12,6 +12,8 @@ import java.util.function.BiFunction;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.PartyUsage;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -20,7 +22,6 @@ import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ClockReading;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.LiftProto;
@@ -188,6 +189,14 @@ public final class CoreCommands {
         };
     }
 
+    /**
+     * Whether the deadline of its envelope binds the operation. The other core commands only read, bring proof, or keep the group
+     * running. They must work while agreed time is unknown or old.
+     */
+    static boolean hasDeadline(RequestedOperation operation) {
+        return operation.service() != TAG || kindOf(operation) == HostCommand.CommandCase.AUTHORITY;
+    }
+
     /** Not set for an operation of a service, and for malformed bytes. */
     static HostCommand.CommandCase kindOf(RequestedOperation operation) {
         return operation.service() == TAG
@@ -236,7 +245,8 @@ public final class CoreCommands {
                             : Reply.refused(CoreStatus.ACCUSATION_REFUSED, "expected the voter's latest operation");
                 case TAKE_OVER -> state.sanctions.takeOver(command, decoded.getTakeOver());
                 case RECALL -> checkRecall(command, decoded.getRecall());
-                case FAULT_RECORD, EVIDENCE_OF, PROPOSALS_AFTER -> query(command.client(), command.payload());
+                case FAULT_RECORD, EVIDENCE_OF, PROPOSALS_AFTER, PERMITS_AFTER, PARTY_USAGE ->
+                    query(command.client(), command.payload());
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
         } catch (InvalidProtocolBufferException e) {
@@ -260,7 +270,7 @@ public final class CoreCommands {
         return Reply.DONE;
     }
 
-    /** Answers a question about the faults or the proposals. It pays a step for each byte. */
+    /** Answers a question about the faults, the proposals or the parties. It pays a step for each byte. */
     Reply query(ClientId client, ByteString query) {
         state.space.work().count(parsingSteps(query));
         HostCommand asked = parse(query).orElse(HostCommand.getDefaultInstance());
@@ -270,10 +280,25 @@ public final class CoreCommands {
             case PROPOSALS_AFTER ->
                 state.approvals.listAfter(
                         asked.getProposalsAfter(), client, state.time.get().nowMicros());
+            case PERMITS_AFTER, PARTY_USAGE -> answerParty(client, asked);
             default -> Reply.refused(CoreStatus.UNKNOWN_SERVICE);
         };
         state.space.work().count(answer.result().size());
         return answer;
+    }
+
+    private Reply answerParty(ClientId key, HostCommand asked) {
+        String party = state.configurations.chain().newest().parties().get(key);
+        if (party == null) {
+            return Reply.refused(CoreStatus.NOT_THE_AUTHORITY, "only a party's own key may ask this");
+        }
+        Optional<ClientId> last = Optional.of(asked.getPermitsAfter())
+                .filter(bytes -> bytes.size() == ClientId.BYTES)
+                .map(ClientId::new);
+        return Reply.done(
+                asked.hasPartyUsage()
+                        ? RecordCodec.of(PartyUsage.Listing.class).encode(new PartyUsage.Listing(state.partyUsage()))
+                        : RecordCodec.of(Permit.Listing.class).encode(state.parties.listAfter(party, last)));
     }
 
     /** @param executed the last complete batch */
@@ -309,7 +334,7 @@ public final class CoreCommands {
     private Reply govern(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
         return state.approvals
                 .refusal(ordered.client(), command)
-                .or(() -> state.permitted.editOwn(ordered.client(), command))
+                .or(() -> state.permitted.editOwn(ordered, command, signatures))
                 .orElseGet(() ->
                         state.approvals.approve(ordered, command, () -> applyApproved(ordered, command, services)));
     }
@@ -318,7 +343,7 @@ public final class CoreCommands {
     private Reply applyApproved(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
         return switch (command.getCommandCase()) {
             case RECONFIGURE -> reconfigure(command.getReconfigure());
-            case AUTHORITY -> transfer(ordered, command.getAuthority());
+            case AUTHORITY -> transfer(ordered, command);
             case CLIENT_POLICY -> state.permitted.serve(command.getClientPolicy(), services);
             case PERMIT -> state.permitted.edit(ordered, command.getPermit(), /* permits= */ true);
             case REVOKE -> state.permitted.edit(ordered, command.getRevoke(), /* permits= */ false);
@@ -327,6 +352,8 @@ public final class CoreCommands {
                         command.getUpgrade().getTag(), command.getUpgrade().getVersion(), ordered.sequence());
             case LIFT -> lift(ordered, command.getLift());
             case RESUME -> state.sanctions.resume();
+            case ORDERED_BYTES_PER_DAY -> state.orderedBytes.limitTo(command.getOrderedBytesPerDay());
+            case DROP_PERMITS_SINCE -> Reply.malformed("expected a group of parties: revoke each client instead");
             case REQUEST, RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
         };
     }
@@ -356,11 +383,13 @@ public final class CoreCommands {
     }
 
     /** An owner that gives up its key goes on the list of clients, so that it learns the outcome. An expelled party does not. */
-    private Reply transfer(Ordered ordered, AuthorityProto next) {
-        Reply reply = state.configurations.transfer(next);
+    private Reply transfer(Ordered ordered, AuthorityCommandProto command) {
+        Reply reply = state.configurations.transfer(command, state.parties::ownerOf);
         ByteString sender = ordered.client().key();
         boolean hasOneOwner = state.configurations.chain().newest().parties().isEmpty();
-        if (reply.effective() && hasOneOwner && !next.getKeysList().contains(sender)) {
+        if (reply.effective()
+                && hasOneOwner
+                && !command.getAuthority().getKeysList().contains(sender)) {
             var unusedIfFull = state.permitted.edit(ordered, sender, /* permits= */ true);
         }
         return reply;

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.internal.wire.AgreedTimeState;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.Configuration;
@@ -58,7 +59,9 @@ final class CoreState {
     final ReplicatedCell<Memberships> memberships;
     final ClientTable clients;
     final Configurations configurations;
+    final PartyKeys parties;
     final PermittedClients permitted;
+    final OrderedBytes orderedBytes;
     final Approvals approvals;
     final ServiceVersions versions;
     final ReplicaStarts starts;
@@ -80,7 +83,9 @@ final class CoreState {
         // Nothing changes in a group without an authority, so its state leaves these collections out.
         StateSpace governed = !genesis.authorityKeys().isEmpty() ? space : new StateSpace(NAME, journal);
         configurations = new Configurations(genesis, governed, memberships, rules);
-        permitted = new PermittedClients(governed, configurations, rules);
+        parties = new PartyKeys(governed, configurations, rules);
+        permitted = new PermittedClients(governed, configurations, parties);
+        orderedBytes = new OrderedBytes(governed, time);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
         starts = new ReplicaStarts(space);
@@ -104,7 +109,9 @@ final class CoreState {
         time.set(new AgreedTime(time.get().latestMicros(), old.time.get().nowMicros()));
         old.events.topics.view().forEach(events.topics::put);
         events.highestForgotten.set(old.events.highestForgotten.get());
+        parties.inherit(old.parties);
         permitted.inherit(old.permitted);
+        orderedBytes.inherit(old.orderedBytes);
         versions.inherit(old.versions);
         convictions.inherit(old.convictions);
         clients.expireUpTo(lastOperation);
@@ -140,6 +147,19 @@ final class CoreState {
         }
         clients.neverEvict(key -> current.replicaIdOf(key) >= 0);
         clients.beginBatch(sequence);
+    }
+
+    List<PartyUsage> partyUsage() {
+        return configurations.chain().newest().parties().values().stream()
+                .sorted()
+                .map(party -> new PartyUsage(
+                        party,
+                        parties.keyCount(party),
+                        rules.keysPerPartyMax(),
+                        space.journal().storage().heldBy(parties.accountOf(party)),
+                        orderedBytes.usedBy(party),
+                        orderedBytes.bytesPerDay()))
+                .toList();
     }
 
     FaultRecord faultRecord() {

@@ -2,8 +2,13 @@ package org.kingcobra.bft.internal.execution;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.util.ByteStrings;
 import org.kingcobra.bft.model.ClientId;
@@ -19,6 +24,7 @@ import org.kingcobra.bft.model.Limits;
  * @param digest of the bytes
  * @param firstOperation the number of the first operation, from 1
  * @param floor the lowest number whose reply the sending instance still awaits, from 1 to firstOperation
+ * @param deadlineMicros the last agreed time at which its commands may run
  */
 public record Envelope(
         ByteString bytes,
@@ -26,6 +32,7 @@ public record Envelope(
         ClientInstance sender,
         long firstOperation,
         long floor,
+        long deadlineMicros,
         List<RequestedOperation> operations) {
     /** The memory of an envelope's objects beside two copies of its bytes, and that of each operation's, rounded up. */
     private static final int ENVELOPE_OBJECT_BYTES = 512;
@@ -49,6 +56,16 @@ public record Envelope(
     /** Whether its operation numbers are possible in the batch of this sequence (rule 16). */
     boolean isPossibleAt(long sequence) {
         return end() - 1 <= Limits.operationMax(sequence);
+    }
+
+    /** The refusal of its commands, unless they may run at this agreed time. */
+    Optional<Reply> refusalAt(long nowMicros) {
+        if (nowMicros <= deadlineMicros && deadlineMicros - nowMicros <= Limits.ENVELOPE_LIFE_MICROS) {
+            return Optional.empty();
+        }
+        return Optional.of(Reply.refused(
+                nowMicros > deadlineMicros ? CoreStatus.DEADLINE_EXCEEDED : CoreStatus.DEADLINE_TOO_DISTANT,
+                Instant.EPOCH.plus(nowMicros, ChronoUnit.MICROS).toString()));
     }
 
     /** The memory that the envelope takes, for the limits of caches and pools. */

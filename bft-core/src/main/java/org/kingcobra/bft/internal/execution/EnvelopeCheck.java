@@ -164,7 +164,14 @@ public final class EnvelopeCheck implements EnvelopeReader {
 
     private static Envelope envelope(ByteString bytes, Digest digest, EnvelopeBody body) {
         ClientInstance sender = new ClientInstance(new ClientId(body.getClient()), body.getInstance());
-        return new Envelope(bytes, digest, sender, body.getFirstOperation(), body.getFloor(), operations(body));
+        return new Envelope(
+                bytes,
+                digest,
+                sender,
+                body.getFirstOperation(),
+                body.getFloor(),
+                body.getDeadlineMicros(),
+                operations(body));
     }
 
     /** The first defect of the body; empty if it is well-formed. */

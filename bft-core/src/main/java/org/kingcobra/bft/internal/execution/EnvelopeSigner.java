@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -10,12 +11,14 @@ import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 
 /** The client's half of {@link EnvelopeCheck}. */
 public final class EnvelopeSigner {
     private final Digest group;
     private final Identity identity;
     private final long instance;
+    private final long agreedMicros;
 
     /** A signer for instance 0. */
     public EnvelopeSigner(Digest group, Identity identity) {
@@ -23,9 +26,19 @@ public final class EnvelopeSigner {
     }
 
     public EnvelopeSigner(Digest group, Identity identity, long instance) {
+        this(group, identity, instance, 0);
+    }
+
+    private EnvelopeSigner(Digest group, Identity identity, long instance, long agreedMicros) {
+        this.agreedMicros = agreedMicros;
         this.instance = instance;
         this.group = group;
         this.identity = identity;
+    }
+
+    /** A signer whose deadlines count from an agreed time that the group has reached. Without this call they count from 0. */
+    public EnvelopeSigner at(long epochMicros) {
+        return new EnvelopeSigner(group, identity, instance, epochMicros);
     }
 
     /** Signs operations with consecutive numbers; the bytes are what replicas order. */
@@ -42,6 +55,9 @@ public final class EnvelopeSigner {
                 .setFirstOperation(firstOperation)
                 .setFloor(floor)
                 .setInstance(instance);
+        if (operations.stream().anyMatch(CoreCommands::hasDeadline)) {
+            body.setDeadlineMicros(LongMath.saturatedAdd(agreedMicros, Limits.ENVELOPE_LIFE_MICROS));
+        }
         routing.ifPresent(route -> body.setLeader(route.leader()).setRepliers(route.repliers()));
         for (RequestedOperation operation : operations) {
             body.addOperations(

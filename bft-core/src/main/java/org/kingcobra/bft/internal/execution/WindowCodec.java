@@ -39,6 +39,7 @@ final class WindowCodec {
                 .setClient(window.owner().client().key())
                 .setInstance(window.owner().id())
                 .setKeyWatermark(window.keyWatermark())
+                .setParty(window.party())
                 .setFloor(window.floor())
                 .setLastActive(window.lastActive())
                 .setOpenedAt(window.openedAt())
@@ -129,8 +130,8 @@ final class WindowCodec {
                 runs.add(run);
             }
             ClientInstance owner = new ClientInstance(new ClientId(state.getClient()), state.getInstance());
-            ClientWindow window =
-                    new ClientWindow(owner, state.getFloor(), state.getOpenedAt(), state.getKeyWatermark());
+            ClientWindow window = new ClientWindow(
+                    owner, state.getParty(), state.getFloor(), state.getOpenedAt(), state.getKeyWatermark());
             window.restore(state.getLastActive(), runs);
             state.getRaisesList()
                     .forEach(raise ->

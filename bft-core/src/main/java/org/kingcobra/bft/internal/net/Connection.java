@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -72,6 +73,7 @@ public final class Connection {
 
     private ByteString unwritten = ByteString.EMPTY;
     private @Nullable ClientId key;
+    private volatile Optional<ClientId> party = Optional.empty();
     private LinkHello hello = LinkHello.getDefaultInstance();
     private Instant peerExpiry = Instant.MAX;
     private Instant refreshAt = Instant.MAX;
@@ -123,6 +125,21 @@ public final class Connection {
     /** The identity that the handshake has proved. */
     public ClientId key() {
         return requireNonNull(key);
+    }
+
+    /** Charges this client's connection to an account. The handler calls it before it admits the client. */
+    public void chargeTo(ClientId account) {
+        party = Optional.of(account).filter(ClientId::isKeyless);
+    }
+
+    /** The account of the client's party, or else its key. */
+    public ClientId account() {
+        return party.orElseGet(this::key);
+    }
+
+    /** The account of the client's party, if it has one. */
+    Optional<ClientId> party() {
+        return party;
     }
 
     /** The first frame of the other side. */
@@ -344,7 +361,7 @@ public final class Connection {
     }
 
     private long pauseMicros() {
-        return isOpen() ? transport.handler.pauseMicros(key()) : 0;
+        return isOpen() ? transport.handler.pauseMicros(account()) : 0;
     }
 
     private void resume() {

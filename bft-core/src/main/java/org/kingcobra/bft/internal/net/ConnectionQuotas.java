@@ -18,7 +18,7 @@ import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Decides which incoming connections a replica keeps. When a quota is full, the address with the most connections loses
+ * Decides which incoming connections a replica keeps. When a quota is full, the party or address with the most connections loses
  * one.
  */
 final class ConnectionQuotas {
@@ -32,7 +32,7 @@ final class ConnectionQuotas {
 
     private final ConnectionLimits limits;
     private final SetMultimap<InetAddress, Connection> handshakes = LinkedHashMultimap.create();
-    private final SetMultimap<InetAddress, Connection> clients = LinkedHashMultimap.create();
+    private final SetMultimap<Object, Connection> clients = LinkedHashMultimap.create();
     private final SetMultimap<InetAddress, Connection> monitors = LinkedHashMultimap.create();
     private final Multiset<InetAddress> begunThisTick = HashMultiset.create();
 
@@ -73,13 +73,19 @@ final class ConnectionQuotas {
             monitors.put(from, connection);
             return Optional.empty();
         }
-        boolean isAdmitted = clients.get(from).size() < limits.clientsPerAddress()
-                && (clients.size() < limits.clients() || takeFromLargest(clients, from))
-                && clients.put(from, connection);
+        Object holder = holderOf(connection);
+        boolean isAdmitted =
+                (connection.party().isPresent() || clients.get(holder).size() < limits.clientsPerAddress())
+                        && (clients.size() < limits.clients() || takeFromLargest(clients, holder))
+                        && clients.put(holder, connection);
         return isAdmitted
                 ? Optional.empty()
                 : Optional.of("too many client connections: it takes " + limits.clients() + ", and "
                         + limits.clientsPerAddress() + " of one address");
+    }
+
+    private static Object holderOf(Connection client) {
+        return client.party().<Object>map(party -> party).orElse(client.address());
     }
 
     /** Returns the key's connections as a client or a monitor. */
@@ -105,7 +111,7 @@ final class ConnectionQuotas {
         return stalled.isPresent();
     }
 
-    private static boolean takeFromLargest(SetMultimap<InetAddress, Connection> all, InetAddress taker) {
+    private static <H> boolean takeFromLargest(SetMultimap<H, Connection> all, H taker) {
         Collection<Connection> largest = largest(all);
         boolean isFair = largest.size() > all.get(taker).size() + 1;
         if (isFair) {
@@ -114,7 +120,7 @@ final class ConnectionQuotas {
         return isFair;
     }
 
-    private static Collection<Connection> largest(SetMultimap<InetAddress, Connection> all) {
+    private static Collection<Connection> largest(SetMultimap<?, Connection> all) {
         return Collections.max(all.asMap().values(), Comparator.comparingInt(Collection::size));
     }
 
@@ -124,7 +130,7 @@ final class ConnectionQuotas {
 
     void closed(Connection connection) {
         established(connection);
-        clients.remove(connection.address(), connection);
+        clients.remove(holderOf(connection), connection);
         monitors.remove(connection.address(), connection);
     }
 

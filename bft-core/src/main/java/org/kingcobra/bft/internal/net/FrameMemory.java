@@ -45,13 +45,18 @@ final class FrameMemory {
                     .filter(connection -> connection.link == null)
                     .toList();
             Map<Object, List<Connection>> byPeer = (held(clients) > bytesMax / 2 ? clients : connections)
-                    .stream()
-                            .collect(Collectors.groupingBy(
-                                    connection -> connection.link == null ? connection : connection.link.key));
+                    .stream().collect(Collectors.groupingBy(FrameMemory::holderOf));
             List<Connection> largest = Collections.max(byPeer.values(), Comparator.comparingLong(FrameMemory::held));
             Collections.max(largest, Comparator.comparingLong(Connection::heldBytes))
                     .close("it is too slow: its frames hold the most memory");
         }
+    }
+
+    /** The clients of one party count together too. */
+    private static Object holderOf(Connection connection) {
+        return connection.link == null
+                ? connection.party().<Object>map(party -> party).orElse(connection)
+                : connection.link.key;
     }
 
     private static long held(Collection<Connection> some) {

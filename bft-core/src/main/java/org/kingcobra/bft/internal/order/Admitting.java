@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Routing;
+import org.kingcobra.bft.internal.order.Validation.Credit;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.internal.pool.RequestPool.Request;
@@ -79,13 +80,16 @@ public final class Admitting {
             return executedMicros > lateMicros ? Admission.QUEUED : Admission.KNOWN;
         }
         Validation.Applicant applicant = state.validation.admits(envelope, digest);
-        if (applicant.client().isEmpty()) {
+        if (applicant.account().isEmpty()) {
             return Admission.refused(applicant.refusal());
-        } else if (applicant.isStranger() && !strangers.take(state.me, 1, state.nowMicros)) {
+        } else if (applicant.credit() == Credit.SPENT || applicant.credit() == Credit.OVERDRAWN) {
+            return Admission.busy(
+                    "its party has used its daily budget of ordered bytes: wait, or propose a larger one");
+        } else if (applicant.credit() == Credit.STRANGER && !strangers.take(state.me, 1, state.nowMicros)) {
             return Admission.busy("this client is not permitted");
         }
         Request request = request(envelope, digest, applicant);
-        if (request.isReplica() && pool.waiting(request.client()) >= OWN_OF_REPLICA_MAX) {
+        if (request.isReplica() && pool.waiting(request.account()) >= OWN_OF_REPLICA_MAX) {
             return Admission.busy(Admission.FULL);
         }
         List<Request> dropped = pool.add(request, state.nowMicros);
@@ -111,10 +115,12 @@ public final class Admitting {
         if (state.require(state.validation.isWithinSize(envelope), Refusal.MALFORMED)) {
             Digest digest = Digest.of(envelope);
             Validation.Applicant applicant = pool.findAnywhere(digest)
-                    .map(known -> Validation.Applicant.of(known.client()))
+                    .map(known -> Validation.Applicant.of(known.account()))
                     .orElseGet(() -> state.validation.admits(envelope, digest));
-            if (state.require(applicant.client().isPresent(), Refusal.ENVELOPE_REFUSED)
-                    && state.require(!applicant.isStranger(), Refusal.OVER_LIMIT)) {
+            if (state.require(applicant.account().isPresent(), Refusal.ENVELOPE_REFUSED)
+                    && state.require(
+                            applicant.credit() == Credit.GOOD || applicant.credit() == Credit.SPENT,
+                            Refusal.OVER_LIMIT)) {
                 pool.forward(from, request(envelope, digest, applicant));
             }
         }
@@ -122,8 +128,8 @@ public final class Admitting {
 
     private Request request(ByteString envelope, Digest digest, Validation.Applicant applicant) {
         return applicant
-                .client()
-                .map(client -> new Request(envelope, digest, client, state.membership.isOf(client)))
+                .account()
+                .map(account -> new Request(envelope, digest, account, state.membership.isOf(account)))
                 .orElseThrow();
     }
 
@@ -206,11 +212,11 @@ public final class Admitting {
         return isSpent;
     }
 
-    /** On the timer of the oldest envelope: send FORWARD. The leader would refuse a stranger's, so drop that instead. */
+    /** On the timer of the oldest envelope: send FORWARD. The leader may refuse one without credit, so drop that instead. */
     void tick() {
         while (state.nowMicros >= nextWakeMicros()) {
             Request oldest = pool.oldest().orElseThrow();
-            if (state.validation.admits(oldest.envelope(), oldest.digest()).isStranger()) {
+            if (state.validation.admits(oldest.envelope(), oldest.digest()).credit() != Credit.GOOD) {
                 pool.remove(oldest.digest(), state.nowMicros);
             } else {
                 Body body = new Body(Body.Kind.FORWARD, state.instances.executed() + 1, oldest.digest());

@@ -49,23 +49,36 @@ public interface Validation {
     Batch proposable(Batch envelopes);
 
     /**
-     * The client of an envelope, or the reason for its refusal.
+     * Whether an account may have more envelopes ordered. A follower stops forwarding well before the leader refuses, so it never
+     * blames the leader for that.
+     */
+    enum Credit {
+        GOOD,
+        /** The party has used its budget of ordered bytes. Only forwarded envelopes are still taken. */
+        SPENT,
+        /** The party is well beyond that budget. */
+        OVERDRAWN,
+        /** The group does not serve the client, so only a refusal would be ordered. */
+        STRANGER
+    }
+
+    /**
+     * The account of an envelope, or the reason for its refusal.
      *
      * @param refusal empty for an envelope that is admitted
-     * @param isStranger whether the group does not serve the client, so that only a refusal would be ordered
      */
-    record Applicant(Optional<ClientId> client, String refusal, boolean isStranger) {
-        public static Applicant of(ClientId client) {
-            return new Applicant(Optional.of(client), "", false);
+    record Applicant(Optional<ClientId> account, String refusal, Credit credit) {
+        public static Applicant of(ClientId account) {
+            return new Applicant(Optional.of(account), "", Credit.GOOD);
         }
 
         public static Applicant refused(String reason) {
-            return new Applicant(Optional.empty(), reason, false);
+            return new Applicant(Optional.empty(), reason, Credit.GOOD);
         }
     }
 
     /**
-     * Returns the envelope's client if the envelope is well-formed, within limits and signed, and has an operation left
+     * Returns the envelope's account if the envelope is well-formed, within limits and signed, and has an operation left
      * to execute.
      */
     Applicant admits(ByteString envelope, Digest digest);

@@ -12,11 +12,11 @@ import org.kingcobra.bft.model.Digest;
  * @param isFinished false if the batch had no capacity for some operations, so that the envelope stays pending
  */
 public record EnvelopeWork(
-        Digest envelope, ClientId client, int bytes, long steps, boolean hasProgressed, boolean isFinished) {
-    /** The share of one key in a batch, and so the limit of one command: about 40 ms. */
+        Digest envelope, ClientId account, int bytes, long steps, boolean hasProgressed, boolean isFinished) {
+    /** The share of one account in a batch, and so the limit of one command: about 40 ms. */
     public static final long CLIENT_STEPS_MAX = 1 << 21;
 
-    /** The limit for all keys together. An eighth of a share is left after the most expensive envelope. */
+    /** The limit for all accounts together. An eighth of a share is left after the most expensive envelope. */
     public static final long BATCH_STEPS_MAX = CLIENT_STEPS_MAX + CLIENT_STEPS_MAX / 8;
 
     /**

@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.pool.RequestPool.Pending;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * One FIFO for each key, of the envelopes that are not proposed. Keys are served by self-clocked fair queueing
+ * One FIFO for each account, of the envelopes that are not proposed. Accounts are served by self-clocked fair queueing
  * (Golestani, INFOCOM 1994). On overflow the longest queue drops an envelope (McKenney, INFOCOM 1990). Each call takes
  * logarithmic time.
  */
@@ -29,7 +29,7 @@ final class FairQueue {
         }
     }
 
-    private final Map<ClientId, Fifo> byClient = new LinkedHashMap<>();
+    private final Map<ClientId, Fifo> byAccount = new LinkedHashMap<>();
     private final TreeSet<Fifo> byTurn = new TreeSet<>(
             Comparator.<Fifo>comparingLong(fifo -> fifo.finish).thenComparingLong(fifo -> fifo.byArrival.firstKey()));
 
@@ -52,25 +52,25 @@ final class FairQueue {
         return size;
     }
 
-    int size(ClientId client) {
-        Fifo fifo = byClient.get(client);
+    int size(ClientId account) {
+        Fifo fifo = byAccount.get(account);
         return fifo == null ? 0 : fifo.byArrival.size();
     }
 
     /** Adds a new envelope, or an unfinished one that has had its turn. As the first of its FIFO, it pays for the next. */
     void add(Pending envelope) {
-        Fifo fifo = byClient.get(envelope.request().client());
+        Fifo fifo = byAccount.get(envelope.request().account());
         boolean overtakes = fifo != null && envelope.arrival() < fifo.first().arrival();
         long steps = cost.applyAsLong(envelope);
         add(envelope, virtualTime + steps, 0);
         if (overtakes) {
-            charge(envelope.request().client(), steps);
+            charge(envelope.request().account(), steps);
         }
     }
 
     /** Adds an envelope again that did not fit into its batch. It keeps its turn, and its key is refunded. */
     void add(Pending envelope, long turn, long paidSteps) {
-        Fifo fifo = byClient.computeIfAbsent(envelope.request().client(), unused -> new Fifo());
+        Fifo fifo = byAccount.computeIfAbsent(envelope.request().account(), unused -> new Fifo());
         change(fifo, () -> {
             if (fifo.byArrival.isEmpty()) {
                 fifo.finish = turn;
@@ -85,14 +85,14 @@ final class FairQueue {
 
     /** Does nothing if the envelope is not here. */
     void remove(Pending envelope) {
-        Fifo fifo = byClient.get(envelope.request().client());
+        Fifo fifo = byAccount.get(envelope.request().account());
         if (fifo != null && fifo.byArrival.containsKey(envelope.arrival())) {
             change(fifo, () -> {
                 fifo.byArrival.remove(envelope.arrival());
                 fifo.bytes -= envelope.bytes();
                 size--;
             });
-            byClient.remove(envelope.request().client(), fifo.byArrival.isEmpty() ? fifo : null);
+            byAccount.remove(envelope.request().account(), fifo.byArrival.isEmpty() ? fifo : null);
         }
     }
 
@@ -114,8 +114,8 @@ final class FairQueue {
     }
 
     /** Delays the next turn of a key by work that its last turn did not pay for. */
-    void charge(ClientId client, long steps) {
-        Fifo fifo = byClient.get(client);
+    void charge(ClientId account, long steps) {
+        Fifo fifo = byAccount.get(account);
         if (fifo != null) {
             change(fifo, () -> fifo.finish += steps);
         }
@@ -123,7 +123,7 @@ final class FairQueue {
 
     /** Lets unexpected work pass as time, shared by all keys. Otherwise new keys without end would starve an expensive one. */
     void advance(long steps, int proposedEnvelopes) {
-        virtualTime += steps / (1 + byClient.size() + proposedEnvelopes);
+        virtualTime += steps / (1 + byAccount.size() + proposedEnvelopes);
     }
 
     long virtualTime() {

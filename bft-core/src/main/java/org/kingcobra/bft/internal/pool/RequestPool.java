@@ -15,13 +15,13 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The valid envelopes that are pending at one replica (rules 7 and 9). A leader serves the keys fairly and the peers in
+ * The valid envelopes that are pending at one replica (rules 7 and 9). A leader serves the accounts fairly and the peers in
  * turn. A follower times only its oldest envelope, as in Castro and Liskov, TOCS 2002, section 4.5. This class is not
  * thread-safe.
  */
 public final class RequestPool {
-    /** A valid envelope with its signer. Those that a replica has signed are dropped last. */
-    public record Request(ByteString envelope, Digest digest, ClientId client, boolean isReplica) {}
+    /** A valid envelope with the account of its signer. Those that a replica has signed are dropped last. */
+    public record Request(ByteString envelope, Digest digest, ClientId account, boolean isReplica) {}
 
     /** @param bytes the capacity that the envelope takes */
     record Pending(Request request, long arrival, long arrivedMicros, long bytes) {}
@@ -142,7 +142,7 @@ public final class RequestPool {
             if (!fits(forwarded)) {
                 return batch;
             }
-            queue.charge(forwarded.client(), costSteps(forwarded));
+            queue.charge(forwarded.account(), costSteps(forwarded));
             proposeOutOfTurn(batch, forwarded, sequence);
         }
         int positions = batchEnvelopesMax - queue.firstOfReplicas().size();
@@ -174,7 +174,7 @@ public final class RequestPool {
         List<Request> batch = new ArrayList<>();
         long batchBytes = 0;
         for (Pending own : queue.firstOfReplicas().stream()
-                .filter(first -> isStillReplica.test(first.request().client()))
+                .filter(first -> isStillReplica.test(first.request().account()))
                 .sorted(Comparator.comparingLong(Pending::arrival))
                 .toList()) {
             batchBytes += own.request().envelope().size();
@@ -202,7 +202,7 @@ public final class RequestPool {
 
     private long costSteps(Request request) {
         long size = request.envelope().size();
-        long steps = stepsPerKiB.getOrDefault(request.client(), NEW_KEY_STEPS_PER_KIB) * size / 1_024;
+        long steps = stepsPerKiB.getOrDefault(request.account(), NEW_KEY_STEPS_PER_KIB) * size / 1_024;
         return ENVELOPE_STEPS + size / 2 + Math.min(steps, EnvelopeWork.CLIENT_STEPS_MAX);
     }
 
@@ -256,7 +256,7 @@ public final class RequestPool {
             if (was != null && was.sequence() == sequence) {
                 long unpaidSteps = Math.max(0, done.steps() - was.costSteps());
                 release(done.envelope(), /* keepsTurn= */ !done.hasProgressed());
-                queue.charge(done.client(), unpaidSteps);
+                queue.charge(done.account(), unpaidSteps);
                 queue.advance(unpaidSteps, proposed.size());
             }
             if (done.hasProgressed() && !done.isFinished()) {
@@ -270,11 +270,11 @@ public final class RequestPool {
 
     /** The expectation rises at once, and falls by half at most. An envelope without progress can only raise it. */
     private void expect(EnvelopeWork done) {
-        Long known = stepsPerKiB.remove(done.client());
+        Long known = stepsPerKiB.remove(done.account());
         long least = done.hasProgressed()
                 ? (known == null ? 0 : known / 2)
                 : (known == null ? NEW_KEY_STEPS_PER_KIB : known);
-        stepsPerKiB.put(done.client(), Math.max(least, done.steps() * 1_024 / done.bytes()));
+        stepsPerKiB.put(done.account(), Math.max(least, done.steps() * 1_024 / done.bytes()));
         if (stepsPerKiB.size() > KNOWN_KEYS_MAX) {
             stepsPerKiB.remove(stepsPerKiB.keySet().iterator().next());
         }
@@ -357,8 +357,8 @@ public final class RequestPool {
     }
 
     /** The number of a key's envelopes that are not proposed. */
-    public int waiting(ClientId client) {
-        return queue.size(client);
+    public int waiting(ClientId account) {
+        return queue.size(account);
     }
 
     /** Whether this many envelopes are not proposed, or enough for a full batch. A forwarded one never waits for others. */

@@ -136,15 +136,11 @@ public final class BackupProvider implements Backups.Provider {
                 .filter(key -> authority.includes(key.id()))
                 .forEach(key -> consents.put(key.id(), key.sign(Succession.statement(genesis.groupId()))));
 
-        SortedMap<String, ClientId> clients =
-                new TreeMap<>(known.config().map(GroupConfig::clients).orElse(ImmutableSortedMap.of()));
-        made.ifPresent(key -> clients.put(GroupConfig.AUTHORITY, key.id()));
         GroupConfig config = new GroupConfig(
                 genesis,
                 ConfigurationChain.of(genesis),
                 rules,
                 addresses,
-                clients,
                 known.config().map(GroupConfig::services).orElse(ImmutableSortedMap.of()),
                 target.folder(),
                 Optional.of(genesis.groupId()),
@@ -155,6 +151,8 @@ public final class BackupProvider implements Backups.Provider {
                 keys.size(),
                 target.folder());
         made.ifPresent(key -> config.saveIdentity(GroupConfig.AUTHORITY, key));
+        known.config().ifPresent(before -> before.keys().names().forEach(config.keys()::saveName));
+        made.ifPresent(key -> config.keys().saveName(GroupConfig.AUTHORITY, key.id()));
         addresses.keySet().forEach(id -> config.saveIdentity("replica-" + id, keys.get(id)));
         config.save(target.folder().resolve(GroupConfig.FILE_NAME));
         return lost.report(genesis);

@@ -160,6 +160,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     private void onReport(int replicaId, LinkReport report) {
+        reachedTime(replicaId, report.getAgreedTimeMicros());
         synchronized (progress) {
             reports.put(replicaId, report);
             if (isPolling

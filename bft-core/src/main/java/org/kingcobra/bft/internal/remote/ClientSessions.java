@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
@@ -45,8 +47,8 @@ final class ClientSessions {
     /** Subscriptions of all clients together, beyond the first few of each. */
     private static final int SUBSCRIPTIONS_MAX = 1 << 15;
 
-    /** Subscriptions of one key's instances together, beyond the first few of each. */
-    private static final int SUBSCRIPTIONS_PER_KEY_MAX = 1 << 11;
+    /** Subscriptions of one account's instances together, beyond the first few of each. */
+    private static final int SUBSCRIPTIONS_PER_ACCOUNT_MAX = 1 << 11;
 
     private static final int TOPICS_GUARANTEED = 8;
 
@@ -89,9 +91,11 @@ final class ClientSessions {
         long configuration;
         volatile boolean isPermitted;
         private final ConnectedKey key;
+        private final ClientId account;
 
         Session(Connection first, ConnectedKey key) {
             this.key = key;
+            account = first.account();
             connection = first;
             sink = new FrameSink((kind, payload) -> connection.send(kind, payload));
         }
@@ -103,7 +107,7 @@ final class ClientSessions {
 
         @Override
         public void sentInVain(int bytes) {
-            replica.budgets().charge(connection.key(), bytes, 1, RunningReplica.nowMicros());
+            replica.budgets().charge(connection.account(), bytes, 1, RunningReplica.nowMicros());
         }
 
         void ban(String reason) {
@@ -138,10 +142,9 @@ final class ClientSessions {
         }
     }
 
-    /** The counts and the ban that the connected instances of one key share. */
+    /** The count and the ban that the connected instances of one key share. */
     private static final class ConnectedKey {
         int instances;
-        int subscriptions;
         volatile boolean isBanned;
     }
 
@@ -149,7 +152,7 @@ final class ClientSessions {
     private final Supplier<ConfigurationChain> chain;
     private final Map<ClientInstance, Session> sessions = new HashMap<>();
     private final Map<ClientId, ConnectedKey> keys = new HashMap<>();
-    private int subscriptions;
+    private final Multiset<ClientId> subscriptions = HashMultiset.create();
 
     ClientSessions(RunningReplica replica, Supplier<ConfigurationChain> chain) {
         this.replica = replica;
@@ -159,8 +162,10 @@ final class ClientSessions {
     /** On HELLO: asks the client policy. A replica without a state admits everybody, and asks again each second. */
     void admit(Connection connection, Consumer<Optional<String>> verdict) {
         ClientId key = connection.key();
-        if (!replica.afterInputs(
-                node -> verdict.accept(node.executor().permits(key) ? Optional.empty() : Optional.of(NOT_PERMITTED)))) {
+        if (!replica.afterInputs(node -> {
+            connection.chargeTo(node.executor().turnOf(key));
+            verdict.accept(node.executor().permits(key) ? Optional.empty() : Optional.of(NOT_PERMITTED));
+        })) {
             verdict.accept(Optional.empty());
         }
     }
@@ -218,8 +223,7 @@ final class ClientSessions {
             }
             replica.replies().detach(instanceOf(connection), session.sink);
             session.topics.forEach(replica.replies()::unsubscribe);
-            subscriptions -= session.topics.size();
-            session.key.subscriptions -= session.topics.size();
+            subscriptions.remove(session.account, session.topics.size());
         }
     }
 
@@ -288,7 +292,7 @@ final class ClientSessions {
         if (replica.replies().expects(instanceOf(session.connection), envelope)) {
             replica.receive(new Input.Request(Inbox.CLIENTS, envelope, session));
         } else {
-            replica.budgets().charge(session.connection.key(), envelope.size(), 0, RunningReplica.nowMicros());
+            replica.budgets().charge(session.connection.account(), envelope.size(), 0, RunningReplica.nowMicros());
         }
     }
 
@@ -306,15 +310,15 @@ final class ClientSessions {
         if (session.topics.containsKey(topic)) {
             return;
         }
-        boolean hasRoom = subscriptions < SUBSCRIPTIONS_MAX && session.key.subscriptions < SUBSCRIPTIONS_PER_KEY_MAX;
+        boolean hasRoom = (session.account.isKeyless() || subscriptions.size() < SUBSCRIPTIONS_MAX)
+                && subscriptions.count(session.account) < SUBSCRIPTIONS_PER_ACCOUNT_MAX;
         if (session.topics.size() >= (hasRoom ? TOPICS_MAX : TOPICS_GUARANTEED)) {
             session.connection.close("it subscribes to too many topics");
             return;
         }
         TopicSink sink = new TopicSink(session, topic);
         session.topics.put(topic, sink);
-        subscriptions++;
-        session.key.subscriptions++;
+        subscriptions.add(session.account);
         replica.replies().subscribe(topic, sink);
         if (session.topics.size() == 1) {
             checkPermissions(List.of(session));
@@ -339,8 +343,7 @@ final class ClientSessions {
     private void unsubscribe(Session session, String topic) {
         ReplySink sink = session.topics.remove(topic);
         if (sink != null) {
-            subscriptions--;
-            session.key.subscriptions--;
+            subscriptions.remove(session.account);
             replica.replies().unsubscribe(topic, sink);
         }
     }

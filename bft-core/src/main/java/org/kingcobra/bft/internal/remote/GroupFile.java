@@ -136,7 +136,6 @@ final class GroupFile {
                 chain(genesis, all),
                 rules,
                 all.section("replicas").entries(GroupFile::number, Address::parse),
-                all.section("clients").entries(name -> name, GroupFile::key),
                 settings,
                 folder,
                 all.optionalText("history").map(text -> new Digest(bytes(text))),
@@ -234,7 +233,7 @@ final class GroupFile {
         all.put("group", hex(config.genesis().groupId().bytes()));
         config.history().ifPresent(history -> all.put("history", history.toString()));
         all.put("replicas", Maps.transformValues(config.addresses(), Address::toString));
-        all.put("clients", Maps.transformValues(config.clients(), key -> hex(key.key())));
+
         all.put("services", new TreeMap<>(config.services())); // A shared map would be written as an alias.
         all.put("genesis", genesisOf(config));
         all.put("rules", rules);

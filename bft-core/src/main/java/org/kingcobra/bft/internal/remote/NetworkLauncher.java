@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -65,14 +64,9 @@ public final class NetworkLauncher implements Replicas.Networking {
         SortedMap<Integer, Address> addresses = new TreeMap<>();
         Stream.concat(replicas.stream(), standbys.stream())
                 .forEach(address -> addresses.put(addresses.size(), address));
-        GroupConfig config = new GroupConfig(
-                genesis,
-                ConfigurationChain.of(genesis),
-                rules,
-                addresses,
-                new TreeMap<>(Map.of(GroupConfig.AUTHORITY, authority.id())),
-                new TreeMap<>(),
-                folder);
+        GroupConfig config =
+                new GroupConfig(genesis, ConfigurationChain.of(genesis), rules, addresses, new TreeMap<>(), folder);
+
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         if (Files.exists(file)) {
             throw new GroupStartException(
@@ -84,6 +78,7 @@ public final class NetworkLauncher implements Replicas.Networking {
             throw new GroupStartException("cannot make the folder " + folder + ": " + e, e);
         }
         config.saveIdentity(GroupConfig.AUTHORITY, authority);
+        config.keys().saveName(GroupConfig.AUTHORITY, authority.id());
         addresses.keySet().forEach(replicaId -> config.saveIdentity("replica-" + replicaId, keys.get(replicaId)));
         save(config, file);
         return config;

@@ -58,8 +58,7 @@ final class PartyRecovery implements Backups.Rebuilt {
             newest = Comparators.max(newest, card.made());
         }
         succession = lost.succession(old, TimeUnit.MILLISECONDS.toMicros(newest.toEpochMilli()));
-        terms = parties.found(lost.rules(Optional.of(rules)), old.services(), old.keyFolder())
-                .withClients(old.clients());
+        terms = parties.found(lost.rules(Optional.of(rules)), old.services(), old.keyFolder());
         genesis = terms.genesis().withCharter(terms.genesis().charter().withOrigin(succession.origin()));
         successor = lost.successor(genesis, terms.rules(), terms.services(), succession.clockMicros());
         recovery = lost.report(genesis);
@@ -125,7 +124,6 @@ final class PartyRecovery implements Backups.Rebuilt {
                 ConfigurationChain.of(genesis),
                 terms.rules(),
                 terms.addresses(),
-                terms.clients(),
                 terms.services(),
                 folder,
                 Optional.of(genesis.groupId()),

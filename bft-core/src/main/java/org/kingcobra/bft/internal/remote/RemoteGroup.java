@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Comparator;
@@ -58,12 +59,14 @@ abstract class RemoteGroup extends ClientRuntime {
     final long session = new SecureRandom().nextLong();
 
     private final Map<Integer, Long> sequences = new ConcurrentHashMap<>();
+    private final Map<ClientId, Long> agreedTimes = new ConcurrentHashMap<>();
     private final Map<String, Set<ReplySink>> topics = new ConcurrentHashMap<>();
     private final Map<ClientId, ReplicaFault> proofs = new ConcurrentHashMap<>();
     private volatile ConfigurationChain chain;
     private volatile SortedMap<Integer, Transport.Route> routes = new TreeMap<>();
     private volatile Optional<GroupClient> client = Optional.empty();
     private volatile long sequence;
+    private volatile long agreedMicros;
 
     RemoteGroup(GroupConfig config, Workers workers) {
         super(workers, HeapShares.ofThisMachine(1), config.rules().envelopeBytesMax());
@@ -162,7 +165,9 @@ abstract class RemoteGroup extends ClientRuntime {
 
     final void receive(int replicaId, FrameKind kind, ByteString payload) throws InvalidProtocolBufferException {
         if (kind == FrameKind.HEARTBEAT) {
-            reached(replicaId, LinkCodec.number(payload));
+            ByteBuffer beat = LinkCodec.sized(payload, 2 * Long.BYTES).asReadOnlyByteBuffer();
+            reached(replicaId, beat.getLong());
+            reachedTime(replicaId, beat.getLong());
         } else if (client.isPresent()) {
             GroupClient receiver = client.get();
             switch (kind) {
@@ -192,6 +197,23 @@ abstract class RemoteGroup extends ClientRuntime {
                 .skip(newest.size().f())
                 .findFirst()
                 .ifPresent(vouched -> sequence = vouched);
+    }
+
+    /** The (f+1)-th latest claim counts, so faulty replicas cannot extend a deadline. */
+    final synchronized void reachedTime(int replicaId, long epochMicros) {
+        Configuration newest = chain.newest();
+        newest.key(replicaId).ifPresent(key -> agreedTimes.put(key, epochMicros));
+        agreedMicros = newest.voters().stream()
+                .map(voter -> agreedTimes.getOrDefault(newest.key(voter).orElseThrow(), 0L))
+                .sorted(Comparator.reverseOrder())
+                .skip(newest.size().f())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
+    public long agreedTimeMicros() {
+        return agreedMicros;
     }
 
     /** A sequence that a correct replica has executed: the (f+1)-th highest of the heartbeats. */

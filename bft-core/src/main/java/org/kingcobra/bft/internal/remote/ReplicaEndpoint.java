@@ -227,7 +227,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     @Override
     public void linked(int replicaId, Connection connection) {
         replica.replies().attach(ClientInstance.sole(connection.key()), new ClientSessions.FrameSink(connection::send));
-        connection.send(FrameKind.HEARTBEAT, LinkCodec.encode(replica.executed()));
+        connection.send(FrameKind.HEARTBEAT, progress());
         owner.linked(replicaId);
         replica.linked(replicaId);
         restore(replicaId);
@@ -366,7 +366,12 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
             nothing.setRefusal("key " + connection.key().abbreviated()
                     + " belongs neither to the authority nor to a replica: use one that does");
         } else if (owner.isCleared()) {
-            var unused = replica.answerBackup(replicaId < 0 ? RunningReplica.AUTHORITY : replicaId, request)
+            // Each party has a rate of its own.
+            int asker = replicaId < 0
+                    ? RunningReplica.AUTHORITY
+                            - newest.parties().headMap(connection.key()).size()
+                    : replicaId;
+            var unused = replica.answerBackup(asker, request)
                     .thenAccept(response ->
                             transport.execute(() -> connection.send(FrameKind.BACKUP, response.toByteString())));
             return;
@@ -432,6 +437,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         return report.setFirstFree(executor.firstFreeOperation(asker))
                 .setSequence(executor.sequence())
                 .setChainHead(executor.chainHead().bytes())
+                .setAgreedTimeMicros(executor.agreedTimeMicros())
                 .setIsReady(isReady(node))
                 .addAllServices(
                         executor.services().stream().map(LinkCodec::encode).toList())
@@ -464,7 +470,12 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         if (owner.isCleared()) {
             broadcast(FrameKind.CHAIN_HEAD, LinkCodec.encode(replica.monitor().lastHead()));
         }
-        return LinkCodec.encode(replica.executed());
+        return progress();
+    }
+
+    private ByteString progress() {
+        return LinkCodec.encode(replica.executed())
+                .concat(LinkCodec.encode(replica.stateTime().agreedMicros()));
     }
 
     private final class TransportLinks implements Links {

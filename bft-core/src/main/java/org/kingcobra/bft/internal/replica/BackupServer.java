@@ -37,7 +37,7 @@ final class BackupServer {
         this.transfer = transfer;
     }
 
-    /** The asker is a replica id, or -1 for the authority. Beyond its quota the response is empty. */
+    /** The asker is a replica id, or a negative number for a key of the authority. Beyond its quota the response is empty. */
     BackupResponse.Builder answer(int asker, BackupRequest request, long nowMicros) {
         BackupResponse.Builder response = BackupResponse.newBuilder().setNumber(request.getNumber());
         if (!responses.take(asker, 1, nowMicros)) {

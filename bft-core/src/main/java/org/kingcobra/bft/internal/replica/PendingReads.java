@@ -53,8 +53,8 @@ public final class PendingReads {
     private final Supplier<BatchExecutor> executor;
     private final Supplier<Optional<ReadMark>> mark;
     private final long holdMicros;
-    /** The client that was served longest ago comes first. */
-    private final Map<ClientId, ArrayDeque<Held>> byClient = new LinkedHashMap<>();
+    /** The account that was served longest ago comes first. */
+    private final Map<ClientId, ArrayDeque<Held>> byAccount = new LinkedHashMap<>();
 
     private long stepsLeft = ROUND_STEPS;
 
@@ -86,10 +86,12 @@ public final class PendingReads {
     }
 
     private void hold(ReadRequest request, long nowMicros) {
-        if (byClient.size() < CLIENTS_MAX || byClient.containsKey(request.client())) {
-            ArrayDeque<Held> held = byClient.computeIfAbsent(request.client(), unused -> new ArrayDeque<>());
+        ClientId account = executor.get().turnOf(request.client());
+        long share = executor.get().storage().accounts().equalPart(account, CLIENTS_MAX * Limits.UNORDERED_READS_MAX);
+        if (share > 0 || byAccount.size() < CLIENTS_MAX || byAccount.containsKey(account)) {
+            ArrayDeque<Held> held = byAccount.computeIfAbsent(account, unused -> new ArrayDeque<>());
             held.add(new Held(request, nowMicros + holdMicros));
-            if (held.size() > Limits.UNORDERED_READS_MAX) {
+            if (held.size() > Math.max(share, Limits.UNORDERED_READS_MAX)) {
                 held.remove();
             }
         }
@@ -98,23 +100,23 @@ public final class PendingReads {
     /** Begins a round: answers the reads that the state now satisfies, within the round's budget of work. */
     void settle(long nowMicros) {
         stepsLeft = ROUND_STEPS;
-        for (int turns = byClient.size(); turns > 0 && stepsLeft > 0; turns--) {
-            ClientId client = byClient.keySet().iterator().next();
-            ArrayDeque<Held> held = requireNonNull(byClient.remove(client));
+        for (int turns = byAccount.size(); turns > 0 && stepsLeft > 0; turns--) {
+            ClientId account = byAccount.keySet().iterator().next();
+            ArrayDeque<Held> held = requireNonNull(byAccount.remove(account));
             held.removeIf(read -> nowMicros > read.untilMicros());
             for (int left = held.size(); left > 0; left--) {
                 Held read = held.remove();
                 serve(read.request()).ifPresent(rest -> held.add(new Held(rest, read.untilMicros())));
             }
             if (!held.isEmpty()) {
-                byClient.put(client, held);
+                byAccount.put(account, held);
             }
         }
     }
 
     /** Whether reads wait for the next round. */
     boolean isBusy() {
-        return stepsLeft <= 0 && !byClient.isEmpty();
+        return stepsLeft <= 0 && !byAccount.isEmpty();
     }
 
     /** On a lost archive file: hold the read. It has changed nothing, and the file is fetched from the peers. */

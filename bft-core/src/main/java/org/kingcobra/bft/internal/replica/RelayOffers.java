@@ -5,6 +5,8 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +31,7 @@ public final class RelayOffers {
 
     private static final int OFFERS_MAX = 1 << 14;
 
-    private record Offer(ByteString digest, ClientInstance relay, ClientId signer) {}
+    private record Offer(ByteString digest, ClientInstance relay, ClientId account, ClientId signer) {}
 
     private final SetMultimap<ClientId, Offer> byRelay = LinkedHashMultimap.create();
     private final SetMultimap<ByteString, Offer> byDigest = LinkedHashMultimap.create();
@@ -48,20 +50,24 @@ public final class RelayOffers {
                 : Verdict.OPEN;
     }
 
-    /** Keeps an offer that was judged open. In a full table, a key above an equal share displaces its own offer. */
-    public synchronized void add(ClientInstance relay, LinkRelayOffer open) {
-        Offer offer = new Offer(open.getDigest(), relay, new ClientId(open.getClient()));
-        byRelay.put(relay.client(), offer);
+    /** Keeps an offer that was judged open. In a full table, an account above an equal share displaces its own offer. */
+    public synchronized void add(ClientInstance relay, ClientId account, LinkRelayOffer open) {
+        Offer offer = new Offer(open.getDigest(), relay, account, new ClientId(open.getClient()));
+        byRelay.put(account, offer);
         byDigest.put(offer.digest(), offer);
         int share = byRelay.size() > OFFERS_MAX ? OFFERS_MAX / byRelay.keySet().size() : OFFERS_MAX;
-        dropBeyond(Ints.constrainToRange(share, 1, OFFERS_PER_KEY_MAX), byRelay.get(relay.client()));
-        dropBeyond(OFFERS_MAX, byRelay.values());
+        dropBeyond(
+                Ints.constrainToRange(share, 1, account.isKeyless() ? OFFERS_MAX : OFFERS_PER_KEY_MAX),
+                byRelay.get(account));
+        if (byRelay.size() > OFFERS_MAX) {
+            dropBeyond(0, Collections.max(byRelay.asMap().values(), Comparator.comparingInt(Collection::size)));
+        }
     }
 
     private void dropBeyond(int most, Collection<Offer> oldestFirst) {
         if (oldestFirst.size() > most) {
             Offer oldest = oldestFirst.iterator().next();
-            byRelay.remove(oldest.relay().client(), oldest);
+            byRelay.remove(oldest.account(), oldest);
             byDigest.remove(oldest.digest(), oldest);
         }
     }
@@ -88,7 +94,7 @@ public final class RelayOffers {
             return List.of();
         }
         Set<Offer> ended = byDigest.removeAll(answer.request());
-        ended.forEach(offer -> byRelay.remove(offer.relay().client(), offer));
+        ended.forEach(offer -> byRelay.remove(offer.account(), offer));
         return ended.stream().map(Offer::relay).distinct().toList();
     }
 }

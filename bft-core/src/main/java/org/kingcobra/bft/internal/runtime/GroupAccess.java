@@ -41,6 +41,9 @@ public interface GroupAccess {
      */
     long freshOperation();
 
+    /** An agreed time that the group has reached, in microseconds since the epoch. */
+    long agreedTimeMicros();
+
     /** Hands an envelope to one replica; does not wait. */
     void submitTo(int replica, ByteString envelope);
 

@@ -177,6 +177,11 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
         }
 
         @Override
+        public long agreedTimeMicros() {
+            return group.agreedTimeMicros();
+        }
+
+        @Override
         public Decoded<Verified> verify(SignedReply reply) {
             return faults.verify(reply);
         }
@@ -202,7 +207,7 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
         }
 
         @Override
-        public Awaited accuser() {
+        public Awaited nobody() {
             return new Awaited(new CompletableFuture<>(), 0, true);
         }
     }

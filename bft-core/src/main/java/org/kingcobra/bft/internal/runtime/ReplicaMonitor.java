@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import java.util.Arrays;
 import java.util.Collections;
@@ -18,6 +19,7 @@ import java.util.function.LongSupplier;
 import java.util.logging.Level;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.message.Admission;
@@ -70,6 +72,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile long sampledMicros = NEVER;
     private volatile StateTime time = StateTime.NONE;
     private volatile SortedMap<String, Usage> storage = ImmutableSortedMap.of();
+    private volatile Map<String, PartyUsage> parties = Map.of();
     private volatile long readingMicros;
     private volatile int executingEnvelopes;
     private volatile boolean isClockWithheld;
@@ -190,6 +193,16 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     /** Any thread may call this. */
+    void used(List<PartyUsage> usage) {
+        parties = Maps.uniqueIndex(usage, PartyUsage::party);
+        listeners.forEach(listener -> parties.keySet().forEach(listener::partyKnown));
+    }
+
+    @Override
+    public Map<String, PartyUsage> parties() {
+        return parties;
+    }
+
     void add(Count count, long amount) {
         counts.addAndGet(count.ordinal(), amount);
     }
@@ -527,6 +540,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     public void listen(MetricsListener listener) {
         listeners.add(listener);
         storage.keySet().forEach(listener::storeKnown);
+        parties.keySet().forEach(listener::partyKnown);
         progressByReplica.keySet().stream().filter(peer -> peer != replicaId).forEach(listener::peerKnown);
     }
 }

@@ -1,14 +1,12 @@
 package org.kingcobra.bft.internal.runtime;
 
 import com.google.protobuf.ByteString;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
-import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -18,10 +16,12 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.LeaderHint;
+import org.kingcobra.bft.internal.replica.EventFanOut;
 import org.kingcobra.bft.internal.replica.RelayOffers;
 import org.kingcobra.bft.internal.replica.ReplyRouter;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
+import org.kingcobra.bft.internal.util.Lazy;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -48,8 +48,10 @@ public final class ReplySender implements ReplyRouter.Out {
     private volatile Configuration configuration;
     private volatile Digest history;
 
-    /** Whether a client may read a topic after the batch that is being answered. For the replica's thread alone. */
-    private BiPredicate<ClientId, String> readers = (client, topic) -> false;
+    private final EventFanOut<GroupAccess.EventSink> fanOut = new EventFanOut<>(GroupAccess.EventSink::reader);
+
+    /** The state after the batch that is being answered; absent between two batches. For the replica's thread alone. */
+    private Optional<BatchExecutor> after = Optional.empty();
 
     /** The envelopes that stay pending after that batch; absent between two batches. For the replica's thread alone. */
     private Optional<List<Digest>> putOff = Optional.empty();
@@ -95,14 +97,13 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     /** Called on the replica's thread. */
-    public void send(DecidedBatch batch, Execution execution, BiPredicate<ClientId, String> mayRead) {
-        Map<Map.Entry<ClientId, String>, Boolean> asked =
-                new HashMap<>(); // A key may have many instances, and a topic many events.
-        readers = (client, topic) ->
-                asked.computeIfAbsent(Map.entry(client, topic), unused -> mayRead.test(client, topic));
+    public void send(DecidedBatch batch, Execution execution, BatchExecutor state) {
+        fanOut.beginBatch(RunningReplica.nowMicros());
+        after = Optional.of(state);
         putOff = Optional.of(execution.waitingOn());
         router.onExecuted(batch, execution, SignedReplies.attestation(genesis, history, replica, execution));
         putOff = Optional.empty();
+        after = Optional.empty();
     }
 
     @Override
@@ -114,10 +115,12 @@ public final class ReplySender implements ReplyRouter.Out {
             LinkRelayReply.Builder relayed = LinkRelayReply.newBuilder().setDigest(answer.request());
             links.answer(replica, reply.get(), received -> toRelay(relay, relayed.setAnswer(received)));
         }
-        answer.topic()
-                .ifPresent(topic -> subscribers.getOrDefault(topic, Set.of()).stream()
-                        .filter(sink -> readers.test(sink.reader(), topic))
-                        .forEach(sink -> send(sink, reply.get())));
+        answer.topic().filter(subscribers::containsKey).ifPresent(topic -> {
+            Supplier<SignedReply> event = Lazy.of(reply);
+            fanOut.receivers(
+                            topic, answer.leaf().size(), subscribers.getOrDefault(topic, Set.of()), after.orElseThrow())
+                    .forEach(sink -> send(sink, event.get()));
+        });
     }
 
     @Override
@@ -129,7 +132,7 @@ public final class ReplySender implements ReplyRouter.Out {
     void offered(ClientInstance relay, LinkRelayOffer offer, BatchExecutor state) {
         LinkRelayReply.Verdict verdict = RelayOffers.judge(offer, state);
         if (verdict == LinkRelayReply.Verdict.OPEN) {
-            offers.add(relay, offer);
+            offers.add(relay, state.turnOf(relay.client()), offer);
         }
         toRelay(relay, LinkRelayReply.newBuilder().setDigest(offer.getDigest()).setVerdict(verdict));
     }

@@ -611,6 +611,7 @@ public final class RunningReplica implements ReplicaHandle {
                 storageSampleMicros = nowMicros() + STORAGE_SAMPLE_MICROS;
                 checkHeap();
                 monitor.stored(node.executor().storage(), disk.usage());
+                monitor.used(node.executor().partyUsage());
             }
         }
 
@@ -910,7 +911,7 @@ public final class RunningReplica implements ReplicaHandle {
             hasServedClient |= replies.answersClient(execution);
             executedSequence = Math.max(executedSequence, execution.sequence());
             if (isRunning()) {
-                replies.send(batch, execution, node.executor()::mayRead);
+                replies.send(batch, execution, node.executor());
             }
             logSwitches();
             long batchBytes =

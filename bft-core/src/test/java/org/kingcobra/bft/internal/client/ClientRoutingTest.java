@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,10 +15,16 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.Routing;
@@ -407,6 +414,38 @@ class ClientRoutingTest {
         assertEquals(ALL, asked());
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "2030-01-01T00:00:00Z, true, true",
+        "2030-01-01T00:00:00Z, false, false",
+        "1970-01-01T00:10:00Z, true, false",
+        "no time, true, false"
+    })
+    void anOperationThatHasMissedItsDeadlineIsSignedAgainWhileItsCallerWaits(
+            String agreedTime, boolean waits, boolean isSignedAgain) {
+        Sent sent = send();
+        if (!waits) {
+            assertTrue(core.abandon("caller").isPresent());
+        }
+        ByteString leaf =
+                Replies.reply(ALICE.id(), sent.number, Reply.refused(CoreStatus.DEADLINE_EXCEEDED, agreedTime));
+
+        sent.named.forEach(replica -> core.receive(replica, Replies.signed(replica, sent.number, leaf), nowMicros));
+
+        take();
+        assertEquals(isSignedAgain ? 2 : 1, effects.size());
+        assertEquals(
+                !isSignedAgain,
+                ((ClientEffect.Answered<String>) effects.get(0)).callers().contains("caller"));
+        if (isSignedAgain) {
+            Envelope again = new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest())
+                    .check(((ClientEffect.Send<String>) effects.get(1)).envelope())
+                    .toOptional()
+                    .orElseThrow();
+            assertEquals(1_000 * Instant.parse("2030-01-01T00:10:00Z").toEpochMilli(), again.deadlineMicros());
+        }
+    }
+
     @Test
     void aLargeEnvelopeGoesToAll() {
         Sent sent = send(Routing.OPERATION_BYTES_MAX);
@@ -437,6 +476,11 @@ class ClientRoutingTest {
         }
 
         @Override
+        public long agreedTimeMicros() {
+            return 0;
+        }
+
+        @Override
         public Decoded<Verified> verify(SignedReply reply) {
             verifications++;
             return Replies.verify(reply);
@@ -463,8 +507,8 @@ class ClientRoutingTest {
         }
 
         @Override
-        public String accuser() {
-            return "accuser";
+        public String nobody() {
+            return "nobody";
         }
     }
 }

@@ -119,7 +119,7 @@ class EmbeddedBackupsTest {
                 .contains("the backup was altered"));
     }
 
-    /** The sample was written once and is never renewed: every later release must recover it. */
+    /** Every release must recover this sample, so it is never renewed after the first one. */
     @Test
     void theKeptBackupOfVersionOneIsRecovered() throws Exception {
         Files.write(file, Resources.toByteArray(Resources.getResource("golden/backup-1.bin")));

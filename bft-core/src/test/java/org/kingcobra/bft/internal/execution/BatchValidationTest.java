@@ -153,7 +153,7 @@ class BatchValidationTest {
     }
 
     private boolean isAdmitted(ByteString envelope) {
-        return validation.admits(envelope, Digest.of(envelope)).client().isPresent();
+        return validation.admits(envelope, Digest.of(envelope)).account().isPresent();
     }
 
     @Test
@@ -225,7 +225,7 @@ class BatchValidationTest {
             BatchValidation limited = new BatchValidation(new CheckedEnvelopes(check), () -> executor);
             assertEquals(
                     excess == 0,
-                    limited.admits(envelope, Digest.of(envelope)).client().isPresent());
+                    limited.admits(envelope, Digest.of(envelope)).account().isPresent());
             assertEquals(excess == 0 ? Verdict.VALID : Verdict.INVALID, limited.judge(batch, 1));
         }
     }

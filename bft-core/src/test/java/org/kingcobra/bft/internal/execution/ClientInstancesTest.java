@@ -136,7 +136,7 @@ class ClientInstancesTest {
     }
 
     private static ClientWindow remember(ClientTable windows, ClientInstance owner, int operations, Reply reply) {
-        ClientWindow window = windows.open(owner);
+        ClientWindow window = windows.open(owner, "");
         ExecutedRun run = new ExecutedRun(1, operations);
         LongStream.range(0, operations).forEach(fingerprint -> run.add(fingerprint, reply));
         window.remember(run);
@@ -154,7 +154,7 @@ class ClientInstancesTest {
         ByteString plain = new EnvelopeSigner(ServiceHarness.groupId(), replica, 0).sign(1, 1, reading);
         ByteString other = new EnvelopeSigner(ServiceHarness.groupId(), replica, 1).sign(1, 1, reading);
 
-        assertTrue(validation.admits(plain, Digest.of(plain)).client().isPresent());
-        assertFalse(validation.admits(other, Digest.of(other)).client().isPresent());
+        assertTrue(validation.admits(plain, Digest.of(plain)).account().isPresent());
+        assertFalse(validation.admits(other, Digest.of(other)).account().isPresent());
     }
 }

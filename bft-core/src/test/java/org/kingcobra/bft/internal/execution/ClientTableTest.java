@@ -26,10 +26,10 @@ class ClientTableTest {
         execute(windows, "alice", 2, 10);
         execute(windows, "carol", 1, 4_000);
         assertTrue(windows.bytes() <= BYTES_MAX);
-        ClientWindow bob = windows.open(client("bob"));
+        ClientWindow bob = windows.open(client("bob"), "");
         assertTrue(bob.find(2).orElseThrow().reply(2).is(CoreStatus.RESULT_FORGOTTEN));
         assertEquals(1, bob.floor(), "a delayed operation can still be executed");
-        ClientWindow alice = windows.open(client("alice"));
+        ClientWindow alice = windows.open(client("alice"), "");
         assertEquals(4_000, alice.find(1).orElseThrow().reply(1).result().size());
     }
 
@@ -52,7 +52,7 @@ class ClientTableTest {
             execute(windows, "bob", number, 0);
         }
         execute(windows, "alice", 1, 4_000);
-        ClientWindow alice = windows.open(client("alice"));
+        ClientWindow alice = windows.open(client("alice"), "");
         assertEquals(4_000, alice.find(1).orElseThrow().reply(1).result().size());
         assertEquals(1, alice.floor());
     }
@@ -81,7 +81,7 @@ class ClientTableTest {
         windows.beginBatch(1);
         execute(windows, "alice", 1, 10);
         windows.beginBatch(2);
-        ClientWindow alice = windows.open(client("alice"));
+        ClientWindow alice = windows.open(client("alice"), "");
         alice.raiseFloor(2);
         windows.close(alice);
         assertFalse(alice.history().isEmpty());
@@ -118,12 +118,27 @@ class ClientTableTest {
         assertEquals(1, copy.firstFree(REPLICA));
     }
 
+    @Test
+    void aPartyThatFillsTheTableLosesOnlyItsOwnWindowsAndResults() throws MalformedStateException {
+        execute(windows, "alice", 1, 3_000);
+        execute(windows, "delta 1", 1, 4_000);
+        ClientTable copy = empty();
+        copy.restore(windows.pages());
+        for (int key = 2; key < 20; key++) {
+            execute(windows, "delta " + key, key, 4_000);
+            execute(copy, "delta " + key, key, 4_000);
+        }
+        assertEquals(
+                3_000, windows.recall(client("alice"), 1, 1).get(0).result().size());
+        assertEquals(windows.root(), copy.root());
+    }
+
     private static ClientTable empty() {
         return new ClientTable(List.of(REPLICA.client()), new ExecutionLimits(1, 1, 3, BYTES_MAX));
     }
 
     private static void execute(ClientTable windows, String client, long number, int resultBytes) {
-        ClientWindow window = windows.open(client(client));
+        ClientWindow window = windows.open(client(client), client.startsWith("delta") ? "delta" : "");
         ExecutedRun run = new ExecutedRun(number, 1);
         run.add(number, Reply.done(ByteString.copyFrom(new byte[resultBytes])));
         window.remember(run);

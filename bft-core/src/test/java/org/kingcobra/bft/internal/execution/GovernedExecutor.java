@@ -84,6 +84,7 @@ final class GovernedExecutor {
     ByteString envelope(Identity sender, int tag, ByteString payload) {
         operation++;
         return new EnvelopeSigner(genesis.groupId(), sender)
+                .at(executor.agreedTimeMicros())
                 .sign(operation, operation, List.of(new RequestedOperation(tag, payload)));
     }
 

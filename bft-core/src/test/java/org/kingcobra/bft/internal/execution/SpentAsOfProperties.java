@@ -48,6 +48,7 @@ class SpentAsOfProperties {
                     CLIENTS.get(client),
                     first,
                     Math.min(first, floor),
+                    0,
                     java.util.Collections.nCopies(count, operation));
         }
     }
@@ -97,7 +98,7 @@ class SpentAsOfProperties {
     }
 
     private static void execute(ClientTable windows, Envelope envelope) {
-        ClientWindow window = windows.open(envelope.sender());
+        ClientWindow window = windows.open(envelope.sender(), "");
         window.raiseFloor(envelope.floor());
         new EnvelopeExecution(envelope, window, index -> Reply.done("twenty bytes of reply"))
                 .replies(resultBytes -> true);

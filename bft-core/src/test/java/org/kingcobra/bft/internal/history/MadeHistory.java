@@ -63,7 +63,6 @@ final class MadeHistory {
                 rules,
                 ImmutableSortedMap.of(0, new Address("localhost", 1)),
                 new TreeMap<>(),
-                new TreeMap<>(),
                 Path.of(""));
     }
 

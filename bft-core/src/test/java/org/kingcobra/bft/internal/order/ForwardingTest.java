@@ -59,6 +59,23 @@ class ForwardingTest {
         return node.replica.submit(ByteString.copyFromUtf8(envelope), node.now);
     }
 
+    @ParameterizedTest
+    @CsvSource({"GOOD, TAKEN, false", "SPENT, BUSY, false", "OVERDRAWN, BUSY, true"})
+    void aLeaderTakesForwardsOfAPartyForLongerThanItsRequests(
+            Validation.Credit credit, Admission.Outcome outcome, boolean refusesForward) {
+        TestReplica leader = new TestReplica(0, Incarnation.first(4), SETTINGS, new TestReplica.Trust() {
+            @Override
+            public Applicant admits(ByteString envelope, Digest digest) {
+                return new Applicant(Optional.of(ClientId.keyless(Digest.ZERO)), "", credit);
+            }
+        });
+        assertEquals(
+                refusesForward,
+                TestReplica.sent(leader.receive(2, new Message.Forward(ByteString.copyFromUtf8("forwarded"))))
+                        .isEmpty());
+        assertEquals(outcome, submit(leader, "requested").outcome());
+    }
+
     private void watch(List<Effect> effects) {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Send send

@@ -85,14 +85,14 @@ class RequestPoolTest {
             long left = BATCH_STEPS_MAX;
             for (Request request : batch) {
                 long needed = steps.applyAsLong(request.envelope().toStringUtf8());
-                long allowed = Math.min(left, CLIENT_STEPS_MAX - used.getOrDefault(request.client(), 0L));
+                long allowed = Math.min(left, CLIENT_STEPS_MAX - used.getOrDefault(request.account(), 0L));
                 long spent = Math.min(needed, allowed);
                 left -= spent;
-                spentSteps.merge(request.client(), spent, Long::sum);
-                used.merge(request.client(), spent, Long::sum);
+                spentSteps.merge(request.account(), spent, Long::sum);
+                used.merge(request.account(), spent, Long::sum);
                 work.add(new EnvelopeWork(
                         request.digest(),
-                        request.client(),
+                        request.account(),
                         request.envelope().size(),
                         spent,
                         spent == needed,
@@ -155,7 +155,7 @@ class RequestPoolTest {
         for (long sequence = 1; sequence <= 20; sequence++) {
             Request next = pool.take(sequence).get(0);
             served.add(texts(List.of(next)).get(0));
-            EnvelopeWork part = new EnvelopeWork(next.digest(), next.client(), 3, CLIENT_STEPS_MAX, true, false);
+            EnvelopeWork part = new EnvelopeWork(next.digest(), next.account(), 3, CLIENT_STEPS_MAX, true, false);
             pool.executed(sequence, List.of(next.digest()), List.of(part), sequence);
         }
         assertEquals(10, Collections.frequency(served, "b 1"), 1, served::toString);
@@ -308,7 +308,7 @@ class RequestPoolTest {
         pool.executed(
                 1,
                 List.of(first.digest()),
-                List.of(new EnvelopeWork(first.digest(), first.client(), 3, 0, false, false)),
+                List.of(new EnvelopeWork(first.digest(), first.account(), 3, 0, false, false)),
                 1);
         assertEquals(List.of(first), pool.take(2));
     }

@@ -66,8 +66,7 @@ public final class ChronicleGroup extends LoopbackGroup {
                         .map(replicaId -> ContractGroup.replica(replicaId).id())
                         .toList(),
                 Optional.of(AUTHORITY.id()));
-        return new GroupConfig(
-                genesis, ConfigurationChain.of(genesis), rules, addresses, new TreeMap<>(), new TreeMap<>(), folder);
+        return new GroupConfig(genesis, ConfigurationChain.of(genesis), rules, addresses, new TreeMap<>(), folder);
     }
 
     static ReplicaOptions options(int replicaId) {

@@ -41,7 +41,7 @@ class GroupFileTest {
                 "Interval: 32|Interval: many|whole number",
                 "  authority:|  boss:|group id covers",
                 "]:7400|]|HOST:PORT",
-                "services:|clients:|duplicate key",
+                "services:|replicas:|duplicate key",
                 "# A KingCobra|colour: red #|unknown fields",
                 "replicas:|replica:|mapping"
             })

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -72,7 +73,8 @@ class PartyRulesTest {
         Proposal proposal = proposeErasure();
         assertEquals(proposal, proposeErasure());
         assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("c").call(new Erase("a")));
-        assertEquals(2, party("c").proposals().size(), "an equal request neither approves nor blocks");
+        assertEquals(
+                2, Iterables.getOnlyElement(party("c").proposals()).approvals().size());
         party("c").retract();
         List.of("b", "c", "c").forEach(name -> assertWaits(() -> party(name).approve(proposal)));
         assertEquals("17", group.client("a").call(new Show("a")));

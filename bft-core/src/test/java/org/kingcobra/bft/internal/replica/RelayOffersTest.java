@@ -32,6 +32,7 @@ class RelayOffersTest {
     private void offer(ClientInstance relay, ByteString envelope, ClientId signer) {
         offers.add(
                 relay,
+                relay.client(),
                 LinkRelayOffer.newBuilder()
                         .setDigest(Digest.of(envelope).bytes())
                         .setClient(signer.key())

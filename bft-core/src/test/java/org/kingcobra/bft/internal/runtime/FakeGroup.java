@@ -64,6 +64,11 @@ final class FakeGroup implements GroupAccess {
     }
 
     @Override
+    public long agreedTimeMicros() {
+        return 0;
+    }
+
+    @Override
     public HeapShares.PayloadLimit payloadLimit() {
         return new HeapShares.PayloadLimit(Limits.ENVELOPE_BYTES_MAX / 2, "a test");
     }

@@ -1,7 +1,6 @@
 package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Strings;
 import com.google.protobuf.ByteString;
@@ -13,10 +12,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -89,6 +86,7 @@ public final class ClientCommand implements Callable<Integer> {
         if (words.get(0).equals("key")) {
             return key();
         }
+        connection.preferPartyKey();
         if (words.get(0).equals("watch") || words.equals(List.of("schema"))) {
             return connection.connected(Set.of(), this::watchOrPrintSchema);
         }
@@ -283,20 +281,17 @@ public final class ClientCommand implements Callable<Integer> {
                     "wrong arguments: expected key NAME, a name of at most 63 letters, digits and hyphens");
         }
         String name = words.get(1);
-        Closeable lock =
-                connection.lock(requireNonNull(connection.file.toAbsolutePath().getParent()), ".names.lock");
+        GroupConfig config = connection.config();
+        Closeable lock = connection.lock(config.keyFolder(), ".names.lock");
         try (lock) {
-            GroupConfig config = connection.config();
-            Map<String, ClientId> names = new TreeMap<>(config.clients());
-            ClientId key = names.get(name);
-            if (key == null) {
-                if (!config.keys().has(name)) {
-                    config.saveIdentity(name, Identities.generate());
-                    spec.commandLine().getErr().println("wrote " + config.keyFile(name));
-                }
-                key = ConnectionOptions.identity(config, name).id();
-                names.put(name, key);
-                config.withClients(names).save(connection.file);
+            ClientId named = config.keys().names().get(name);
+            if (named == null && !config.keys().has(name)) {
+                config.saveIdentity(name, Identities.generate());
+                spec.commandLine().getErr().println("wrote " + config.keyFile(name));
+            }
+            ClientId key = ConnectionOptions.identity(config, name).id();
+            if (!key.equals(named)) {
+                config.keys().saveName(name, key);
             }
             spec.commandLine().getOut().print(AddressBook.hex(key) + "\n");
         }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
@@ -41,7 +42,10 @@ final class ConnectionOptions {
             description = "the folder of the key files (default: that of --config)")
     private @Nullable Path keys;
 
-    @Option(names = "--as", paramLabel = "NAME", description = "sign with the key NAME.p12; queries need no key")
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "sign with the key NAME.p12; queries in an open group need none")
     @Nullable
     String signer;
 
@@ -72,6 +76,13 @@ final class ConnectionOptions {
                 work);
     }
 
+    /** Without {@code --as}, a party signs with its own key. A gateway must not call this, because it signs for other people. */
+    void preferPartyKey() throws UsageException {
+        if (signer == null && Files.exists(file)) {
+            signer = config().partyKeyName().orElse(null);
+        }
+    }
+
     /** Waits for the group. The listener is called after each timeout, and ends the wait by throwing. */
     int connected(Set<Verb> allowed, Consumer<NotSentException> onTimeout, Work work)
             throws UsageException, IOException {
@@ -84,7 +95,13 @@ final class ConnectionOptions {
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
         try (Client client = Clients.connect(config, identity, options)) {
             awaitGroup(client, onTimeout);
-            return work.run(new TextClient(client, identity, new AddressBook(config.clients()), allowed));
+            return work.run(new TextClient(
+                    client, identity, new AddressBook(config.keys().names()), allowed));
+        } catch (ClientNotPermittedException e) {
+            if (signer == null) {
+                throw new UsageException("the group serves only permitted keys: name one with --as");
+            }
+            throw e;
         }
     }
 

@@ -1,6 +1,5 @@
 package org.kingcobra.cli.client;
 
-import com.google.common.collect.Maps;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -69,7 +68,10 @@ public final class VerifyCommand implements Callable<Integer> {
                 .match(
                         proven -> {
                             ProofReport report = new ProofReport(
-                                    proven, config.genesis().groupId(), mounts, new AddressBook(config.clients()));
+                                    proven,
+                                    config.genesis().groupId(),
+                                    mounts,
+                                    new AddressBook(config.keys().names()));
                             out.print(json ? report.json() : report.text());
                             return proven instanceof Proven.NeedsRetiredKeys ? ExitCode.UNPROVEN : ExitCode.OK;
                         },
@@ -92,8 +94,7 @@ public final class VerifyCommand implements Callable<Integer> {
             GroupConfig next = GroupConfig.load(file);
             reason = next.succession()
                     .map(proof -> proof.reasonAgainst(trusted))
-                    .orElse(Optional.of("it succeeds no group"))
-                    .or(() -> foreignNames(next, trusted));
+                    .orElse(Optional.of("it succeeds no group"));
             if (reason.isEmpty()) {
                 Succession proof = next.succession().orElseThrow();
                 out.print("VALID: group " + next.genesis().groupId().abbreviated() + " succeeds group "
@@ -105,18 +106,6 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         reason.ifPresent(why -> out.print("REFUSED: " + SafeText.line(why) + ".\nKeep your own group.yaml.\n"));
         return reason.isEmpty() ? ExitCode.OK : ExitCode.FOUND_WRONG;
-    }
-
-    /** No signature covers these names, and payments go to them. */
-    private static Optional<String> foreignNames(GroupConfig next, GroupConfig trusted) {
-        return Optional.of(Maps.filterEntries(
-                                next.clients(),
-                                named -> !named.getValue()
-                                        .equals(trusted.clients().get(named.getKey())))
-                        .keySet())
-                .filter(names -> !names.isEmpty())
-                .map(names -> "your file has other keys or none for the names " + names
-                        + ": put your own section 'clients' into it");
     }
 
     private GroupConfig config() throws UsageException {

@@ -88,8 +88,8 @@ public final class ConsoleCommand implements Callable<Integer> {
         Set<ClientId> seedKeys = seedKeys(config);
         ClientOptions options =
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
-        Identity identity =
-                GroupFileOptions.checked(() -> reader.map(config::identity).orElseGet(Identities::generate));
+        Identity identity = GroupFileOptions.checked(
+                () -> reader.or(config::partyKeyName).map(config::identity).orElseGet(Identities::generate));
         Optional<InetSocketAddress> scraped = GroupFileOptions.checked(() ->
                 monitor.map(Address::parse).map(address -> new InetSocketAddress(address.host(), address.port())));
         try (Client client = Clients.connect(config, identity, options);
@@ -110,15 +110,16 @@ public final class ConsoleCommand implements Callable<Integer> {
     }
 
     private Set<ClientId> seedKeys(GroupConfig config) throws UsageException {
-        Set<ClientId> keys = new TreeSet<>(seeds.isEmpty() ? config.clients().values() : List.of());
+        Set<ClientId> keys =
+                new TreeSet<>(seeds.isEmpty() ? config.keys().names().values() : List.of());
         for (String seed : seeds) {
-            if (config.clients().containsKey(seed)) {
-                keys.add(config.clients().get(seed));
+            if (config.keys().names().containsKey(seed)) {
+                keys.add(config.keys().names().get(seed));
             } else if (seed.matches("\\p{XDigit}{64}")) {
                 keys.add(new ClientId(ByteString.fromHex(seed)));
             } else {
                 throw new UsageException(
-                        "unknown seed: expected a client's name from group.yaml or a key of 64 hexadecimal digits, got "
+                        "unknown seed: expected a client's name from the key folder or a key of 64 hexadecimal digits, got "
                                 + SafeText.of(seed));
             }
         }

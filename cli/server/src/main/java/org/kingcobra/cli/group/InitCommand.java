@@ -107,7 +107,7 @@ public final class InitCommand implements Callable<Integer> {
         config.addresses()
                 .forEach((id, address) -> out.print((config.chain().newest().isStandby(id) ? "standby " : "replica ")
                         + id + " at " + address + " needs that file and " + config.keyFile("replica-" + id) + "\n"));
-        out.print("client keys: " + String.join(", ", config.clients().keySet()) + "\n");
+        out.print("client keys: " + String.join(", ", config.keys().names().keySet()) + "\n");
         out.print(
                 "You hold every key, so you can forge any receipt. Parties that distrust each other use init --cards.\n");
         config.keys()
@@ -126,15 +126,16 @@ public final class InitCommand implements Callable<Integer> {
                 all.subList(0, voters),
                 all.subList(voters, all.size()),
                 target.rules().orElseGet(GroupConfig.Rules::usual));
-        Map<String, ClientId> clients = new TreeMap<>(made.clients());
+        Map<String, ClientId> clients = new TreeMap<>(made.keys().names());
         for (String name : StandardServices.CLIENTS) {
             if (!clients.containsKey(name)) {
                 Identity key = Identities.generate();
                 made.saveIdentity(name, key);
+                made.keys().saveName(name, key.id());
                 clients.put(name, key.id());
             }
         }
-        GroupConfig config = made.withClients(clients).withServices(withOwn(StandardServices.settings(clients)));
+        GroupConfig config = made.withServices(withOwn(StandardServices.settings(clients)));
         config.save(target.folder.resolve(GroupConfig.FILE_NAME));
         return config;
     }

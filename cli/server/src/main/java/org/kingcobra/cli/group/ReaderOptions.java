@@ -1,6 +1,5 @@
 package org.kingcobra.cli.group;
 
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
 import org.kingcobra.bft.Client;
@@ -25,7 +24,7 @@ final class ReaderOptions {
     /** Throws a {@link ClientException} if no quorum answers in time, or the group does not serve the key. */
     Client connect(GroupConfig config, Duration timeout) throws UsageException {
         Identity identity = GroupFileOptions.checked(
-                () -> name.or(() -> ownParty(config)).map(config::identity).orElseGet(Identities::generate));
+                () -> name.or(config::partyKeyName).map(config::identity).orElseGet(Identities::generate));
         Client client = Clients.connect(
                 config,
                 identity,
@@ -38,10 +37,5 @@ final class ReaderOptions {
             client.close();
             throw e;
         }
-    }
-
-    private static Optional<String> ownParty(GroupConfig config) {
-        return Optional.of(GroupConfig.AUTHORITY)
-                .filter(key -> !config.chain().newest().parties().isEmpty() && Files.exists(config.keyFile(key)));
     }
 }

@@ -4,6 +4,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -27,6 +30,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ServiceStatus;
@@ -50,13 +54,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "reconfigure",
         description =
-                "Changes the replicas, the permitted clients, a service version or the authority of a running group.",
+                "Changes the parties, the replicas, the permitted clients, a service version or the authority of a running group.",
         subcommands = HelpCommand.class,
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class ReconfigureCommand implements Callable<Integer> {
     private static final String KEY = "a public key in hexadecimal, or the name of a key";
+
+    private static final String THRESHOLD =
+            "the approvals that a command needs afterwards (default: a quorum of the parties)";
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
@@ -144,7 +151,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
             @Parameters(paramLabel = "NAME") String name,
             @Parameters(paramLabel = "JSON", defaultValue = "{}") String json)
             throws UsageException {
-        Map<String, ClientId> names = group.load().clients();
+        Map<String, ClientId> names = group.load().keys().names();
         return connected((client, authority) -> {
             RequestText text = new RequestText(client);
             ByteString request = text.encode(name, json, names);
@@ -157,6 +164,46 @@ public final class ReconfigureCommand implements Callable<Integer> {
             description = "Brings group.yaml up to date with the changes that others have completed.")
     int refresh() throws UsageException {
         return run(authority -> describe(record(authority, authority.configuration())));
+    }
+
+    @Command(name = "admit", description = "Admits the party of a card, with its replica.")
+    int admit(
+            @Parameters(paramLabel = "CARD") Path file,
+            @Option(names = "--threshold", paramLabel = "K", description = THRESHOLD) @Nullable Integer threshold)
+            throws UsageException {
+        PartyCard card = card(file);
+        return run(authority -> describe(record(authority, authority.admit(card, optional(threshold)))));
+    }
+
+    @Command(name = "renew", description = "Gives a party and its replica the keys of a new card.")
+    int renew(@Parameters(paramLabel = "CARD") Path file) throws UsageException {
+        PartyCard card = card(file);
+        return run(authority -> describe(record(authority, authority.renew(card))));
+    }
+
+    @Command(name = "expel", description = "Removes a party with its replicas. A party that leaves names itself.")
+    int expel(
+            @Parameters(paramLabel = "PARTY") String party,
+            @Option(names = "--threshold", paramLabel = "K", description = THRESHOLD) @Nullable Integer threshold,
+            @Option(names = "--lower-f", description = "remove it even if the group then tolerates fewer faults")
+                    boolean mayLowerF)
+            throws UsageException {
+        return connected((client, authority) -> {
+            PartyLines.strandedCoins(party, client, authority).ifPresent(this::warn);
+            return describe(record(authority, authority.expel(party, optional(threshold), mayLowerF)));
+        });
+    }
+
+    private static OptionalInt optional(@Nullable Integer number) {
+        return number == null ? OptionalInt.empty() : OptionalInt.of(number);
+    }
+
+    private static PartyCard card(Path file) throws UsageException {
+        try {
+            return PartyCard.read(file);
+        } catch (IOException e) {
+            throw new UsageException(SafeText.line(RecoverCommand.describe(e)));
+        }
     }
 
     @Command(name = "key", description = "Writes a new key to NAME.p12, and prints the public key.")
@@ -282,15 +329,39 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return run(authority -> record(authority, authority.awaitVoting(id)));
     }
 
-    @Command(name = "clients", description = "Serves every key (open), or only the permitted ones (listed).")
-    int clients(@Parameters(paramLabel = "open|listed") Served served) throws UsageException {
-        return perform(authority -> authority.serve(served == Served.OPEN ? ClientPolicy.OPEN : ClientPolicy.LISTED));
+    @Command(
+            name = "clients",
+            description =
+                    "Lists this party's clients. With an argument, serves every key (open) or only the permitted ones (listed).")
+    int clients(@Parameters(paramLabel = "open|listed", arity = "0..1") @Nullable Served served) throws UsageException {
+        Map<String, ClientId> names = group.load().keys().names();
+        return served == null
+                ? run(authority -> PartyLines.of(authority.permits(), names))
+                : perform(
+                        authority -> authority.serve(served == Served.OPEN ? ClientPolicy.OPEN : ClientPolicy.LISTED));
     }
 
     @Command(name = "permit", description = "Adds a client to the list of permitted clients. A party does this alone.")
     int permit(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
+        GroupConfig config = group.load();
+        if (GroupFileOptions.checked(() -> config.keys().has(key))) {
+            Identity own = GroupFileOptions.checked(() -> config.identity(key));
+            return perform(authority -> authority.permit(own));
+        }
         ClientId client = publicKey(key);
         return perform(authority -> authority.permit(client));
+    }
+
+    @Command(
+            name = "drop-permits",
+            description = "Takes back all permits that this party has given from a batch on, and returns their quota.")
+    int dropPermits(@Parameters(paramLabel = "BATCH") long batch) throws UsageException {
+        return run(authority -> "dropped permits: " + authority.dropPermitsSince(batch));
+    }
+
+    @Command(name = "budget", description = "Sets how many MiB of envelopes each party may have ordered in a day.")
+    int budget(@Parameters(paramLabel = "MIB") int mebibytes) throws UsageException {
+        return perform(authority -> authority.limitOrderedBytes((long) mebibytes << 20));
     }
 
     @Command(name = "revoke", description = "Removes a client from the list. A party removes its own alone.")
@@ -350,7 +421,8 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return key.matches("\\p{XDigit}{64}")
                 ? new ClientId(ByteString.fromHex(key))
                 : GroupFileOptions.checked(
-                        () -> Optional.ofNullable(config.clients().get(key))
+                        () -> Optional.ofNullable(config.keys().names().get(key))
+                                .filter(named -> !config.keys().has(key))
                                 .orElseGet(() -> config.identity(key).id()));
     }
 

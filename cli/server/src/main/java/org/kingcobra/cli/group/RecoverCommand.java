@@ -2,6 +2,7 @@ package org.kingcobra.cli.group;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -171,6 +172,7 @@ public final class RecoverCommand implements Callable<Integer> {
                     + " to the other parties. Then repeat the command with --consents.");
         } else {
             var unused = rebuilt.complete(consents, replica.id(), target.folder);
+            Maps.difference(old.keys().names(), own.names()).entriesOnlyOnLeft().forEach(own::saveName);
             lines.add("Wrote " + target.folder.resolve(GroupConfig.FILE_NAME)
                     + ". Start your replica with it, and give it to your clients.");
         }
@@ -228,7 +230,7 @@ public final class RecoverCommand implements Callable<Integer> {
     /** Clients keep their keys, and tools look for these beside the group.yaml. Returns the names that were found. */
     private List<String> copyKeys(GroupConfig old, GroupConfig successor) throws IOException {
         List<String> copied = new ArrayList<>();
-        for (String name : new TreeSet<>(Sets.union(old.clients().keySet(), Set.copyOf(ownerKeys())))) {
+        for (String name : new TreeSet<>(Sets.union(old.keys().names().keySet(), Set.copyOf(ownerKeys())))) {
             if (name.matches("\\w[\\w.-]*")
                     && Files.exists(old.keyFile(name))
                     && !Files.exists(successor.keyFile(name))) {

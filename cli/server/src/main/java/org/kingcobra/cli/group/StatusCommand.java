@@ -21,6 +21,8 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -179,11 +181,14 @@ public final class StatusCommand implements Callable<Integer> {
                     .forEach(conviction -> notes.add(ConvictionsCommand.summary(record, conviction) + "."));
             record.advice().ifPresent(notes::add);
             notes.addAll(absences(record));
+            if (config.chain().newest().parties().containsKey(client.id())) {
+                new GroupAuthority(client).usage().forEach(usage -> notes.add(PartyLines.of(usage)));
+            }
             notes.addAll(WarningLines.read(client, config, Instant.now()));
             return Optional.of(record);
         } catch (ClientNotPermittedException e) {
             notes.add("Convictions are not shown, because the group serves only listed clients: name a key with --as.");
-        } catch (ClientException e) {
+        } catch (ClientException | Reply.CommandFailedException e) {
             notes.add("Convictions are not shown, because they could not be read: " + e.getMessage());
         }
         return Optional.empty();

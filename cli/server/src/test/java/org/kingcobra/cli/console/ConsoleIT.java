@@ -87,7 +87,8 @@ class ConsoleIT {
     @BeforeAll
     void start(@TempDir Path temporary) throws IOException {
         folder = temporary;
-        config = GroupConfig.create(folder, FreeAddresses.of(4)).withClients(Map.of("alice", ConsoleTown.key("alice")));
+        config = GroupConfig.create(folder, FreeAddresses.of(4));
+        config.keys().saveName("alice", ConsoleTown.key("alice"));
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         config.save(file);
         group = new LoopbackGroup(config);

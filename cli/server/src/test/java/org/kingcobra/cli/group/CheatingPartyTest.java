@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -93,19 +96,21 @@ class CheatingPartyTest {
     }
 
     @Test
-    void aSuccessorBringsNoForeignNames(@TempDir Path folder) {
+    void aSuccessorBringsNoForeignNames(@TempDir Path folder) throws IOException {
         GroupConfig old = cards("a").found(GroupConfig.Rules.usual(), Map.of(), folder);
         Path trusted = folder.resolve("trusted.yaml");
-        old.withClients(Map.of("shop", id("shop"))).save(trusted);
+        old.save(trusted);
         GroupConfig next = successorOf(old.withHistory(Digest.of(new byte[] {1})));
 
-        CommandRun honest = verify(next.withClients(Map.of("shop", id("shop"))), trusted);
+        CommandRun honest = verify(next, trusted);
         assertEquals(ExitCode.OK, honest.status(), honest.toString());
-        for (String name : List.of("shop", "stranger")) {
-            CommandRun run = verify(next.withClients(Map.of(name, id("thief"))), trusted);
-            assertEquals(ExitCode.FOUND_WRONG, run.status());
-            assertTrue(run.out().contains("for the names [" + name + "]"), run.out());
-        }
+        Path file = Files.writeString(
+                folder.resolve("next.yaml"),
+                "clients:\n  shop: '" + "ab".repeat(32) + "'\n",
+                StandardOpenOption.APPEND);
+        CommandRun run = CommandRun.of("verify", file.toString(), "--config", trusted.toString());
+        assertEquals(ExitCode.FOUND_WRONG, run.status());
+        assertTrue(run.out().contains("clients"), run.out());
     }
 
     private static CommandRun verify(GroupConfig next, Path trusted) {
@@ -125,7 +130,6 @@ class CheatingPartyTest {
                 ConfigurationChain.of(genesis),
                 old.rules(),
                 old.addresses(),
-                old.clients(),
                 old.services(),
                 old.keyFolder(),
                 Optional.of(genesis.groupId()),

@@ -20,7 +20,7 @@ final class CallFilter {
             names = "--key",
             paramLabel = "KEY",
             description =
-                    "only this caller: a name in group.yaml, or the first hexadecimal digits of a key. Repeatable")
+                    "only this caller: a name in the key folder, or the first hexadecimal digits of a key. Repeatable")
     private List<String> keys = new ArrayList<>();
 
     @Option(names = "--party", paramLabel = "NAME", description = "only this party and its clients. Repeatable")
@@ -52,11 +52,11 @@ final class CallFilter {
     Predicate<AuditedCall> of(GroupConfig group) throws UsageException {
         List<String> prefixes = new ArrayList<>();
         for (String key : keys) {
-            ClientId named = group.clients().get(key);
+            ClientId named = group.keys().names().get(key);
             if (named == null && !key.matches("\\p{XDigit}{8,64}")) {
                 throw new UsageException(
                         SafeText.line("unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of "
-                                + group.clients().keySet()));
+                                + group.keys().names().keySet()));
             }
             prefixes.add(
                     named == null

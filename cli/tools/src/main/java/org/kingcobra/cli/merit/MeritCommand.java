@@ -171,9 +171,10 @@ public final class MeritCommand implements Callable<Integer> {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
         Map<ClientId, String> names = new TreeMap<>();
-        group.clients().forEach((name, key) -> names.putIfAbsent(key, name));
+        group.keys().names().forEach((name, key) -> names.putIfAbsent(key, name));
         Function<ClientId, String> name = key -> names.getOrDefault(key, CourtCommands.subject(key));
-        try (Client client = Clients.connect(group, Identities.generate())) {
+        try (Client client =
+                Clients.connect(group, group.partyKeyName().map(group::identity).orElseGet(Identities::generate))) {
             client.awaitConnected();
             return new CourtReader(client)
                     .citations().stream()

@@ -99,10 +99,10 @@ class VerifyCommandTest {
                 ConfigurationChain.of(genesis),
                 rules,
                 ImmutableSortedMap.of(0, new Address("localhost", 1)),
-                new TreeMap<>(NAMES),
                 new TreeMap<>(StandardServices.settings(NAMES)),
                 folder);
         config.save(folder.resolve("group.yaml"));
+        NAMES.forEach(config.keys()::saveName);
         List<Mount> mounts = new ArrayList<>(StandardServices.mounts(config.services()));
         mounts.add(Services.mount(Inventory::new));
         group = Replicas.embedded(

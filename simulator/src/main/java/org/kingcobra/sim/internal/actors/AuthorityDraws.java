@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.actors;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.Supplier;
@@ -45,7 +46,19 @@ final class AuthorityDraws {
                 .setConfiguration(chain.newest().number() + (onceIn(12) ? random.below(3) - 1 : 0));
         switch (verb) {
             case RECONFIGURE -> command.setReconfigure(change(group));
-            case AUTHORITY -> command.setAuthority(successor(chain));
+            case AUTHORITY -> {
+                command.setAuthority(successor(chain));
+                (onceIn(12) ? pieces.configuration(chain) : chain.newest())
+                        .authority()
+                        .filter(present -> !present.parties().isEmpty())
+                        .ifPresent(present -> command.getReplacedBuilder()
+                                .addAllKeys(Lists.transform(present.keys(), ClientId::key))
+                                .setThreshold(present.threshold())
+                                .addAllParties(present.parties().values()));
+            }
+            case DROP_PERMITS_SINCE -> command.setDropPermitsSince(group.sequence() - random.below(40));
+            case ORDERED_BYTES_PER_DAY ->
+                command.setOrderedBytesPerDay(random.pick(List.of(1L << 20, 1L << 45)) + random.below(3) - 1);
             case CLIENT_POLICY -> command.setClientPolicy(policy());
             case PERMIT -> command.setPermit(cut(pieces.key(chain)));
             case REVOKE -> command.setRevoke(cut(pieces.key(chain)));

@@ -2,7 +2,11 @@ package org.kingcobra.sim.internal.check;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Collections2;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +41,8 @@ final class ModelClientTable {
         /** The highest number of the key's instances whose entry it has inherited. */
         private long inherited;
 
+        private String party = "";
+
         long highestUsed() {
             return Math.max(Math.max(highest, floor - 1), inherited);
         }
@@ -58,25 +64,32 @@ final class ModelClientTable {
     }
 
     /** An envelope whose numbers have all expired gets no entry for its instance. */
-    void open(Envelope envelope, boolean isReplica) {
+    void open(Envelope envelope, boolean isReplica, String party) {
         if (isReplica) {
             replicas.computeIfAbsent(envelope.client(), unused -> new Window());
         } else if (clients.containsKey(envelope.sender()) || envelope.end() > of(envelope).floor) {
-            admit(envelope);
+            admit(envelope, party);
         }
         of(envelope).floor = Math.max(of(envelope).floor, envelope.floor());
     }
 
     /** In a full table a new instance evicts an idle one. All numbers that the evicted one may have used expire. */
-    private void admit(Envelope envelope) {
+    private void admit(Envelope envelope, String party) {
         Window window = of(envelope);
         if (clients.remove(envelope.sender()) == null) {
+            window.party = party;
             List<ClientInstance> ofKey = instancesOf(envelope.client());
             if (ofKey.size() == rules.instancesMax()) {
                 window.inherited = requireNonNull(clients.remove(ofKey.get(0))).highestUsed();
             } else if (clients.size() == rules.clientsMax()) {
+                Multiset<String> held =
+                        TreeMultiset.create(Collections2.transform(clients.values(), each -> each.party));
                 ClientInstance silent = clients.keySet().stream()
                         .filter(any -> !keepsEntry.test(any.client()))
+                        .sorted(Comparator.comparing(
+                                (ClientInstance any) -> requireNonNull(clients.get(any)).party,
+                                Comparator.<String>comparingInt(each -> -held.count(each))
+                                        .thenComparing(each -> each)))
                         .findFirst()
                         .orElseThrow();
                 highestForgotten = Math.max(

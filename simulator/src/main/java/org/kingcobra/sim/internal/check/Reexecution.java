@@ -224,7 +224,10 @@ final class Reexecution implements Check, Order {
         }
 
         private void replay(Envelope envelope, EnvelopeReply reply) {
-            windows.open(envelope, services.clock().isFounder(envelope.client()));
+            windows.open(
+                    envelope,
+                    services.clock().isFounder(envelope.client()),
+                    services.core().partyOf(envelope.client()));
             isServed = services.core().serves(envelope.client());
             int end = firstPutOff(reply);
             for (int i = 0; i < end && !stopped; i++) {
@@ -268,6 +271,15 @@ final class Reexecution implements Check, Order {
             int number = command++;
             if (!isServed && !services.core().isDuty(event.sequence(), envelope.client(), operation)) {
                 expect(services.core().notServed(), envelope, index, actual);
+                return Optional.empty();
+            }
+            Optional<CoreModel.Prediction> untimely = services.core()
+                    .untimely(
+                            envelope.deadlineMicros(),
+                            operation,
+                            services.clock().nowMicros());
+            if (untimely.isPresent()) {
+                expect(untimely.get(), envelope, index, actual);
                 return Optional.empty();
             }
             if (operation.service() == CoreCommands.TAG) {

@@ -359,6 +359,7 @@ final class CoreActors {
                 sender,
                 next,
                 next,
+                0,
                 List.of(operationOf(HostCommand.getDefaultInstance())));
         return executor.isSpent(probe) && !onceIn(5) ? executor.firstFreeOperation(sender.client()) : next;
     }
@@ -371,7 +372,10 @@ final class CoreActors {
 
     private void sign(Identity sender, long instance, long first, long floor, List<RequestedOperation> operations) {
         nextNumbers.merge(new ClientInstance(sender.id(), instance), first + operations.size(), Math::max);
-        ByteString bytes = new EnvelopeSigner(group.genesis.groupId(), sender, instance).sign(first, floor, operations);
+        long errorMicros = onceIn(40) ? random.below(3) - 1 - random.below(2) * Limits.ENVELOPE_LIFE_MICROS : 0;
+        ByteString bytes = new EnvelopeSigner(group.genesis.groupId(), sender, instance)
+                .at(executor.agreedTimeMicros() + errorMicros)
+                .sign(first, floor, operations);
         network.accept(group.envelopes.check(bytes).toOptional().orElseThrow());
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.group;
 
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -188,13 +189,20 @@ final class ByzantineClient {
 
     private ByteString signed(Identity who, long first, long floor, List<RequestedOperation> operations) {
         ByteString bytes = new EnvelopeSigner(group.identities().genesis().groupId(), who, instance)
+                .at(group.agreedTimeMicros())
                 .sign(first, floor, operations);
         boolean canBeOrdered =
                 first >= 1 && first <= Long.MAX_VALUE - operations.size() && floor >= 1 && floor <= first;
         if (canBeOrdered) {
             remember(bytes);
             Envelope envelope = new Envelope(
-                    bytes, Digest.of(bytes), new ClientInstance(who.id(), instance), first, floor, operations);
+                    bytes,
+                    Digest.of(bytes),
+                    new ClientInstance(who.id(), instance),
+                    first,
+                    floor,
+                    LongMath.saturatedAdd(group.agreedTimeMicros(), Limits.ENVELOPE_LIFE_MICROS),
+                    operations);
             group.publish(new Signed(group.nowMicros(), role.node(), envelope, false));
         }
         return bytes;

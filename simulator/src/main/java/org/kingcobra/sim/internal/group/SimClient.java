@@ -27,7 +27,6 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -180,6 +179,11 @@ final class SimClient {
         }
 
         @Override
+        public long agreedTimeMicros() {
+            return group.agreedTimeMicros();
+        }
+
+        @Override
         public Decoded<Verified> verify(SignedReply reply) {
             return SimClient.this.verify(reply);
         }
@@ -205,7 +209,7 @@ final class SimClient {
         }
 
         @Override
-        public Caller accuser() {
+        public Caller nobody() {
             return new Caller(new Question(1, false), 0);
         }
     }
@@ -364,7 +368,7 @@ final class SimClient {
     private void perform() {
         long soonest = Long.MAX_VALUE;
         for (ClientCore<Caller> core : cores) {
-            core.takeEffects().forEach(effect -> perform(core.instance(), effect));
+            core.takeEffects().forEach(this::perform);
             soonest = Math.min(soonest, core.nextWakeMicros());
         }
         long wanted = soonest;
@@ -382,12 +386,12 @@ final class SimClient {
         }
     }
 
-    private void perform(ClientInstance sender, ClientEffect<Caller> effect) {
+    private void perform(ClientEffect<Caller> effect) {
         if (effect instanceof ClientEffect.Send<Caller> send) {
             ByteString bytes = send.envelope();
             byzantine.remember(bytes);
-            Envelope envelope = new Envelope(
-                    bytes, Digest.of(bytes), sender, send.firstOperation(), send.floor(), send.operations());
+            Envelope envelope =
+                    group.identities().envelopes().check(bytes).toOptional().orElseThrow();
             group.publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
             send.leader().ifPresentOrElse(leader -> send(leader, bytes), () -> send(bytes));
         } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {

@@ -68,6 +68,7 @@ final class SimGroup {
             new FaultBudget(replicaId -> replicas.get(replicaId).durableMember());
     private BiConsumer<Integer, SimMessage> afterSending = (from, message) -> {};
     private long highestExecuted;
+    private long agreedMicros;
     private final Marks marks = new Marks();
     private final RunLog log = new RunLog(queue::nowMicros);
 
@@ -409,6 +410,11 @@ final class SimGroup {
         return queue.nowMicros();
     }
 
+    /** The latest agreed time that a correct replica has reached. */
+    long agreedTimeMicros() {
+        return agreedMicros;
+    }
+
     void after(long delayMicros, Runnable action) {
         queue.after(delayMicros, action);
     }
@@ -505,6 +511,7 @@ final class SimGroup {
     void executed(Executed event) {
         if (!faulty.isByzantine(event.replicaId())) {
             highestExecuted = Math.max(highestExecuted, event.sequence());
+            agreedMicros = Math.max(agreedMicros, event.executor().agreedTimeMicros());
         }
         publish(event);
     }

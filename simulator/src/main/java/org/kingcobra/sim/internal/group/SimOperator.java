@@ -277,7 +277,9 @@ final class SimOperator implements Observer, OperatorScript {
     private Envelope sign(Identity holder, List<RequestedOperation> operations, BatchExecutor executor) {
         long number = Math.max(operation + 1, executor.firstFreeOperation(holder.id()));
         operation = number + operations.size() - 1;
-        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), holder).sign(number, number, operations);
+        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), holder)
+                .at(executor.agreedTimeMicros())
+                .sign(number, number, operations);
         return group.identities().envelopes().check(bytes).toOptional().orElseThrow();
     }
 

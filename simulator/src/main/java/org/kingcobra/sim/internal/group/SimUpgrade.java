@@ -157,8 +157,9 @@ final class SimUpgrade implements Observer, OperatorScript {
                         AuthorityCommands.upgrade(mount.tag(), mount.newestVersion())
                                 .in(executor.configurations().newest().number())))
                 .toList();
-        ByteString bytes =
-                new EnvelopeSigner(group.identities().groupId(), authority).sign(operation, operation, orders);
+        ByteString bytes = new EnvelopeSigner(group.identities().groupId(), authority)
+                .at(executor.agreedTimeMicros())
+                .sign(operation, operation, orders);
         int node = group.replicaCount();
         group.publish(new Signed(
                 group.nowMicros(),

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
@@ -160,6 +161,24 @@ public final class CoreModel {
         return refused(CoreRefusal.CLIENT_IS_NOT_SERVED);
     }
 
+    /** The refusal of a service's or the authority's command, unless its deadline lies within the next ten minutes. */
+    public Optional<Prediction> untimely(long deadlineMicros, RequestedOperation operation, long nowMicros) {
+        if (operation.service() == CoreCommands.TAG
+                && !parse(operation.payload()).hasAuthority()) {
+            return Optional.empty();
+        } else if (deadlineMicros < nowMicros) {
+            return Optional.of(refused(CoreRefusal.ENVELOPE_AFTER_ITS_DEADLINE));
+        }
+        return deadlineMicros - nowMicros > TimeUnit.MINUTES.toMicros(10)
+                ? Optional.of(refused(CoreRefusal.ENVELOPE_LIVES_TOO_LONG))
+                : Optional.empty();
+    }
+
+    /** The party for which a key acts; empty for none. */
+    public String partyOf(ClientId key) {
+        return authority.partyOf(key);
+    }
+
     private Prediction refused(CoreRefusal refusal) {
         fired.add(refusal);
         return new Prediction(refusal.status(), Optional.empty(), Optional.of(refusal));
@@ -241,8 +260,12 @@ public final class CoreModel {
     }
 
     private Prediction govern(Step step, AuthorityCommandProto command) {
+        long dropped = authority.droppedBy(step.sender(), command).size();
         if (!authority.approve(step, command, () -> effectOf(step, command))) {
             return new Prediction(CoreStatus.APPROVAL_RECORDED, Optional.empty(), Optional.empty());
+        }
+        if (command.hasDropPermitsSince()) {
+            return Prediction.done(Codec.LONG.encode(dropped));
         }
         boolean proposes = command.hasAuthority()
                 || (command.hasReconfigure() && command.getReconfigure().getKind() != ReconfigureProto.Kind.WITHDRAW);
@@ -260,13 +283,19 @@ public final class CoreModel {
                 ByteString own = step.sender().key();
                 boolean leaves = members.newest().parties().isEmpty()
                         && !command.getAuthority().getKeysList().contains(own);
-                yield both(members.transfer(command.getAuthority()), leaves, authority.permit(own));
+                yield both(members.transfer(command), leaves, authority.permit(own));
             }
             case CLIENT_POLICY -> authority.serve(command.getClientPolicy(), tag -> version(tag) > 0);
             case PERMIT -> authority.permit(command.getPermit());
             case REVOKE -> authority.revoke(command.getRevoke());
             case UPGRADE -> versions.order(command.getUpgrade(), step.sequence());
             case LIFT -> convictions.lift(step, command.getLift());
+            case ORDERED_BYTES_PER_DAY -> {
+                require(
+                        command.getOrderedBytesPerDay() >= 1 << 20 && command.getOrderedBytesPerDay() <= 1L << 45,
+                        CoreRefusal.BUDGET_OUT_OF_RANGE);
+                yield () -> {};
+            }
             case RESUME -> convictions::resume;
             default -> throw new CoreRefusal.BrokenRule(CoreRefusal.APPROVAL_OF_NOTHING);
         };

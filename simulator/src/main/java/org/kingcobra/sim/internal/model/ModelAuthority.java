@@ -2,6 +2,8 @@ package org.kingcobra.sim.internal.model;
 
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.MultimapBuilder;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,6 +36,11 @@ final class ModelAuthority {
     private final Set<ClientId> revoked = new TreeSet<>();
     private final int keysPerPartyMax;
     private final List<String> admissions = new ArrayList<>();
+
+    /** The batches of each key's permits. */
+    private final ListMultimap<ClientId, Long> permittedAt =
+            MultimapBuilder.treeKeys().arrayListValues().build();
+
     private long lastProposal;
 
     ModelAuthority(ModelMembers members, int keysPerPartyMax) {
@@ -51,24 +58,56 @@ final class ModelAuthority {
                 .isPresent();
     }
 
-    private boolean isPermittedByParty(ClientId key) {
-        return owners.containsKey(key) && !revoked.contains(key);
+    String partyOf(ClientId key) {
+        Map<ClientId, String> parties = members.newest().parties();
+        boolean isClient = parties.containsValue(owners.get(key))
+                && !revoked.contains(key)
+                && !members.isMember(key)
+                && !members.wasOfAParty(key);
+        return (isClient ? owners : parties).getOrDefault(key, "");
+    }
+
+    /** The clients whose permits a command would take back. */
+    List<ClientId> droppedBy(ClientId sender, AuthorityCommandProto command) {
+        return owners.keySet().stream()
+                .filter(key -> command.hasDropPermitsSince() && partyOf(sender).equals(owners.get(key)))
+                .filter(key -> isNewSince(key, command)
+                        || (!revoked.contains(key)
+                                && Collections.max(permittedAt.get(key)) >= command.getDropPermitsSince()))
+                .toList();
+    }
+
+    private boolean isNewSince(ClientId key, AuthorityCommandProto drop) {
+        return permittedAt.get(key).get(0) >= drop.getDropPermitsSince();
     }
 
     /** Returns whether the command is a party's edit of its own clients, which needs no approval. */
-    private boolean editsOwn(ClientId sender, AuthorityCommandProto command) {
+    private boolean editsOwn(ClientId sender, AuthorityCommandProto command, long sequence) {
         String party = members.newest().parties().get(sender);
+        if (party != null && command.hasDropPermitsSince()) {
+            for (ClientId key : droppedBy(sender, command)) {
+                revoked.add(key);
+                if (isNewSince(key, command)) {
+                    owners.remove(key);
+                    admissions.remove(party);
+                    permittedAt.removeAll(key);
+                }
+            }
+            return true;
+        }
         if (party == null || clientOf(command).size() != ClientId.BYTES) {
             return false;
         }
         ClientId client = new ClientId(clientOf(command));
+        require(
+                !command.hasPermit()
+                        || (owners.getOrDefault(client, party).equals(party)
+                                && !listed.contains(client)
+                                && !client.isKeyless()
+                                && !members.wasReplica(client)
+                                && !members.wasOfTheAuthority(client)),
+                CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
         if (command.hasPermit() && !party.equals(owners.get(client))) {
-            require(
-                    !owners.containsKey(client)
-                            && !listed.contains(client)
-                            && !members.wasReplica(client)
-                            && !members.wasOfTheAuthority(client),
-                    CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
             require(Collections.frequency(admissions, party) < keysPerPartyMax, CoreRefusal.PERMIT_BEYOND_THE_QUOTA);
             owners.put(client, party);
             admissions.add(party);
@@ -78,6 +117,7 @@ final class ModelAuthority {
         }
         if (command.hasPermit()) {
             revoked.remove(client);
+            permittedAt.put(client, sequence);
         } else {
             revoked.add(client);
         }
@@ -88,7 +128,7 @@ final class ModelAuthority {
     boolean serves(ClientId key, ToLongBiFunction<Integer, ClientId> deposits) {
         return !policy.getRestricted()
                 || listed.contains(key)
-                || (isPermittedByParty(key) && members.newest().parties().containsValue(owners.get(key)))
+                || !partyOf(key).isEmpty()
                 || holdsAuthority(key)
                 || members.isMember(key)
                 || (policy.getDepositService() != 0
@@ -106,7 +146,7 @@ final class ModelAuthority {
         long number = members.newest().number();
         require(holdsAuthority(key), CoreRefusal.APPROVAL_OF_A_STRANGER);
         require(command.getConfiguration() == number, CoreRefusal.APPROVAL_FOR_ANOTHER_CONFIGURATION);
-        if (editsOwn(key, command)) {
+        if (editsOwn(key, command, step.sequence())) {
             return true;
         }
         open.removeIf(each ->

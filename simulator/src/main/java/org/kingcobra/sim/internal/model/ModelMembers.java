@@ -17,6 +17,7 @@ import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Authority;
@@ -252,7 +253,8 @@ final class ModelMembers {
     }
 
     /** Checks the authority's successor, and returns the effect of the transfer. */
-    Runnable transfer(AuthorityProto successor) {
+    Runnable transfer(AuthorityCommandProto command) {
+        AuthorityProto successor = command.getAuthority();
         requireNoProposal();
         List<ByteString> bytes = successor.getKeysList();
         require(
@@ -276,6 +278,19 @@ final class ModelMembers {
                 CoreRefusal.AUTHORITY_MALFORMED);
         names.forEach(name -> parties.put(holders.get(parties.size()), name));
         require(holders.stream().noneMatch(this::wasReplica), CoreRefusal.AUTHORITY_WITH_A_REPLICAS_KEY);
+        require(
+                command.hasReplaced()
+                        ? command.getReplaced()
+                                .toByteString()
+                                .equals(Authority.CODEC.encode(
+                                        newest().authority().orElseThrow()))
+                        : newest().parties().isEmpty(),
+                CoreRefusal.AUTHORITY_HIDES_THE_DIFFERENCE);
+        parties.forEach((key, party) -> require(
+                chain.stream()
+                        .allMatch(
+                                each -> each.parties().getOrDefault(key, party).equals(party)),
+                CoreRefusal.PARTY_WITH_ANOTHERS_KEY));
         Configuration next = new Configuration(
                 chain.size(),
                 newest().members(),
@@ -393,5 +408,9 @@ final class ModelMembers {
                     nonces.getOrDefault(member.key(), Roster.VACANT.bytes()),
                     replicaId < actual.nonces().size() ? actual.nonces().get(replicaId) : "missing");
         });
+    }
+
+    boolean wasOfAParty(ClientId key) {
+        return chain.stream().anyMatch(each -> each.parties().containsKey(key));
     }
 }

@@ -33,6 +33,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.sim.check.Model;
@@ -150,7 +151,13 @@ final class CheckFixture {
     ByteString signed(Identity client, long first, int count) {
         ByteString bytes = secretly(client, first, count);
         Envelope envelope = new Envelope(
-                bytes, Digest.of(bytes), ClientInstance.sole(client.id()), first, first, operations(count));
+                bytes,
+                Digest.of(bytes),
+                ClientInstance.sole(client.id()),
+                first,
+                first,
+                Limits.ENVELOPE_LIFE_MICROS,
+                operations(count));
         checks.on(new Signed(nowMicros, 4, envelope, true));
         return bytes;
     }

@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.check.SimEvent.Signed;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
@@ -73,8 +74,14 @@ public final class RogueClients {
         List<RequestedOperation> operations = List.of(new RequestedOperation(service, payload));
         long floor = Math.max(1, operation);
         ByteString bytes = new EnvelopeSigner(group.identities().groupId(), signer).sign(operation, floor, operations);
-        Envelope envelope =
-                new Envelope(bytes, Digest.of(bytes), ClientInstance.sole(signer.id()), operation, floor, operations);
+        Envelope envelope = new Envelope(
+                bytes,
+                Digest.of(bytes),
+                ClientInstance.sole(signer.id()),
+                operation,
+                floor,
+                Limits.ENVELOPE_LIFE_MICROS,
+                operations);
         group.publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, false));
         return bytes;
     }

@@ -32,8 +32,8 @@ class TrafficBoundTest {
     void aFourthCopyOfABodyIsOneTooMany() {
         ClientInstance sender = new ClientInstance(Identities.generate().id(), 1);
         RequestedOperation operation = new RequestedOperation(Mount.FIRST_TAG, BODY);
-        bound.on(
-                new SimEvent.Signed(0, 4, new Envelope(BODY, Digest.of(BODY), sender, 1, 1, List.of(operation)), true));
+        bound.on(new SimEvent.Signed(
+                0, 4, new Envelope(BODY, Digest.of(BODY), sender, 1, 1, 0, List.of(operation)), true));
         send(0, 0, 3);
         assertEquals(List.of(), found);
 

@@ -154,7 +154,9 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         }
         executedSequence = execution.sequence();
         if (isRunning()) {
-            replies.send(batch, execution, (client, topic) -> inspect(state -> state.mayRead(client, topic)));
+            synchronized (executor) {
+                replies.send(batch, execution, executor);
+            }
         }
     }
 

@@ -8,8 +8,8 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 
-/** The stored bytes that each client is charged for, and their sum. Keys cost nothing, so the accounts lie on disk too. */
-public final class Accounts {
+/** The stored bytes that each account is charged for, and their sum. Keys cost nothing, so the accounts lie on disk too. */
+public final class StorageUsage {
     /** Most bookings change a buffered entry, which costs less than the journal would count. */
     private static final int BOOKING_STEPS = 32;
 
@@ -18,23 +18,23 @@ public final class Accounts {
     private final ReplicatedCell<Long> totalBytes;
 
     /** @param prefix begins the names of its collections */
-    public Accounts(StateSpace space, String prefix) {
+    public StorageUsage(StateSpace space, String prefix) {
         work = space.work();
         bytesByAccount = RunMap.in(space, prefix + "accounts");
         totalBytes = space.cell(prefix + "bytes", Codec.LONG, 0L);
     }
 
-    /** The account of a client: the first 64 bits of its public key. */
-    public static long of(ClientId client) {
-        return client.key().asReadOnlyByteBuffer().getLong();
+    /** The stored form of an account, which is its first 64 bits. */
+    public static long of(ClientId account) {
+        return account.key().asReadOnlyByteBuffer().getLong();
     }
 
     public long totalBytes() {
         return totalBytes.get();
     }
 
-    public long heldBy(long account) {
-        return numberOf(bytesByAccount.get(SortKey.of(account)));
+    public long heldBy(ClientId account) {
+        return numberOf(bytesByAccount.get(SortKey.of(of(account))));
     }
 
     private static long numberOf(@Nullable ByteString stored) {

@@ -1,0 +1,235 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Permit;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.Accounts;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.WorkMeter;
+
+/**
+ * The party of each key, as replicated state.
+ *
+ * <p>A party's replica sees the permits of its rivals before they are ordered, so it could claim their keys first. A claim
+ * therefore binds a key only if that key has signed it. A claim without this consent yields to one with it, and gives no right to
+ * the key's coins. A bound key stays with its party when it is revoked, or another party could bring a stolen key back.
+ */
+final class PartyKeys implements Accounts {
+    /** A page of this many permits fits into the answer to an unordered read. */
+    private static final int LISTED_MAX = 160;
+
+    private static final int DROPPED_MAX = 2_048;
+    private static final int SCAN_STEPS = 4;
+    private static final int SIGNATURE_STEPS = 8_192;
+
+    private final Configurations configurations;
+    private final WorkMeter work;
+    private final ReplicatedMap<ClientId, Permit> permits;
+    private final ReplicatedMap<String, Long> keysByParty;
+    private final int keysPerPartyMax;
+
+    // These two caches follow from the chain of configurations.
+    private final Map<ClientId, String> ownKeys = new TreeMap<>();
+    private final Map<String, ClientId> accounts = new TreeMap<>();
+    private long cachedConfiguration = -1;
+
+    PartyKeys(StateSpace space, Configurations configurations, ExecutionLimits rules) {
+        this.configurations = configurations;
+        this.work = space.work();
+        this.permits = space.map("clients-of-parties", Codec.CLIENT, RecordCodec.of(Permit.class));
+        this.keysByParty = space.map("keys-by-party", Codec.STRING, Codec.LONG);
+        this.keysPerPartyMax = rules.keysPerPartyMax();
+    }
+
+    /** Takes over the keys of a recovered group. Its chain stays behind, so the parties' former keys become banned permits. */
+    void inherit(PartyKeys old) {
+        old.permits.view().values().forEach(this::store);
+        old.ownKeys().forEach((key, party) -> {
+            if (!ownKeys().containsKey(key)) {
+                store(new Permit(key, party, Permit.State.BANNED, /* hasConsented= */ true, 0, 0));
+            }
+        });
+    }
+
+    private Configuration newest() {
+        return configurations.chain().newest();
+    }
+
+    /** The keys with which the parties govern, or have governed. */
+    private Map<ClientId, String> ownKeys() {
+        if (cachedConfiguration != newest().number()) {
+            cachedConfiguration = newest().number();
+            ownKeys.clear();
+            configurations.chain().newestFirst().forEach(each -> ownKeys.putAll(each.parties()));
+        }
+        return ownKeys;
+    }
+
+    /** The party that holds a key, or has permitted it. A party may have claimed a key that the group has since given an office. */
+    Optional<String> partyOf(ClientId key) {
+        Map<ClientId, String> parties = newest().parties();
+        if (parties.isEmpty() || ownKeys().containsKey(key) || newest().replicaIdOf(key) >= 0) {
+            return Optional.ofNullable(parties.get(key));
+        }
+        return permits.get(key)
+                .filter(permit -> permit.state() == Permit.State.PERMITTED)
+                .map(Permit::party)
+                .filter(parties::containsValue);
+    }
+
+    Requester requester(ClientId key) {
+        return Requester.of(key, partyOf(key));
+    }
+
+    @Override
+    public ClientId of(ClientId key) {
+        return partyOf(key).map(this::accountOf).orElse(key);
+    }
+
+    ClientId accountOf(String party) {
+        return accounts.computeIfAbsent(
+                party, name -> ClientId.keyless(Digest.of(ByteString.copyFromUtf8("kingcobra party " + name))));
+    }
+
+    /** The account in whose turn a key is served. A party's own key has a turn of its own, so it can revoke a client that floods. */
+    ClientId turnOf(ClientId key) {
+        return newest().parties().containsKey(key) ? key : of(key);
+    }
+
+    @Override
+    public int partyCount() {
+        return newest().parties().size();
+    }
+
+    /** The party to which a key is bound for good, whether or not the group still serves either. */
+    Optional<String> ownerOf(ClientId key) {
+        return Optional.ofNullable(ownKeys().get(key))
+                .or(() -> permits.get(key).filter(Permit::hasConsented).map(Permit::party));
+    }
+
+    boolean isClaimed(ClientId key) {
+        return permits.contains(key);
+    }
+
+    long keyCount(String party) {
+        return keysByParty.getOrDefault(party, 0L);
+    }
+
+    /** On a party's permit. The consent is empty, or the key's signature. */
+    Reply permit(Ordered command, ClientId key, ByteString consent, SignatureCheck signatures) {
+        String party = partyOf(command.client()).orElseThrow();
+        if (!consent.isEmpty()) {
+            work.spend(SIGNATURE_STEPS);
+            if (!signatures.verify(
+                    key, AuthorityCommands.consentTo(configurations.chain().groupId(), command.client()), consent)) {
+                return refused("the key has not signed this consent for the present key of " + party);
+            }
+        }
+        Optional<Permit> known = permits.get(key);
+        Optional<Permit> own = known.filter(permit -> permit.party().equals(party));
+        if (key.isKeyless()
+                || configurations.hasUsed(key)
+                || known.filter(permit -> permit.state() == Permit.State.BANNED).isPresent()) {
+            return refused("the key belongs to the group: generate a new one");
+        } else if (own.isEmpty() && known.isPresent() && (known.get().hasConsented() || consent.isEmpty())) {
+            return refused("the key belongs to " + known.get().party()
+                    + (known.get().hasConsented()
+                            ? ": generate a new one"
+                            : " without its consent: send the permit with its consent"));
+        } else if (own.isEmpty() && keyCount(party) >= keysPerPartyMax) {
+            return refused(party + " has used its quota of " + keysPerPartyMax + " client keys, revoked ones included");
+        }
+        store(new Permit(
+                key,
+                party,
+                Permit.State.PERMITTED,
+                !consent.isEmpty() || own.filter(Permit::hasConsented).isPresent(),
+                own.map(Permit::firstBatch).orElse(command.sequence()),
+                command.sequence()));
+        return Reply.DONE;
+    }
+
+    private static Reply refused(String reason) {
+        return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, reason);
+    }
+
+    /** Revokes a party's own client, and returns false for any other key. */
+    boolean revoke(String party, ClientId key) {
+        Optional<Permit> own = permits.get(key)
+                .filter(permit -> permit.party().equals(party) && permit.state() != Permit.State.BANNED);
+        own.ifPresent(permit -> end(permit, Permit.State.REVOKED));
+        return own.isPresent();
+    }
+
+    void ban(ClientId key) {
+        permits.get(key).ifPresent(permit -> end(permit, Permit.State.BANNED));
+    }
+
+    private void end(Permit permit, Permit.State state) {
+        store(new Permit(
+                permit.key(), permit.party(), state, permit.hasConsented(), permit.firstBatch(), permit.batch()));
+    }
+
+    /** Takes back some of a party's permits from a batch on, and returns their number. Keys that were new since then are forgotten. */
+    long dropSince(String party, long batch) {
+        work.count((long) SCAN_STEPS * permits.size());
+        List<Permit> dropped = permits.view().values().stream()
+                .filter(permit -> permit.party().equals(party) && permit.state() != Permit.State.BANNED)
+                .filter(permit ->
+                        (permit.state() == Permit.State.PERMITTED ? permit.batch() : permit.firstBatch()) >= batch)
+                .limit(DROPPED_MAX)
+                .toList();
+        for (Permit permit : dropped) {
+            if (permit.firstBatch() < batch) {
+                end(permit, Permit.State.REVOKED);
+            } else {
+                forget(permit);
+            }
+        }
+        return dropped.size();
+    }
+
+    /** The party's next permits after a key, or its first ones. */
+    Permit.Listing listAfter(String party, Optional<ClientId> last) {
+        List<Permit> page = new ArrayList<>();
+        Iterator<Permit> rest = last.map(key -> permits.view().tailMap(key, false))
+                .orElse(permits.view())
+                .values()
+                .iterator();
+        while (rest.hasNext() && page.size() < LISTED_MAX) {
+            work.count(SCAN_STEPS);
+            Optional.of(rest.next())
+                    .filter(permit -> permit.party().equals(party))
+                    .ifPresent(page::add);
+        }
+        return new Permit.Listing(page);
+    }
+
+    private void store(Permit permit) {
+        permits.get(permit.key()).ifPresent(this::forget);
+        permits.put(permit.key(), permit);
+        keysByParty.put(permit.party(), keyCount(permit.party()) + 1);
+    }
+
+    private void forget(Permit permit) {
+        permits.remove(permit.key());
+        keysByParty.put(permit.party(), keyCount(permit.party()) - 1);
+    }
+}

@@ -1,0 +1,337 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.PartyUsage;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.replica.EventFanOut;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.LeasedMap;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.Leases;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+/** The party delta uses many keys against the other three. */
+class HostilePartyTest {
+    private static final List<String> HONEST = List.of("acme", "bolt", "cedar");
+    private static final int CAPACITY_BYTES = 64 << 10;
+    private static final int PLACES = 16;
+
+    record Store(String text) implements Command<Answer.Done> {}
+
+    record StoreLater(String text) implements Command<Answer.Done> {}
+
+    record Lease() implements Command<Answer.Done> {}
+
+    record Compute(long steps) implements Command<Answer.Done> {}
+
+    record Whose() implements Command<String> {}
+
+    record Decree() implements Command<Long> {}
+
+    private enum Reason {
+        FULL
+    }
+
+    private final ServiceHarness group = ServiceHarness.ofParties(
+            List.of("acme", "bolt", "cedar", "delta"),
+            3,
+            IdempotencyService.mount(Duration.ofHours(24), CAPACITY_BYTES),
+            Services.mount("shared", HostilePartyTest::define));
+    private final BatchExecutor executor = group.unwrap(BatchExecutor.class);
+    private int keys;
+
+    private static LeasedMap<Long, String> define(Definition service) {
+        service.capacity(CAPACITY_BYTES);
+        ServiceMap<Long, String> texts = service.map("texts", Long.class, String.class);
+        LeasedMap<Long, String> places = service.leasedMap(
+                "places",
+                Long.class,
+                String.class,
+                new Leases.Terms(PLACES, PLACES, Long.MAX_VALUE / 2, 1),
+                (removed, call) -> {});
+        service.action(Store.class, (store, call) -> texts.put(call.nextId(), store.text()));
+        service.action(StoreLater.class, (store, call) -> call.after(Duration.ZERO, store.text()));
+        service.timer(String.class, (text, call) -> texts.put(call.nextId(), text.repeat(CAPACITY_BYTES)));
+        service.action(
+                Lease.class,
+                (lease, call) ->
+                        places.open(call.nextId(), call.party().orElseThrow(), call, Reason.FULL, Reason.FULL));
+        service.action(Compute.class, (compute, call) -> service.spend(compute.steps()));
+        service.command(Whose.class, (whose, call) -> call.party().orElseThrow());
+        service.governed().command(Decree.class, (decree, call) -> call.nextId());
+        return places;
+    }
+
+    private GroupAuthority as(String party) {
+        return new GroupAuthority(group.client(party));
+    }
+
+    private Identity newClient(String party) {
+        Identity key = ServiceHarness.identity("client " + keys++);
+        as(party).permit(key);
+        return key;
+    }
+
+    private void decide(Consumer<GroupAuthority> change) {
+        HONEST.subList(0, 2)
+                .forEach(party -> assertThrows(
+                        GroupAuthority.MoreApprovalsNeededException.class, () -> change.accept(as(party))));
+        change.accept(as("cedar"));
+    }
+
+    private Authority with(String party, ClientId key) {
+        Map<String, ClientId> next =
+                new TreeMap<>(executor.configuration().authority().orElseThrow().keysByParty());
+        next.put(party, key);
+        return Authority.ofParties(next, 3);
+    }
+
+    private ByteString envelope(Identity key, Object request) {
+        long number = executor.firstFreeOperation(key.id());
+        return new EnvelopeSigner(executor.configurations().groupId(), key, 1)
+                .at(group.agreedTimeMicros())
+                .sign(
+                        number,
+                        number,
+                        List.of(new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(request))));
+    }
+
+    private Validation.Applicant applicant(Identity key) {
+        ByteString envelope = envelope(key, new Whose());
+        return new BatchValidation(
+                        new CheckedEnvelopes(
+                                new EnvelopeCheck(executor.configurations().groupId(), Ed25519.fastest())),
+                        () -> executor)
+                .admits(envelope, Digest.of(envelope));
+    }
+
+    private static void assertRefused(String reason, Executable action) {
+        String message = String.valueOf(
+                assertThrows(Reply.CommandFailedException.class, action).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void allKeysOfAPartyShareOneAccountOfStorage() {
+        Store third = new Store("x".repeat(CAPACITY_BYTES / 3 - 200));
+        group.client(newClient("delta")).call(third);
+        expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient("delta"), third));
+        assertEquals(List.of(0L, 0L, 0L, 21L), Lists.transform(as("acme").usage(), usage -> usage.storedBytes() >> 10));
+        group.client(newClient("acme")).call(third);
+    }
+
+    @Test
+    void aPartyKeepsItsShareWhenTimersHaveTakenAllThatWasFree() {
+        group.client(newClient("delta")).call(new StoreLater("x"));
+        group.advance(Duration.ofSeconds(1));
+        for (String party : HONEST) {
+            group.client(newClient(party)).call(new Store("x".repeat(CAPACITY_BYTES / 8 - 100)));
+            expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient(party), new Store("x".repeat(100))));
+        }
+    }
+
+    @Test
+    void aPartyKeepsItsShareOfRequestIds() {
+        var large = new IdempotencyService.ExecuteOnce(
+                "id", NamedRequest.TAG, NamedRequest.payloadOf(new Whose()), "x".repeat(CAPACITY_BYTES), 0);
+        assertTrue(RequestIds.execute(group.client(newClient("delta")), large).isFinal());
+        assertFalse(RequestIds.execute(group.client(newClient("delta")), large).isFinal());
+        HONEST.forEach(
+                party -> assertEquals(party, RequestIds.call(group.client(newClient(party)), "id", new Whose())));
+    }
+
+    @Test
+    void aPartyTakesBackItsShareOfLeasesAndKeepsIt() {
+        group.advance(Duration.ofSeconds(1));
+        IntStream.range(0, PLACES)
+                .forEach(unused -> group.client(newClient("delta")).call(new Lease()));
+        IntStream.range(0, PLACES / 8).forEach(unused -> group.client("acme").call(new Lease()));
+        assertTrue(group.execute(newClient("acme"), new Lease()).is(Reason.FULL));
+        group.advance(Duration.ofSeconds(1));
+        IntStream.range(0, PLACES).forEach(unused -> group.execute(newClient("delta"), new Lease()));
+        LeasedMap<?, ?> places = group.service(LeasedMap.class);
+        assertEquals(PLACES / 8, places.all().values().filter("acme"::equals).count());
+    }
+
+    @Test
+    void allClientsOfAPartyShareOneTurnAndOneShareOfWork() {
+        Identity one = newClient("delta");
+        Identity other = newClient("delta");
+        Compute small = new Compute(EnvelopeWork.CLIENT_STEPS_MAX / 10);
+        List<Reply> replies = group.orderTogether(List.of(
+                envelope(one, new Compute(EnvelopeWork.CLIENT_STEPS_MAX - 1_000)),
+                envelope(other, small),
+                envelope(newClient("acme"), small)));
+        assertEquals(List.of("DONE", "AHEAD", "DONE"), Lists.transform(replies, Reply::statusName));
+        assertEquals(applicant(one).account(), applicant(other).account());
+        assertNotEquals(
+                applicant(one).account(),
+                applicant(ServiceHarness.identity("delta")).account());
+    }
+
+    @Test
+    void orderedBytesCountAgainstThePartyAndDrain() {
+        Identity other = newClient("delta");
+        decide(authority -> authority.limitOrderedBytes(1 << 20));
+        expect(
+                CoreStatus.UNKNOWN_SERVICE,
+                group.execute(newClient("delta"), 12_345, ByteString.copyFrom(new byte[2 << 20])));
+        assertEquals(Validation.Credit.GOOD, applicant(newClient("acme")).credit());
+        for (Validation.Credit expected :
+                List.of(Validation.Credit.OVERDRAWN, Validation.Credit.SPENT, Validation.Credit.GOOD)) {
+            assertEquals(expected, applicant(other).credit());
+            group.advance(Duration.ofMinutes(31));
+        }
+    }
+
+    @Test
+    void aPartysFurtherCopiesOfAnEventShareOneRate() {
+        ClientId eve = newClient("delta").id();
+        ClientId clerk = newClient("acme").id();
+        List<ClientId> subscribers = new ArrayList<>(Collections.nCopies(20_000, eve));
+        subscribers.addAll(List.of(clerk, clerk));
+        EventFanOut<ClientId> fanOut = new EventFanOut<>(key -> key);
+        for (long nowMicros : List.of(0L, 1_000_000L)) {
+            fanOut.beginBatch(nowMicros);
+            assertEquals(11, fanOut.receivers("topic", 0, subscribers, executor).size() / 1_000);
+            assertEquals(List.of(eve, clerk, clerk), fanOut.receivers("topic", 0, subscribers, executor));
+        }
+    }
+
+    @Test
+    void aClaimWithoutConsentYieldsToTheKeysOwner() {
+        Identity clerk = ServiceHarness.identity("clerk");
+        ByteString consent = clerk.sign(AuthorityCommands.consentTo(
+                executor.configurations().groupId(), group.client("acme").id()));
+        assertRefused("has not signed", () -> as("delta").permit(clerk.id(), consent));
+        as("delta").permit(clerk.id());
+        as("acme").permit(clerk.id(), consent);
+        assertEquals("acme", group.client(clerk).call(new Whose()));
+        assertEquals(List.of(1L, 0L, 0L, 0L), Lists.transform(as("bolt").usage(), PartyUsage::keys));
+        as("acme").revoke(clerk.id());
+        assertRefused("belongs to acme", () -> as("delta").permit(clerk));
+        assertRefused(
+                "belongs to the group",
+                () -> as("delta").permit(executor.turnOf(newClient("acme").id())));
+    }
+
+    @Test
+    void aPartyDropsAThiefsPermitsAndGetsTheirQuotaBack() {
+        Identity clerk = newClient("delta");
+        Identity lost = newClient("delta");
+        as("delta").revoke(lost.id());
+        long theft = group.sequence() + 1;
+        as("delta").permit(lost);
+        Identity backDoor = newClient("delta");
+        Identity ofAcme = newClient("acme");
+        group.executeTogether(
+                ServiceHarness.identity("delta"),
+                AuthorityCommands.TAG,
+                IntStream.range(0, 2_100)
+                        .mapToObj(i -> AuthorityCommands.permit(new ClientId(
+                                        Digest.hasher().add(i).digest().bytes()))
+                                .in(0))
+                        .toList());
+        decide(authority ->
+                authority.transferTo(with("delta", group.client("renewed").id())));
+
+        assertEquals(2_103, as("renewed").permits().size());
+        assertEquals(2_102, as("renewed").dropPermitsSince(theft));
+
+        List.of(lost, backDoor)
+                .forEach(key -> expect(CoreStatus.CLIENT_NOT_PERMITTED, group.execute(key, new Whose())));
+        List.of(clerk, ofAcme).forEach(key -> expect(CoreStatus.DONE, group.execute(key, new Whose())));
+        assertEquals(List.of(1L, 0L, 0L, 2L), Lists.transform(as("bolt").usage(), PartyUsage::keys));
+        assertRefused("NOT_THE_AUTHORITY", new GroupAuthority(group.client(clerk))::permits);
+    }
+
+    @Test
+    void anApproverReadsWhoseKeyChanges() {
+        Authority next = with("cedar", group.client("of delta").id());
+        assertThrows(
+                GroupAuthority.MoreApprovalsNeededException.class,
+                () -> as("delta").transferTo(next));
+        assertTrue(as("acme").proposals().get(0).command().toString().matches("give cedar the new key \\w{64}"));
+        for (AuthorityCommands.Command hidden :
+                List.of(AuthorityCommands.transferTo(next), AuthorityCommands.changeParties(next, next, List.of()))) {
+            assertRefused(
+                    "names the present parties",
+                    () -> group.client("delta")
+                            .execute(AuthorityCommands.TAG, hidden.in(0))
+                            .orThrow());
+        }
+        assertRefused(
+                "belongs to another party",
+                () -> as("delta").transferTo(with("delta", newClient("acme").id())));
+    }
+
+    @Test
+    void noClaimOfItsKeysKeepsANewPartyOut() {
+        PartyCard card = PartyCard.sign(
+                "echo",
+                ServiceHarness.identity("echo"),
+                ServiceHarness.identity("its replica"),
+                Address.parse("echo:1"),
+                Instant.EPOCH);
+        as("delta").permit(card.key());
+        as("delta").permit(card.replicaKey());
+        decide(authority -> authority.admit(card, OptionalInt.of(3)));
+        assertEquals("echo", group.client("echo").call(new Whose()));
+        assertEquals(card.replicaKey(), executor.turnOf(card.replicaKey()));
+        assertEquals("echo", executor.configuration().holder(1).orElseThrow().party());
+        decide(authority -> authority.expel("echo", OptionalInt.empty(), /* mayLowerF= */ false));
+        assertEquals(Optional.empty(), executor.configuration().holder(1));
+        assertFalse(executor.permits(card.key()));
+    }
+
+    @Test
+    void equalGovernedCommandsJoinOneProposal() {
+        assertEquals(
+                List.of("APPROVAL_RECORDED", "APPROVAL_RECORDED", "DONE"),
+                HONEST.stream()
+                        .map(party -> group.execute(ServiceHarness.identity(party), new Decree())
+                                .statusName())
+                        .toList());
+        assertEquals(List.of(), as("delta").proposals());
+    }
+}

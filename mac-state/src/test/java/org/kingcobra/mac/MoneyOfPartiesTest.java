@@ -1,0 +1,126 @@
+package org.kingcobra.mac;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+/** Coins survive a change of keys, and no rival or service takes them. */
+class MoneyOfPartiesTest {
+    private static final int TAG = 20;
+    private static final Identity CLERK = ServiceHarness.identity("clerk");
+
+    record Take(ClientId from) implements Command<Payment> {}
+
+    private final ServiceHarness group = ServiceHarness.ofParties(
+            List.of("acme", "bolt", "cedar"),
+            2,
+            Ledger.mount(LedgerConfiguration.usual(ClientId.AUTHORITY, 1_000)),
+            Services.mount(TAG, "taker", service -> {
+                service.command(
+                        Take.class,
+                        (take, call) -> call.call(new Money.PayFor(take.from(), new Money.Pay(call.client(), 10))));
+                return service;
+            }));
+    private final Client bolt = group.client("bolt");
+    private final Client cedar = group.client("cedar");
+    private final GroupAuthority ofCedar = new GroupAuthority(cedar);
+
+    @BeforeEach
+    void payTheClerk() {
+        ofCedar.permit(CLERK);
+        decide(new LedgerCommands.Mint(10, 3, CLERK.id())).orThrow();
+        decide(new LedgerCommands.Mint(10, 3, bolt.id())).orThrow();
+    }
+
+    @AfterEach
+    void theBooksBalance() {
+        assertEquals(List.of(), group.service(Ledger.class).audit());
+    }
+
+    private Reply decide(Command<?> command) {
+        ByteString approval = AuthorityCommands.request(NamedRequest.payloadOf(command))
+                .in(new GroupAuthority(bolt).configuration().number());
+        group.client("acme").execute(AuthorityCommands.TAG, approval);
+        return bolt.execute(AuthorityCommands.TAG, approval);
+    }
+
+    private static void assertRefused(LedgerStatus expected, Client sender, Command<?> command) {
+        assertEquals(expected, LedgerStatus.of(sender.execute(NamedRequest.TAG, NamedRequest.payloadOf(command))));
+    }
+
+    @Test
+    void aPaymentToARevokedKeyIsRefused() {
+        MacClient payer = new MacClient(bolt);
+        Spend earlier = new Spend(new CoinId(4), 0, CLERK.id());
+        assertEquals(LedgerStatus.DONE, transfer(earlier));
+        ofCedar.revoke(CLERK.id());
+
+        assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, new Money.Pay(CLERK.id(), 10));
+        assertEquals(
+                LedgerStatus.RECEIVER_REVOKED, LedgerStatus.of(decide(new LedgerCommands.Mint(10, 1, CLERK.id()))));
+        assertEquals(LedgerStatus.RECEIVER_REVOKED, transfer(new Spend(new CoinId(5), 0, CLERK.id())));
+        assertEquals(LedgerStatus.ALREADY_TRANSFERRED, transfer(earlier));
+        assertEquals(40, payer.balance(CLERK.id()).join().orThrow());
+    }
+
+    private LedgerStatus transfer(Spend spend) {
+        return LedgerStatus.of(bolt.execute(Ledger.TAG, LedgerCommands.transfer(List.of(spend))));
+    }
+
+    @Test
+    void onlyItsPartyCollectsFromARevokedKey() {
+        Money.Collect collect = new Money.Collect(CLERK.id());
+        assertRefused(LedgerStatus.NOT_COLLECTABLE, cedar, collect);
+        ofCedar.revoke(CLERK.id());
+        assertRefused(LedgerStatus.NOT_COLLECTABLE, bolt, collect);
+        assertEquals(LedgerStatus.NOT_COLLECTABLE, LedgerStatus.of(decide(collect)));
+        assertEquals(30, cedar.call(collect));
+        assertEquals(0, cedar.call(collect));
+    }
+
+    @Test
+    void claimingAKeyGivesNoRightToItsCoins() {
+        ClientId cold = ServiceHarness.identity("in a safe").id();
+        bolt.call(new Money.Pay(cold, 10));
+        ofCedar.permit(cold);
+        ofCedar.revoke(cold);
+        assertRefused(LedgerStatus.NOT_COLLECTABLE, cedar, new Money.Collect(cold));
+        assertThrows(Reply.CommandFailedException.class, () -> ofCedar.permit(Money.account(TAG)));
+    }
+
+    @Test
+    void theAuthorityCollectsFromAPartyThatHasLeft() {
+        assertThrows(
+                GroupAuthority.MoreApprovalsNeededException.class,
+                () -> ofCedar.expel("cedar", OptionalInt.empty(), /* mayLowerF= */ false));
+        new GroupAuthority(bolt).expel("cedar", OptionalInt.empty(), /* mayLowerF= */ false);
+        assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, new Money.Pay(cedar.id(), 10));
+        decide(new Money.Collect(CLERK.id())).orThrow();
+        assertEquals(30, group.service(Ledger.class).balance(ClientId.AUTHORITY));
+    }
+
+    @Test
+    void aServiceTakesAnotherKeysMoneyOnlyWithAGrant() {
+        assertRefused(LedgerStatus.NOT_GRANTED, bolt, new Take(CLERK.id()));
+        decide(new Money.Grant(TAG, true)).orThrow();
+        assertEquals(10, bolt.call(new Take(CLERK.id())).amount());
+        decide(new Money.Grant(TAG, false)).orThrow();
+        assertRefused(LedgerStatus.NOT_GRANTED, bolt, new Take(CLERK.id()));
+    }
+}
