@@ -1,3 +1,4 @@
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Command;
@@ -44,7 +45,7 @@ public final class Invoices {
         service.query(Show.class, (show, reader) -> visible(show.id(), reader));
         service.governed().command(Annul.class, this::annul);
         service.event(Changed.class, (party, reader) -> reader.isOf(party));
-        service.retainEvents(100_000, 64 << 20);
+        service.retainEvents(1_000_000, 1 << 30, Duration.ofHours(24));
         // Version 2 goes here.
     }
 

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -77,13 +78,22 @@ public record Consortium(List<PartyCard> cards, int threshold) {
             addresses.put(addresses.size(), card.address());
             nonce.addSized(ByteString.copyFromUtf8(card.text()));
         }
-        Charter charter = new Charter(
-                parties, Lists.transform(cards, PartyCard::party), new TreeMap<>(settings), Optional.empty());
+        List<String> operators = new ArrayList<>(Lists.transform(cards, PartyCard::party));
+        List<ClientId> standbys = new ArrayList<>();
+        for (PartyCard card : cards) {
+            card.standby().ifPresent(standby -> {
+                operators.add(card.party());
+                standbys.add(standby.key());
+                addresses.put(addresses.size(), standby.address());
+            });
+        }
+        Charter charter = new Charter(parties, operators, new TreeMap<>(settings), Optional.empty());
         Genesis genesis = new Genesis(
                         rules.commitIn(nonce.digest().bytes()),
                         Lists.transform(cards, PartyCard::replicaKey),
                         List.copyOf(parties.keySet()),
                         threshold)
+                .withStandbys(standbys)
                 .withCharter(charter);
         return new GroupConfig(
                 genesis, ConfigurationChain.of(genesis), rules, addresses, charter.settings(), keyFolder);

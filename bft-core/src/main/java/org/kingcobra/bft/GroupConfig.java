@@ -82,6 +82,27 @@ public record GroupConfig(
             return forHeap(2L << 30);
         }
 
+        /**
+         * The same rules with a smaller limit for an envelope, and so for a batch. On a thin link, one large envelope can take longer than the leader timeout.
+         *
+         * @throws IllegalArgumentException unless the limit is from 64 KiB to the present one
+         */
+        public Rules withEnvelopeBytesMax(long bytes) {
+            checkArgument(
+                    bytes >= 64 << 10 && bytes <= envelopeBytesMax,
+                    "expected a limit for envelopes from 64 to %s KiB",
+                    envelopeBytesMax >> 10);
+            return new Rules(
+                    window,
+                    checkpointInterval,
+                    clientsMax,
+                    rememberedBytesMax,
+                    pageBytes,
+                    batchEnvelopesMax,
+                    (int) bytes,
+                    storedMebibytesMax);
+        }
+
         /** Replaces the second half of a genesis nonce by a digest of these rules. So the group id covers them. */
         public ByteString commitIn(ByteString nonce) {
             Digest digest = Digest.hasher()

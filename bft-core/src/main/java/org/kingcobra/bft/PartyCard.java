@@ -2,12 +2,15 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
@@ -27,12 +30,16 @@ public record PartyCard(
         ClientId key,
         ClientId replicaKey,
         Address address,
+        Optional<Standby> standby,
         Instant made,
         ByteString signature,
         ByteString replicaSignature) {
     private static final PublicNote FORM = new PublicNote(
             "kingcobra party card 1",
-            List.of("party", "key", "replicaKey", "address", "made", "signature", "replicaSignature"));
+            List.of("party", "key", "replicaKey", "address", "standby", "made", "signature", "replicaSignature"));
+
+    /** A further replica of the party, which votes once it has replaced a convicted voter. */
+    public record Standby(ClientId key, Address address) {}
 
     /**
      * Checks the card.
@@ -42,7 +49,7 @@ public record PartyCard(
     public PartyCard {
         checkArgument(
                 Charter.isName(party), "expected a party's name of at most 32 lower-case letters, digits and hyphens");
-        Digest signed = FORM.digest(List.of(party, key, replicaKey, address, made));
+        Digest signed = FORM.digest(List.of(party, key, replicaKey, address, textOf(standby), made));
         checkArgument(
                 Ed25519.fastest().verify(key, signed, signature)
                         && Ed25519.fastest().verify(replicaKey, signed, replicaSignature),
@@ -51,10 +58,36 @@ public record PartyCard(
 
     /** Makes a card. */
     public static PartyCard sign(String party, Identity key, Identity replicaKey, Address address, Instant now) {
+        Optional<Standby> standby = Optional.empty();
         Instant made = now.truncatedTo(ChronoUnit.MICROS);
-        Digest signed = FORM.digest(List.of(party, key.id(), replicaKey.id(), address, made));
+        Digest signed = FORM.digest(List.of(party, key.id(), replicaKey.id(), address, textOf(standby), made));
         return new PartyCard(
-                party, key.id(), replicaKey.id(), address, made, key.sign(signed), replicaKey.sign(signed));
+                party, key.id(), replicaKey.id(), address, standby, made, key.sign(signed), replicaKey.sign(signed));
+    }
+
+    /**
+     * The same card with a standby, signed anew.
+     *
+     * @throws IllegalArgumentException unless the keys are the card's own
+     */
+    public PartyCard withStandby(Standby added, Identity own, Identity ownReplica) {
+        Digest signed = FORM.digest(List.of(party, key, replicaKey, address, textOf(Optional.of(added)), made));
+        return new PartyCard(
+                party, key, replicaKey, address, Optional.of(added), made, own.sign(signed), ownReplica.sign(signed));
+    }
+
+    private static String textOf(Optional<Standby> standby) {
+        return standby.map(present ->
+                        HexFormat.of().formatHex(present.key().key().toByteArray()) + " " + present.address())
+                .orElse("none");
+    }
+
+    private static Optional<Standby> standbyOf(String text) {
+        List<String> words = Splitter.on(' ').splitToList(text);
+        checkArgument(words.size() == 2 || text.equals("none"), "expected the standby's key and address, or none");
+        return words.size() == 2
+                ? Optional.of(new Standby(PublicNote.key(words.get(0)), Address.parse(words.get(1))))
+                : Optional.empty();
     }
 
     /**
@@ -70,6 +103,7 @@ public record PartyCard(
                         PublicNote.key(values.next()),
                         PublicNote.key(values.next()),
                         Address.parse(values.next()),
+                        standbyOf(values.next()),
                         Instant.parse(values.next()),
                         ByteString.fromHex(values.next()),
                         ByteString.fromHex(values.next())));
@@ -77,6 +111,6 @@ public record PartyCard(
 
     /** The contents of the card's file. They hold no secret. */
     public String text() {
-        return FORM.print(List.of(party, key, replicaKey, address, made, signature, replicaSignature));
+        return FORM.print(List.of(party, key, replicaKey, address, textOf(standby), made, signature, replicaSignature));
     }
 }

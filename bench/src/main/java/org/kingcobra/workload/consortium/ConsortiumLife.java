@@ -61,6 +61,7 @@ final class ConsortiumLife implements AutoCloseable {
     private static final List<String> FOUNDERS = List.of("acme", "bolt", "cedar", "delta");
     private static final String NEWCOMER = "ember";
     private static final int THRESHOLD = 3;
+    private static final int USUAL_KEYS = 6;
 
     private enum Milestone {
         UPGRADE,
@@ -72,7 +73,8 @@ final class ConsortiumLife implements AutoCloseable {
         CRASH,
         LOST_DISK,
         UNWRITABLE_HISTORY,
-        RELAY
+        RELAY,
+        FLOOD
     }
 
     final ConsortiumOracle oracle;
@@ -87,6 +89,7 @@ final class ConsortiumLife implements AutoCloseable {
     private final List<Path> lostHistories = new ArrayList<>();
     private final SortedMap<String, Identity> replicaKeys = new TreeMap<>();
     private final int rounds;
+    private final int keysPerParty;
     private PartyGroup group;
     private int release = 1;
 
@@ -96,6 +99,7 @@ final class ConsortiumLife implements AutoCloseable {
         random = RandomStream.named(seed, "consortium");
         keys = new Keys.RealKeys(random);
         hostile = random.pick(FOUNDERS);
+        keysPerParty = USUAL_KEYS + (random.below(6) == 0 ? 1_000 : 0);
         Map<String, Identity> founders = Maps.toMap(FOUNDERS, keys::identity);
         GroupConfig config = cards(founders, PartyGroup.FOUNDED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
@@ -110,7 +114,7 @@ final class ConsortiumLife implements AutoCloseable {
         return new GroupConfig.Rules(
                 1 + random.below(4),
                 random.pick(List.of(8, 12, 20)),
-                6 * Authority.KEYS_MAX,
+                keysPerParty * Authority.KEYS_MAX,
                 8 << 20,
                 random.pick(List.of(512, 1_024, 1_024, 2_048)),
                 16,
@@ -155,6 +159,7 @@ final class ConsortiumLife implements AutoCloseable {
                     outage(random.pick(List.of(DiskOutcome.KILLED, DiskOutcome.SYNCED_PREFIX, DiskOutcome.TORN)));
                 case LOST_DISK -> outage(DiskOutcome.LOST_DIRECTORY);
                 case UNWRITABLE_HISTORY -> unmountHistory();
+                case FLOOD -> business.flood(group, keysPerParty - USUAL_KEYS);
                 case RELAY -> IntStream.range(0, 3).forEach(unused -> business.relay(group));
             }
             awaitRest();

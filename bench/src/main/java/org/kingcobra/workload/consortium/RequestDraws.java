@@ -117,6 +117,12 @@ final class RequestDraws {
                 });
     }
 
+    /** One large invoice. All have the same size. */
+    RequestedOperation hoard() {
+        return named(new Offer(
+                Book.INVOICES, 1 + random.below(100), 1, "bolt", "hoard", 1, "h".repeat(200), false, Ending.SUCCEED));
+    }
+
     Decree decree() {
         return new Decree(oneIn(20) ? "d".repeat(9_000) : oneIn(2) ? "again" : remark(), ending());
     }

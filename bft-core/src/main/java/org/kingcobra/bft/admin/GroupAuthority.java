@@ -8,8 +8,10 @@ import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -232,40 +234,45 @@ public final class GroupAuthority {
                 keys.put(card.party(), card.key()) == null,
                 "%s is a party already: renew its keys instead",
                 card.party());
-        int replicaId = IntStream.iterate(0, id -> id + 1)
-                .filter(id -> now.holder(id).isEmpty())
-                .findFirst()
-                .orElseThrow();
-        return changeParties(
-                now,
-                keys,
-                threshold,
-                List.of(AuthorityCommands.add(
-                                replicaId, card.replicaKey(), card.address().toString())
-                        .runBy(card.party())));
+        return changeParties(now, keys, threshold, changesTo(card, now));
     }
 
     /**
-     * Gives a party and its voter the keys of a new card, in one proposal. Its clients keep their permits. The replica counts against f
+     * Gives a party and its replicas the keys of a new card, in one proposal. Its clients keep their permits. The replica counts against f
      * until it has caught up.
      *
-     * @throws IllegalArgumentException if the group lacks this party, or the party runs no replica
+     * @throws IllegalArgumentException if the group lacks this party
      */
     public Configuration renew(PartyCard card) {
         Configuration now = configuration();
         Map<String, ClientId> keys = keysByParty(now);
         checkArgument(keys.put(card.party(), card.key()) != null, "%s is no party: admit it instead", card.party());
-        int replicaId = replicasOf(card.party(), now)
-                .filter(id -> !now.isStandby(id))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(card.party() + " runs no replica: add one first"));
         return changeParties(
-                now,
-                keys,
-                OptionalInt.of(now.authority().orElseThrow().threshold()),
-                List.of(AuthorityCommands.replace(
-                                replicaId, card.replicaKey(), card.address().toString())
+                now, keys, OptionalInt.of(now.authority().orElseThrow().threshold()), changesTo(card, now));
+    }
+
+    /** The changes after which a party runs the replicas of its card, and no others. */
+    private static List<Command> changesTo(PartyCard card, Configuration now) {
+        Iterator<Integer> freeIds = IntStream.iterate(0, id -> id + 1)
+                .filter(id -> now.holder(id).isEmpty())
+                .iterator();
+        Optional<Integer> kept =
+                replicasOf(card.party(), now).filter(now::votes).findFirst();
+        String address = card.address().toString();
+        List<Command> changes = new ArrayList<>();
+        changes.add(kept.map(id -> AuthorityCommands.replace(id, card.replicaKey(), address))
+                .orElseGet(() -> AuthorityCommands.add(freeIds.next(), card.replicaKey(), address))
+                .runBy(card.party()));
+        replicasOf(card.party(), now)
+                .filter(id -> !kept.equals(Optional.of(id)))
+                .forEach(id -> changes.add(AuthorityCommands.remove(id, /* mayLowerF= */ false)));
+        card.standby()
+                .ifPresent(standby -> changes.add(AuthorityCommands.addStandby(
+                                freeIds.next(),
+                                usable(standby.key()),
+                                standby.address().toString())
                         .runBy(card.party())));
+        return changes;
     }
 
     /**
@@ -373,6 +380,16 @@ public final class GroupAuthority {
         return LongStream.generate(() -> decode(Codec.LONG, order(AuthorityCommands.dropPermitsSince(batch))))
                 .takeWhile(dropped -> dropped > 0)
                 .sum();
+    }
+
+    /**
+     * Removes those entries of one map that are charged to a party that has left, because it created or last enlarged them. No handler
+     * runs, so name only a map whose entries no other state needs. The group removes them in bounded steps, after this call has returned.
+     *
+     * @param map the name of a plain map, or {@code $timers}
+     */
+    public void freeStorage(String party, String service, String map) {
+        order(AuthorityCommands.freeStorage(party, service, map));
     }
 
     /** What each party uses. Only a party's own key may ask. */

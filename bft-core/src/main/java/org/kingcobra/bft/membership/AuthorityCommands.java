@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.FreeStorageProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.MembershipStatusProto;
@@ -206,6 +207,15 @@ public final class AuthorityCommands {
     /** Takes back some of the sending party's permits from a batch on, and answers with their number. Repeat it until that is 0. */
     public static Command dropPermitsSince(long batch) {
         return new Command(AuthorityCommandProto.newBuilder().setDropPermitsSince(batch));
+    }
+
+    /** Removes the entries of a map that are charged to a party that has left. */
+    public static Command freeStorage(String party, String service, String map) {
+        return new Command(AuthorityCommandProto.newBuilder()
+                .setFreeStorage(FreeStorageProto.newBuilder()
+                        .setParty(party)
+                        .setService(service)
+                        .setMap(map)));
     }
 
     /** Sets the bytes of envelopes that each party may have ordered in a day. */

@@ -24,6 +24,11 @@ final class CommandText {
             case PERMIT -> "permit the client " + hex(command.getPermit());
             case REVOKE -> "revoke the client " + hex(command.getRevoke());
             case AUTHORITY -> ofTransfer(command);
+            case FREE_STORAGE ->
+                SafeText.line("delete all that " + command.getFreeStorage().getParty()
+                        + " has created or last enlarged in the map "
+                        + command.getFreeStorage().getMap() + " of "
+                        + command.getFreeStorage().getService());
             case DROP_PERMITS_SINCE -> "drop the sender's permits since batch " + command.getDropPermitsSince();
             case ORDERED_BYTES_PER_DAY -> "let each party order " + command.getOrderedBytesPerDay() + " bytes a day";
             case UPGRADE ->

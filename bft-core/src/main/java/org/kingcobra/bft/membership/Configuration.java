@@ -6,6 +6,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
@@ -47,11 +48,6 @@ public final class Configuration {
         /** A voter or a learner. */
         public Member(ClientId key, String address, boolean votes) {
             this(key, address, votes, /* isStandby= */ false, "");
-        }
-
-        /** A replica that waits to replace a convicted voter. */
-        public static Member standby(ClientId key, String address) {
-            return new Member(key, address, /* votes= */ false, /* isStandby= */ true, "");
         }
 
         /**
@@ -120,7 +116,15 @@ public final class Configuration {
             String party = operators.isEmpty() ? "" : operators.get(members.size());
             members.put(members.size(), new Member(key, "", /* votes= */ true, /* isStandby= */ false, party));
         }
-        genesis.standbys().forEach(key -> members.put(members.size(), Member.standby(key, "")));
+        genesis.standbys()
+                .forEach(key -> members.put(
+                        members.size(),
+                        new Member(
+                                key,
+                                "",
+                                /* votes= */ false,
+                                /* isStandby= */ true,
+                                Iterables.get(genesis.charter().operators(), members.size(), ""))));
         return new Configuration(
                 0,
                 members,

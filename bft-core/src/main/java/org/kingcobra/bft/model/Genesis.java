@@ -57,7 +57,7 @@ public final class Genesis {
         checkArgument(
                 charter.parties().isEmpty()
                         || (charter.parties().keySet().equals(ImmutableSet.copyOf(authorityKeys))
-                                && charter.operators().size() == replicas.size()),
+                                && charter.operators().size() >= replicas.size()),
                 "expected a party for each key of the authority, and for each replica");
         this.charter = charter;
         checkArgument(

@@ -3,6 +3,7 @@ package org.kingcobra.bft.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.Message;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -117,6 +118,7 @@ public final class Definition {
         service.state().declare(new Declaration(Kind.MAP, name, since, keyCodec, Optional.of(valueCodec)));
         ServiceMap<K, V> map = new ServiceMap<>(service.state(), name, since, keyCodec, valueCodec);
         service.state().list(map::listed);
+        service.state().sweepable().put(name, map);
         return map;
     }
 
@@ -135,6 +137,7 @@ public final class Definition {
         ServiceMap<K, V> entries = map(name, keys, values);
         LeasedMap<K, V> leased = new LeasedMap<>(entries, new Leases<>(space(), name, SortKey.CODEC, terms), onRemoval);
         service.add(leased);
+        service.state().sweepable().remove(name);
         setting("terms of " + name, terms);
         return leased;
     }
@@ -267,6 +270,7 @@ public final class Definition {
      * counts as its encoding and about 50 bytes, and is charged to the client that created or last enlarged it. A
      * client may hold as much as remains free, so one client alone can take half. Beyond that, its commands are refused
      * as {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}.
+     * All clients of a party count as one, and each of p parties can always hold one part in 2p.
      *
      * <p>The bytes lie on disk, or in the heap if the group has no folder. The group's rules also limit all services together:
      * see {@link org.kingcobra.bft.GroupConfig.Rules#storedMebibytesMax}. {@link Long#MAX_VALUE} lifts both limits, for a service
@@ -317,12 +321,23 @@ public final class Definition {
      * @throws IllegalArgumentException if a limit is below 1, or this version has a retention already
      */
     public void retainEvents(long events, long bytes) {
+        retainEvents(events, bytes, Duration.ZERO);
+    }
+
+    /**
+     * As {@link #retainEvents(long, long)}, for parties. One party could otherwise displace all events before their followers have read them.
+     *
+     * @param atLeast how long no party's commands can displace an event. In each such period, each of p parties may publish one part in
+     *     2(p+1) of both limits. Its further commands are refused as {@link CoreStatus#STORAGE_QUOTA_EXHAUSTED}, but its timers never are
+     */
+    public void retainEvents(long events, long bytes, Duration atLeast) {
+        checkArgument(!atLeast.isNegative(), "expected a time from 0, got %s", atLeast);
         checkArgument(
                 events > 0 && bytes > 0,
                 "expected to retain at least 1 event and 1 byte, got %s and %s",
                 events,
                 bytes);
-        service.retainEvents(since, events, bytes);
+        service.retainEvents(since, events, bytes, atLeast);
     }
 
     /** The version in force. Only handlers may ask, because the constructor runs before it is known. */

@@ -12,17 +12,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.store.NumberedMap;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.typed.ReadEvents.Event;
 import org.kingcobra.bft.internal.typed.ReadEvents.Outcome;
 import org.kingcobra.bft.internal.typed.ReadEvents.Page;
 import org.kingcobra.bft.internal.typed.ReadEvents.Position;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.state.WorkMeter;
 
@@ -50,7 +55,10 @@ final class EventLog {
     /** The events of one service take at most this part of the group's storage, whatever their retention. */
     private static final int STORAGE_PARTS = 4;
 
-    private record Retention(long events, long bytes) {}
+    private record Retention(long events, long bytes, long periodMicros) {}
+
+    /** What one party has published in a period. */
+    private record Published(long period, long events, long bytes) {}
 
     /** The ends of the log, so that an append reads no older event but those that it drops. */
     private record Span(Position beforeOldest, Position newest, long chargedBytes) {}
@@ -70,6 +78,7 @@ final class EventLog {
 
     private final NumberedMap<Stored> events;
     private final ReplicatedCell<Span> span;
+    private final ReplicatedMap<ClientId, Published> published;
     private final StorageBudget group;
 
     EventLog(ServiceState state) {
@@ -77,13 +86,14 @@ final class EventLog {
         this.events = new NumberedMap<>(state.space(), "$events", RecordCodec.of(Stored.class));
         this.span = state.space()
                 .cell("$event-span", RecordCodec.of(Span.class), new Span(Position.START, Position.START, 0));
+        this.published = state.space().map("$published", Codec.CLIENT, RecordCodec.of(Published.class));
         this.group = state.space().journal().storage();
         group.register(state.space(), "/events", () -> span.get().chargedBytes, group::bytesMax, account -> 0);
     }
 
-    void setRetention(int since, long count, long bytes) {
+    void setRetention(int since, long count, long bytes, long periodMicros) {
         checkArgument(
-                retentionByVersion.putIfAbsent(since, new Retention(count, bytes)) == null,
+                retentionByVersion.putIfAbsent(since, new Retention(count, bytes, periodMicros)) == null,
                 "version %s has two retentions: declare the later one after service.since(...)",
                 since);
     }
@@ -107,10 +117,45 @@ final class EventLog {
                 cause.agreedTimeMicros(),
                 topic,
                 body);
+
         Position newest = new Position(before.newest.number() + 1, added.hash);
         events.put(newest.number(), added);
         Span grown = new Span(before.beforeOldest, newest, before.chargedBytes + added.chargedBytes());
         span.set(dropOldest(grown, retention.getValue(), 2L * added.chargedBytes()));
+    }
+
+    /**
+     * Counts an event against its party's share, before anybody gets it. Any stretch of one period's length touches two periods, so each
+     * gives out half of the retention. Keys without a party count as one.
+     */
+    void charge(Ordered cause, String topic, ByteString body) {
+        Map.Entry<Integer, Retention> inForce = retentionByVersion.floorEntry(state.version());
+        if (inForce == null
+                || inForce.getValue().periodMicros() == 0
+                || group.accounts().partyCount() == 0) {
+            return;
+        }
+        Retention retention = inForce.getValue();
+        int bytes = new Stored(0, 0, topic, body).chargedBytes();
+        ClientId account = Optional.of(group.accounts().of(cause.client()))
+                .filter(ClientId::isKeyless)
+                .orElse(ClientId.AUTHORITY);
+        long period = cause.agreedTimeMicros() / retention.periodMicros();
+        Published before =
+                published.get(account).filter(last -> last.period() == period).orElse(new Published(period, 0, 0));
+        Published after = new Published(period, before.events() + 1, before.bytes() + bytes);
+        long parts = 2L * (group.accounts().partyCount() + 1);
+        RefusedException.unless(
+                state.space().work().payer().filter(WorkMeter.Payer::hasQuota).isEmpty()
+                        || (after.events() <= retention.events() / parts
+                                && after.bytes() <= bytesMax(retention) / parts),
+                CoreStatus.STORAGE_QUOTA_EXHAUSTED,
+                "this party has published its share of the retained events: wait for the next period, or retain more in a new version");
+        published.put(account, after);
+    }
+
+    private long bytesMax(Retention retention) {
+        return Math.min(retention.bytes(), group.bytesMax() / STORAGE_PARTS);
     }
 
     /**
@@ -133,7 +178,7 @@ final class EventLog {
 
     /** The budget matters only after a version has lowered the retention. No single command then pays for the whole excess. */
     private Span dropOldest(Span grown, Retention retention, long budgetBytes) {
-        long bytesMax = Math.min(retention.bytes(), group.bytesMax() / STORAGE_PARTS);
+        long bytesMax = bytesMax(retention);
         Span left = grown;
         while (events.size() > 1
                 && grown.chargedBytes - left.chargedBytes < budgetBytes

@@ -161,8 +161,7 @@ public final class Invocation implements Requester {
             Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
             String topic = NamedRequest.topic(type, subject);
             ByteString body = service.state().encode(codec, event);
-            context.publish(topic, body);
-            service.retain(command, topic, body);
+            service.publish(command, topic, body, context);
             context.broadcast(codec.copy(event, version));
         }
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -282,6 +283,23 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     void delete(SortKey key, StoredValue<V> old) {
         work().spend(1L + key.size() / ServiceState.BYTES_PER_STEP);
         write(key, old, null, /* keepsAccount= */ true);
+    }
+
+    /** Removes an account's entries from a key on, until the budget ends. Returns the key at which to continue. */
+    Optional<SortKey> sweep(long account, SortKey from, BooleanSupplier hasBudget) {
+        Iterator<Map.Entry<SortKey, ByteString>> rest = storedFrom(from);
+        while (rest.hasNext()) {
+            Map.Entry<SortKey, ByteString> entry = rest.next();
+            if (!hasBudget.getAsBoolean() && !entry.getKey().equals(from)) {
+                return Optional.of(entry.getKey());
+            }
+            work().count(ENTRY_STEPS);
+            StoredValue<V> stored = parse(entry.getValue());
+            if (stored.account() == account) {
+                delete(entry.getKey(), stored);
+            }
+        }
+        return Optional.empty();
     }
 
     /** The value that readers see. It has passed all migrations in force, whether or not the backfill has reached it. */

@@ -25,6 +25,7 @@ final class ServiceState {
     private final ServiceSettings settings = new ServiceSettings();
     private final List<Supplier<Stream<StateEntry>>> collections = new ArrayList<>();
     private final SortedMap<String, Backfill<?, ?>> backfills = new TreeMap<>();
+    private final SortedMap<String, ServiceMap<?, ?>> sweepable = new TreeMap<>();
     private final Consumer<Declaration> declarations;
     private boolean isDefining = true;
     private boolean isReadOnly;
@@ -50,6 +51,11 @@ final class ServiceState {
     /** Adds one of the author's maps or cells to {@link #entries}. */
     void list(Supplier<Stream<StateEntry>> collection) {
         collections.add(collection);
+    }
+
+    /** The maps whose entries no other collection of the library refers to, by name. */
+    SortedMap<String, ServiceMap<?, ?>> sweepable() {
+        return sweepable;
     }
 
     Stream<StateEntry> entries() {

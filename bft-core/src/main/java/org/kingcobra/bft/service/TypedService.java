@@ -4,7 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -27,6 +30,8 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.internal.store.StorageUsage;
 import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.Explain;
@@ -158,13 +163,13 @@ final class TypedService implements Dispatcher {
     }
 
     /** The query is the library's own, so it is not among the {@link #declarations()} and not in the described schema. */
-    void retainEvents(int since, long events, long bytes) {
+    void retainEvents(int since, long events, long bytes, Duration atLeast) {
         state.checkDefining();
         hasVersion(since);
         EventLog log = eventLog == null ? new EventLog(state) : eventLog;
         eventLog = log;
-        log.setRetention(since, events, bytes);
-        state.settings().set("retainEvents", since, List.of(events, bytes));
+        log.setRetention(since, events, bytes, TimeUnit.MICROSECONDS.convert(atLeast));
+        state.settings().set("retainEvents", since, List.of(events, bytes, atLeast));
         Declaration query = new Declaration(
                 Kind.QUERY,
                 ReadEvents.nameFor(state.space().name()),
@@ -224,7 +229,12 @@ final class TypedService implements Dispatcher {
         throw new RefusedException(CoreStatus.TYPES_DIFFER, explanation);
     }
 
-    void retain(Ordered cause, String topic, ByteString event) {
+    /** Both refusals come before the event is passed on, because a handler may catch them. */
+    void publish(Ordered cause, String topic, ByteString event, Context context) {
+        if (eventLog != null) {
+            eventLog.charge(cause, topic, event);
+        }
+        context.publish(topic, event);
         if (eventLog != null) {
             eventLog.append(cause, topic, event, isGuarded(topic));
         }
@@ -491,6 +501,19 @@ final class TypedService implements Dispatcher {
     @Override
     public long deposit(ClientId client) {
         return untyped.deposit(client);
+    }
+
+    @Override
+    public Set<String> sweepableMaps() {
+        return Maps.filterValues(state.sweepable(), map -> map.since() <= state.version())
+                .keySet();
+    }
+
+    @Override
+    public Optional<ByteString> sweep(String map, ClientId account, ByteString from) {
+        return requireNonNull(state.sweepable().get(map))
+                .sweep(StorageUsage.of(account), SortKey.of(from), budget(DUE_STEPS_MAX))
+                .map(SortKey::toByteString);
     }
 
     private WorkMeter work() {

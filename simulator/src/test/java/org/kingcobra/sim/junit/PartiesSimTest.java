@@ -118,7 +118,7 @@ class PartiesSimTest {
 
     /** One client sends ten commands, one at a time. The faults follow. */
     private static final String CALM =
-            "v2:4:1:test:1.2.16.1048576.1024.200000.100000.1000000:1.10.1.50000:600000:within:";
+            "v2:4:1:test:1.1.16.1048576.1024.200000.100000.1000000:1.10.1.50000:600000:within:";
 
     @TempDir
     private Path folder;
@@ -188,7 +188,7 @@ class PartiesSimTest {
                 .workload();
         for (int seed : List.of(1, 41)) {
             Scenario scenario = Scenario.parse(
-                    "v2:4:" + seed + ":test:1.2.16.1048576.1024.200000.100000.1000000:5.4.1.100000:1000:within:"
+                    "v2:4:" + seed + ":test:1.1.16.1048576.1024.200000.100000.1000000:5.4.1.100000:1000:within:"
                             + "client,1,1-2,GAPS+client,2,1-2,GAPS+client,3,1-2,GAPS+client,4,1-2,GAPS");
 
             assertEquals(List.of(), Simulation.run(scenario, workload).violations());
@@ -361,7 +361,7 @@ class PartiesSimTest {
                 "a replica that has restarted has other answers",
                 "Assign[licence=1, to=b]");
         String report = String.valueOf(
-                assertThrows(AssertionError.class, under.apply("crash,1,350000+restart,1,360000,SYNCED_PREFIX")::run)
+                assertThrows(AssertionError.class, under.apply("crash,1,250000+restart,1,260000,SYNCED_PREFIX")::run)
                         .getMessage());
 
         assertHas(report, "violates I6", "replica 1", "is answered with refused as NOT_YOURS", "has static fields");

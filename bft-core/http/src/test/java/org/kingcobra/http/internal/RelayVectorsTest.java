@@ -228,7 +228,7 @@ class RelayVectorsTest {
         Map<Integer, Configuration.Member> members =
                 new TreeMap<>(FIRST.newest().members());
         members.put(0, new Configuration.Member(replica(4).id(), "acme.example:7000", true, false, "acme"));
-        members.put(4, Configuration.Member.standby(replica(5).id(), ""));
+        members.put(4, new Configuration.Member(replica(5).id(), "", /* votes= */ false, /* isStandby= */ true, ""));
         ClientId party = replica(9).id();
         Configuration next = new Configuration(
                 1, members, Optional.of(new Authority(List.of(party), 1, ImmutableSortedMap.of(party, "acme"))));

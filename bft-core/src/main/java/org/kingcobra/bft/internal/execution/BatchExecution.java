@@ -283,6 +283,13 @@ final class BatchExecution {
                 reply = Reply.ended(CoreStatus.SERVICE_FAILED, notified.reply().result());
             }
         }
+        env.state()
+                .sweeps
+                .takeStep(env.services())
+                .ifPresent(step -> guarded(CoreState.NAME, new CommandContext(env, command), () -> {
+                    step.run();
+                    return new Transition(Reply.DONE, List.of());
+                }));
         return new Transition(reply, publications);
     }
 

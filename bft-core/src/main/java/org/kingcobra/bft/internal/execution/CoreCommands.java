@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Ordered;
@@ -341,6 +342,13 @@ public final class CoreCommands {
 
     /** The effect of each command of the authority. {@link Approvals} has checked the keys and the configuration. */
     private Reply applyApproved(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
+        if (Stream.concat(Stream.of(command.getReconfigure()), command.getReplicasList().stream())
+                .map(ReconfigureProto::getKey)
+                .anyMatch(key -> key.size() == ClientId.BYTES && state.parties.isBoundClient(new ClientId(key)))) {
+            return Reply.refused(
+                    CoreStatus.RECONFIGURATION_REFUSED,
+                    "the replica's key is that of a party's client: generate a new one");
+        }
         return switch (command.getCommandCase()) {
             case RECONFIGURE -> reconfigure(command.getReconfigure());
             case AUTHORITY -> transfer(ordered, command);
@@ -353,6 +361,7 @@ public final class CoreCommands {
             case LIFT -> lift(ordered, command.getLift());
             case RESUME -> state.sanctions.resume();
             case ORDERED_BYTES_PER_DAY -> state.orderedBytes.limitTo(command.getOrderedBytesPerDay());
+            case FREE_STORAGE -> state.sweeps.order(command.getFreeStorage(), services);
             case DROP_PERMITS_SINCE -> Reply.malformed("expected a group of parties: revoke each client instead");
             case REQUEST, RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
         };

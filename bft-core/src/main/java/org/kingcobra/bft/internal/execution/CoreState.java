@@ -62,6 +62,7 @@ final class CoreState {
     final PartyKeys parties;
     final PermittedClients permitted;
     final OrderedBytes orderedBytes;
+    final Sweeps sweeps;
     final Approvals approvals;
     final ServiceVersions versions;
     final ReplicaStarts starts;
@@ -86,6 +87,7 @@ final class CoreState {
         parties = new PartyKeys(governed, configurations, rules);
         permitted = new PermittedClients(governed, configurations, parties);
         orderedBytes = new OrderedBytes(governed, time);
+        sweeps = new Sweeps(governed, parties);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
         starts = new ReplicaStarts(space);
@@ -112,6 +114,7 @@ final class CoreState {
         parties.inherit(old.parties);
         permitted.inherit(old.permitted);
         orderedBytes.inherit(old.orderedBytes);
+        sweeps.inherit(old.sweeps);
         versions.inherit(old.versions);
         convictions.inherit(old.convictions);
         clients.expireUpTo(lastOperation);

@@ -267,6 +267,14 @@ final class MountedServices {
                 .allMatch(each -> !(each.service instanceof Dispatcher typed) || typed.mayRead(reader, topic));
     }
 
+    /** The typed service in force under this name. */
+    Optional<Dispatcher> typed(String name) {
+        return mounted.stream()
+                .filter(each -> each.space.name().equals(name) && each.service instanceof Dispatcher)
+                .map(each -> (Dispatcher) each.service)
+                .findFirst();
+    }
+
     /** The object that a service's author wrote. */
     static Object implementationOf(Service service) {
         return service instanceof Dispatcher dispatcher ? dispatcher.implementation() : service;

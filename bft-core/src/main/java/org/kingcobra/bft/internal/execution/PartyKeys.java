@@ -124,6 +124,16 @@ final class PartyKeys implements Accounts {
                 .or(() -> permits.get(key).filter(Permit::hasConsented).map(Permit::party));
     }
 
+    boolean isBoundClient(ClientId key) {
+        return permits.get(key).filter(Permit::hasConsented).isPresent();
+    }
+
+    /** Whether this was the name of a party, and is not now. */
+    boolean hasLeft(String party) {
+        return (ownKeys().containsValue(party) || keysByParty.contains(party))
+                && !newest().parties().containsValue(party);
+    }
+
     boolean isClaimed(ClientId key) {
         return permits.contains(key);
     }

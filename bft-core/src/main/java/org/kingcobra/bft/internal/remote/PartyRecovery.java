@@ -51,6 +51,9 @@ final class PartyRecovery implements Backups.Rebuilt {
             if (lost.chain().lastWith(card.replicaKey()).isPresent() || wasReplica(card.replicaKey(), old)) {
                 throw new IOException(
                         "the card of " + card.party() + " has the key of an old replica: ask for a new card");
+            } else if (card.standby().isPresent()) {
+                throw new IOException("the card of " + card.party()
+                        + " has a standby: ask for a card without one, and add the standby afterwards");
             } else if (card.made().isAfter(Instant.now().plus(CLOCK_ERROR_MAX))) {
                 throw new IOException("the card of " + card.party() + " is dated " + card.made()
                         + ": correct the clock, and ask for a new card");

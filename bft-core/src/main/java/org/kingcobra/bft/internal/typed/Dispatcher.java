@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.typed;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -10,6 +11,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
 
 /**
@@ -66,4 +68,10 @@ public interface Dispatcher extends Service {
 
     /** Passes an event that any service has {@link Context#broadcast} to its listeners. */
     void hear(Object event, Ordered cause, Context context);
+
+    /** The names of the maps in force from which the authority may remove entries, ascending. */
+    Set<String> sweepableMaps();
+
+    /** Removes some entries that are charged to an account, from an encoded key on. Returns the key at which to continue. */
+    Optional<ByteString> sweep(String map, ClientId account, ByteString from);
 }

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -68,6 +68,8 @@ class HostilePartyTest {
 
     record Decree() implements Command<Long> {}
 
+    record Announce() implements Command<Answer.Done> {}
+
     private enum Reason {
         FULL
     }
@@ -83,6 +85,10 @@ class HostilePartyTest {
     private static LeasedMap<Long, String> define(Definition service) {
         service.capacity(CAPACITY_BYTES);
         ServiceMap<Long, String> texts = service.map("texts", Long.class, String.class);
+        texts.index("costly", Integer.class, text -> {
+            service.spend(EnvelopeWork.CLIENT_STEPS_MAX / 3);
+            return 0;
+        });
         LeasedMap<Long, String> places = service.leasedMap(
                 "places",
                 Long.class,
@@ -99,6 +105,9 @@ class HostilePartyTest {
         service.action(Compute.class, (compute, call) -> service.spend(compute.steps()));
         service.command(Whose.class, (whose, call) -> call.party().orElseThrow());
         service.governed().command(Decree.class, (decree, call) -> call.nextId());
+        service.event(Announce.class);
+        service.retainEvents(20, 1 << 20, Duration.ofHours(1));
+        service.action(Announce.class, (event, call) -> call.publish(event));
         return places;
     }
 
@@ -153,7 +162,7 @@ class HostilePartyTest {
 
     @Test
     void allKeysOfAPartyShareOneAccountOfStorage() {
-        Store third = new Store("x".repeat(CAPACITY_BYTES / 3 - 200));
+        Store third = new Store("x".repeat(CAPACITY_BYTES / 3 - 300));
         group.client(newClient("delta")).call(third);
         expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient("delta"), third));
         assertEquals(List.of(0L, 0L, 0L, 21L), Lists.transform(as("acme").usage(), usage -> usage.storedBytes() >> 10));
@@ -165,7 +174,7 @@ class HostilePartyTest {
         group.client(newClient("delta")).call(new StoreLater("x"));
         group.advance(Duration.ofSeconds(1));
         for (String party : HONEST) {
-            group.client(newClient(party)).call(new Store("x".repeat(CAPACITY_BYTES / 8 - 100)));
+            group.client(newClient(party)).call(new Store("x".repeat(CAPACITY_BYTES / 8 - 160)));
             expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient(party), new Store("x".repeat(100))));
         }
     }
@@ -301,6 +310,9 @@ class HostilePartyTest {
                             .orThrow());
         }
         assertRefused(
+                "a party's client",
+                () -> as("delta").addStandby(1, newClient("acme").id(), "delta:2"));
+        assertRefused(
                 "belongs to another party",
                 () -> as("delta").transferTo(with("delta", newClient("acme").id())));
     }
@@ -308,19 +320,24 @@ class HostilePartyTest {
     @Test
     void noClaimOfItsKeysKeepsANewPartyOut() {
         PartyCard card = PartyCard.sign(
-                "echo",
-                ServiceHarness.identity("echo"),
-                ServiceHarness.identity("its replica"),
-                Address.parse("echo:1"),
-                Instant.EPOCH);
+                        "echo",
+                        ServiceHarness.identity("echo"),
+                        ServiceHarness.identity("its replica"),
+                        Address.parse("echo:1"),
+                        Instant.EPOCH)
+                .withStandby(
+                        new PartyCard.Standby(group.client("its standby").id(), Address.parse("echo:2")),
+                        ServiceHarness.identity("echo"),
+                        ServiceHarness.identity("its replica"));
         as("delta").permit(card.key());
         as("delta").permit(card.replicaKey());
         decide(authority -> authority.admit(card, OptionalInt.of(3)));
         assertEquals("echo", group.client("echo").call(new Whose()));
         assertEquals(card.replicaKey(), executor.turnOf(card.replicaKey()));
         assertEquals("echo", executor.configuration().holder(1).orElseThrow().party());
+        assertTrue(executor.configuration().isStandby(2));
         decide(authority -> authority.expel("echo", OptionalInt.empty(), /* mayLowerF= */ false));
-        assertEquals(Optional.empty(), executor.configuration().holder(1));
+        assertEquals(Set.of(0), executor.configuration().members().keySet());
         assertFalse(executor.permits(card.key()));
     }
 
@@ -333,5 +350,36 @@ class HostilePartyTest {
                                 .statusName())
                         .toList());
         assertEquals(List.of(), as("delta").proposals());
+    }
+
+    @Test
+    void aPartyPublishesOnlyItsShareOfTheRetainedEventsInEachPeriod() {
+        for (int hour = 0; hour < 2; hour++) {
+            for (String party : List.of("delta", "delta", "acme")) {
+                group.client(newClient(party)).call(new Announce());
+            }
+            expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient("delta"), new Announce()));
+            group.advance(Duration.ofHours(1));
+        }
+    }
+
+    @Test
+    void theAuthorityFreesInStepsWhatAnExpelledPartyHasStored() {
+        for (int i = 0; i < 5; i++) {
+            List.of("delta", "acme")
+                    .forEach(party -> group.client(newClient(party)).call(new Store("x")));
+        }
+        long ofAcme = as("acme").usage().get(0).storedBytes();
+        assertRefused("has left", () -> as("acme").freeStorage("delta", "shared", "texts"));
+        decide(authority -> authority.expel("delta", OptionalInt.of(3), /* mayLowerF= */ false));
+        assertRefused("[$timers, texts]", () -> as("acme").freeStorage("delta", "shared", "places"));
+
+        decide(authority -> authority.freeStorage("delta", "shared", "texts"));
+
+        for (int left : List.of(2, 0, 0)) {
+            group.advance(Duration.ofSeconds(1));
+            assertEquals(ofAcme + left * ofAcme / 5, executor.storage().usedBytes());
+        }
+        assertEquals(ofAcme, as("acme").usage().get(0).storedBytes());
     }
 }

@@ -58,6 +58,10 @@ final class CardOptions {
         for (PartyCard card : parties.cards()) {
             lines.add("replica " + (lines.size() - 1) + " of " + card.party() + " at " + card.address());
         }
+        parties.cards()
+                .forEach(card -> card.standby()
+                        .ifPresent(standby -> lines.add(
+                                "standby " + (lines.size() - 1) + " of " + card.party() + " at " + standby.address())));
         lines.add("It tolerates " + genesis.size().f() + " faulty, and " + parties.threshold() + " of "
                 + parties.cards().size() + " parties govern it.");
         return lines;

@@ -51,6 +51,12 @@ final class NewGroupOptions {
                     "the smallest Java heap of any replica in MiB; it determines the group's limits (default: 2048)")
     private Optional<Integer> heapMegabytes = Optional.empty();
 
+    @Option(
+            names = "--envelope-kb",
+            paramLabel = "N",
+            description = "with --heap-mb: the largest envelope in KiB; lower it for thin links (default: 1024)")
+    private Optional<Integer> envelopeKibibytes = Optional.empty();
+
     /** Whether an option gives the number of replicas or their addresses. */
     boolean namesReplicas() {
         return replicas.isPresent() || !hosts.isEmpty() || port.isPresent();
@@ -82,6 +88,13 @@ final class NewGroupOptions {
 
     /** Empty if no heap was named. */
     Optional<GroupConfig.Rules> rules() {
-        return heapMegabytes.map(megabytes -> GroupConfig.Rules.forHeap((long) megabytes << 20));
+        checkArgument(
+                envelopeKibibytes.isEmpty() || heapMegabytes.isPresent(),
+                "--envelope-kb needs --heap-mb, such as --heap-mb 2048");
+        return heapMegabytes
+                .map(megabytes -> GroupConfig.Rules.forHeap((long) megabytes << 20))
+                .map(rules -> envelopeKibibytes
+                        .map(size -> rules.withEnvelopeBytesMax((long) size << 10))
+                        .orElse(rules));
     }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
@@ -52,6 +53,12 @@ public final class PartyCommand implements Callable<Integer> {
             description = "the address of the party's replica")
     private String host;
 
+    @Option(
+            names = "--standby",
+            paramLabel = "HOST:PORT",
+            description = "also bring a standby at this address, which runs with replica --key standby")
+    private Optional<String> standbyHost = Optional.empty();
+
     @Override
     public Integer call() throws UsageException {
         KeyFolder keys = new KeyFolder(folder);
@@ -63,8 +70,14 @@ public final class PartyCommand implements Callable<Integer> {
         Identity key =
                 hasKey ? GroupFileOptions.checked(() -> keys.identity(GroupConfig.AUTHORITY)) : Identities.generate();
         Identity replica = Identities.generate();
-        PartyCard card =
-                GroupFileOptions.checked(() -> PartyCard.sign(name, key, replica, Address.parse(host), Instant.now()));
+        Identity standby = Identities.generate();
+        PartyCard card = GroupFileOptions.checked(() -> {
+            PartyCard plain = PartyCard.sign(name, key, replica, Address.parse(host), Instant.now());
+            return standbyHost
+                    .map(address -> plain.withStandby(
+                            new PartyCard.Standby(standby.id(), Address.parse(address)), key, replica))
+                    .orElse(plain);
+        });
         Path file = folder.resolve(name + ".card");
         try {
             Files.createDirectories(folder);
@@ -72,6 +85,8 @@ public final class PartyCommand implements Callable<Integer> {
                 keys.saveIdentity(GroupConfig.AUTHORITY, key);
             }
             keys.saveIdentity(KeyFolder.REPLICA, replica);
+            standbyHost.ifPresent(address -> keys.saveIdentity("standby", standby));
+            keys.saveName(GroupConfig.AUTHORITY, key.id());
             Files.writeString(file, card.text(), StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
         } catch (IOException | GroupStartException e) {
             throw new UsageException(SafeText.line("cannot write to " + folder + ": " + RecoverCommand.describe(e)));

@@ -194,6 +194,18 @@ public final class ReconfigureCommand implements Callable<Integer> {
         });
     }
 
+    @Command(
+            name = "free",
+            description =
+                    "Deletes the entries of one map that a former party has created or last enlarged. No handler runs.")
+    int freeStorage(
+            @Parameters(paramLabel = "PARTY") String party,
+            @Parameters(paramLabel = "SERVICE") String service,
+            @Parameters(paramLabel = "MAP") String map)
+            throws UsageException {
+        return perform(authority -> authority.freeStorage(party, service, map));
+    }
+
     private static OptionalInt optional(@Nullable Integer number) {
         return number == null ? OptionalInt.empty() : OptionalInt.of(number);
     }

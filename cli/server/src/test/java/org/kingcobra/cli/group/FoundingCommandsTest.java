@@ -27,6 +27,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -90,6 +91,23 @@ class FoundingCommandsTest {
 
         Files.writeString(file("two"), Files.readString(file("one")).replace("shop.owner: a", "shop.owner: d"));
         assertThrows(GroupStartException.class, () -> GroupConfig.load(file("two")));
+    }
+
+    @Test
+    void aCardBringsAStandbyAndTheRulesLimitEnvelopes() throws IOException {
+        CommandRun.of("party", "e", "--dir", folder.resolve("new").toString(), "--host", "e:1", "--standby", "e:2");
+        Files.copy(folder.resolve("new/e.card"), folder.resolve("e"));
+        assertRefused("from 64 to 1024 KiB", "abce", "--heap-mb=2048", "--envelope-kb=63");
+
+        assertTrue(
+                init("new", "abce", "--heap-mb=2048", "--envelope-kb=64").out().contains("standby 4 of e at e:2"));
+
+        GroupConfig config = GroupConfig.load(file("new"));
+        assertEquals(
+                new Configuration.Member(
+                        config.identity("standby").id(), "", /* votes= */ false, /* isStandby= */ true, "e"),
+                config.chain().newest().holder(4).orElseThrow());
+        assertEquals(64 << 10, config.rules().envelopeBytesMax());
     }
 
     @Test
