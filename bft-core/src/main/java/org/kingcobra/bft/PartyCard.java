@@ -39,7 +39,12 @@ public record PartyCard(
             List.of("party", "key", "replicaKey", "address", "standby", "made", "signature", "replicaSignature"));
 
     /** A further replica of the party, which votes once it has replaced a convicted voter. */
-    public record Standby(ClientId key, Address address) {}
+    public record Standby(ClientId key, Address address, ByteString signature) {
+        /** Its key signs this, or a party could name a rival's key. */
+        private static Digest consentTo(ClientId partyKey) {
+            return Digest.of(ByteString.copyFromUtf8("kingcobra standby 1").concat(partyKey.key()));
+        }
+    }
 
     /**
      * Checks the card.
@@ -52,7 +57,10 @@ public record PartyCard(
         Digest signed = FORM.digest(List.of(party, key, replicaKey, address, textOf(standby), made));
         checkArgument(
                 Ed25519.fastest().verify(key, signed, signature)
-                        && Ed25519.fastest().verify(replicaKey, signed, replicaSignature),
+                        && Ed25519.fastest().verify(replicaKey, signed, replicaSignature)
+                        && standby.stream()
+                                .allMatch(own ->
+                                        Ed25519.fastest().verify(own.key(), Standby.consentTo(key), own.signature())),
                 "the card was altered, because its keys have not signed it");
     }
 
@@ -70,7 +78,8 @@ public record PartyCard(
      *
      * @throws IllegalArgumentException unless the keys are the card's own
      */
-    public PartyCard withStandby(Standby added, Identity own, Identity ownReplica) {
+    public PartyCard withStandby(Identity standbyKey, Address at, Identity own, Identity ownReplica) {
+        Standby added = new Standby(standbyKey.id(), at, standbyKey.sign(Standby.consentTo(key)));
         Digest signed = FORM.digest(List.of(party, key, replicaKey, address, textOf(Optional.of(added)), made));
         return new PartyCard(
                 party, key, replicaKey, address, Optional.of(added), made, own.sign(signed), ownReplica.sign(signed));
@@ -78,15 +87,18 @@ public record PartyCard(
 
     private static String textOf(Optional<Standby> standby) {
         return standby.map(present ->
-                        HexFormat.of().formatHex(present.key().key().toByteArray()) + " " + present.address())
+                        HexFormat.of().formatHex(present.key().key().toByteArray()) + " " + present.address() + " "
+                                + HexFormat.of().formatHex(present.signature().toByteArray()))
                 .orElse("none");
     }
 
     private static Optional<Standby> standbyOf(String text) {
         List<String> words = Splitter.on(' ').splitToList(text);
-        checkArgument(words.size() == 2 || text.equals("none"), "expected the standby's key and address, or none");
-        return words.size() == 2
-                ? Optional.of(new Standby(PublicNote.key(words.get(0)), Address.parse(words.get(1))))
+        checkArgument(
+                words.size() == 3 || text.equals("none"), "expected the standby's key, address and signature, or none");
+        return words.size() == 3
+                ? Optional.of(new Standby(
+                        PublicNote.key(words.get(0)), Address.parse(words.get(1)), ByteString.fromHex(words.get(2))))
                 : Optional.empty();
     }
 

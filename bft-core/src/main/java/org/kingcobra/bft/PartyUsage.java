@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param keys its client keys, revoked ones included
  * @param storedBytes its entries, timers and request ids in all services
- * @param orderedBytes the bytes of its envelopes that still count against its daily budget
+ * @param orderedBytes the bytes of its envelopes that still count against the daily budget of its clients, or of its own key if those are more
  */
 public record PartyUsage(
         String party, long keys, long keysMax, long storedBytes, long orderedBytes, long orderedBytesPerDay) {

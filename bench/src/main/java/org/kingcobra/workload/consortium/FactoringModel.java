@@ -82,7 +82,7 @@ final class FactoringModel {
     FactoringModel(ModelJournal journal, PartyModel parties) {
         this.journal = journal;
         this.parties = parties;
-        storage = new ModelStorage(journal);
+        storage = new ModelStorage(journal, parties);
         events = new ModelEvents(journal);
         timers = new ModelTimers(journal, storage);
         desks = new ModelDesks(journal, storage, events);

@@ -14,9 +14,11 @@ final class ModelStorage {
     private record Charge(Optional<?> owner, int bytes) {}
 
     private final ModelJournal journal;
+    private final PartyModel parties;
     private final Map<Object, Charge> charges = new LinkedHashMap<>();
 
-    ModelStorage(ModelJournal journal) {
+    ModelStorage(ModelJournal journal, PartyModel parties) {
+        this.parties = parties;
         this.journal = journal;
     }
 
@@ -47,7 +49,7 @@ final class ModelStorage {
             resize(entry, bytes);
             return;
         }
-        Optional<?> owner = call.caller().party().isPresent() ? call.caller().party() : Optional.of(call.client());
+        Optional<?> owner = Optional.of(parties.accountOf(call.client()));
         int mark = journal.mark();
         journal.put(charges, entry, new Charge(owner, bytes));
         long held = charges.values().stream()

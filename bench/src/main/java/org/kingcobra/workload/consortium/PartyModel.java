@@ -111,6 +111,15 @@ final class PartyModel {
         return Reply.done(RecordCodec.of(Proposal.Listing.class).encode(new Proposal.Listing(next)));
     }
 
+    /** The name of the party that has or had this key, or else the key. */
+    Object accountOf(ClientId key) {
+        return chain.newestFirst()
+                .flatMap(each -> Stream.<Object>ofNullable(each.parties().get(key)))
+                .findFirst()
+                .or(() -> Optional.ofNullable(permits.get(key)).map(Permit::party))
+                .orElse(key);
+    }
+
     private void requireAuthority(ModelCall call) {
         RefusedException.unless(chain.newest().parties().containsKey(call.client()), CoreStatus.NOT_THE_AUTHORITY);
     }

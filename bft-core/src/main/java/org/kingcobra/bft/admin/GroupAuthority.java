@@ -371,8 +371,8 @@ public final class GroupAuthority {
     }
 
     /**
-     * Takes back all permits that this party's keys have given from a batch on, as after a theft. Keys that were new since then are
-     * forgotten, and leave the quota. So revoke those with coins first, and collect the coins. Older keys are revoked.
+     * Takes back all permits that this party's former keys have given from a batch on, and returns their quota. After a theft, renew
+     * the party's key first. A dropped key is like a revoked one: its party can collect its coins, or permit it again.
      *
      * @return the number of permits
      */
@@ -386,7 +386,7 @@ public final class GroupAuthority {
      * Removes those entries of one map that are charged to a party that has left, because it created or last enlarged them. No handler
      * runs, so name only a map whose entries no other state needs. The group removes them in bounded steps, after this call has returned.
      *
-     * @param map the name of a plain map, or {@code $timers}
+     * @param map the name of a map without leases
      */
     public void freeStorage(String party, String service, String map) {
         order(AuthorityCommands.freeStorage(party, service, map));

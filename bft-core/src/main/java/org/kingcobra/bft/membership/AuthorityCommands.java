@@ -204,7 +204,7 @@ public final class AuthorityCommands {
                 .digest();
     }
 
-    /** Takes back some of the sending party's permits from a batch on, and answers with their number. Repeat it until that is 0. */
+    /** Takes back some permits of the sending party's former keys from a batch on, and answers with their number. Repeat it until that is 0. */
     public static Command dropPermitsSince(long batch) {
         return new Command(AuthorityCommandProto.newBuilder().setDropPermitsSince(batch));
     }

@@ -38,7 +38,7 @@ final class ServiceTimers {
                 state, StateEntry.TIMERS, since, RecordCodec.of(TimerId.class), RecordCodec.of(Pending.class));
         postponed =
                 new ServiceMap<>(state, "$postponed", since, RecordCodec.of(Long.class), RecordCodec.of(Long.class));
-        state.sweepable().put(StateEntry.TIMERS, pending);
+
         lastNumber = state.space().cell("$timer", Codec.LONG, 0L);
     }
 

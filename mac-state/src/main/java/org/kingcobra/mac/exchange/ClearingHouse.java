@@ -17,6 +17,7 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
@@ -153,6 +154,9 @@ final class ClearingHouse {
         public boolean settle(LimitOrder fill) {
             OpenOrder maker = open.get(fill.id()).orElseThrow();
             if (hasExpired(maker)) {
+                return false;
+            } else if (call.context().isRevoked(fill.owner())) { // Its order would otherwise block all others.
+                refusal = LedgerStatus.RECEIVER_REVOKED.name();
                 return false;
             }
             if (order.buys()) {

@@ -361,7 +361,7 @@ class PartiesSimTest {
                 "a replica that has restarted has other answers",
                 "Assign[licence=1, to=b]");
         String report = String.valueOf(
-                assertThrows(AssertionError.class, under.apply("crash,1,250000+restart,1,260000,SYNCED_PREFIX")::run)
+                assertThrows(AssertionError.class, under.apply("crash,1,250000+restart,1,260000,KILLED")::run)
                         .getMessage());
 
         assertHas(report, "violates I6", "replica 1", "is answered with refused as NOT_YOURS", "has static fields");

@@ -123,21 +123,20 @@ final class BatchExecution {
         share.answered(execution.repeats(), leaf.size());
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(CoreStatus.AHEAD);
+        boolean isFinished = !isCutShort && !execution.isPutOff();
         workDone.add(new EnvelopeWork(
                 envelope.digest(),
                 account,
                 envelope.bytes().size(),
                 stepsBefore - share.ownLeft,
                 execution.hasProgressed(),
-                !isCutShort && !execution.isPutOff()));
-        if (execution.hasProgressed()) { // A leader could repeat a rival's envelope.
+                isFinished));
+        // A leader could repeat a rival's envelope, or leave it the work for only one operation in each batch.
+        if (execution.hasProgressed() && (isFinished || answers.isEmpty())) {
             env.journal().work().start(Long.MAX_VALUE);
-            env.state()
-                    .parties
-                    .partyOf(envelope.client())
-                    .ifPresent(party -> env.state()
-                            .orderedBytes
-                            .charge(party, envelope.bytes().size()));
+            if (env.state().parties.partyOf(envelope.client()).isPresent()) {
+                env.state().orderedBytes.charge(account, envelope.bytes().size());
+            }
             env.journal().commit();
         }
 

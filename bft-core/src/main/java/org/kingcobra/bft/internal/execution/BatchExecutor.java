@@ -228,13 +228,7 @@ public final class BatchExecutor {
     }
 
     Validation.Credit creditOf(ClientId key) {
-        return permits(key)
-                ? env.state
-                        .parties
-                        .partyOf(key)
-                        .map(env.state.orderedBytes::creditOf)
-                        .orElse(Validation.Credit.GOOD)
-                : Validation.Credit.STRANGER;
+        return permits(key) ? env.state.orderedBytes.creditOf(turnOf(key)) : Validation.Credit.STRANGER;
     }
 
     /** What each party uses, for reading between two batches. */

@@ -9,6 +9,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -221,8 +222,22 @@ final class Configurations {
                                         .count()
                                 <= 1,
                 "expected one change of each replica, and one of a voter at most: change the others first");
+        // An approver reads which parties change, and need not know whose replica has which id.
+        Set<String> concerned =
+                Sets.symmetricDifference(
+                                chain.newest().parties().entrySet(),
+                                handedOver.parties().entrySet())
+                        .stream()
+                        .map(Map.Entry::getValue)
+                        .collect(ImmutableSet.toImmutableSet());
         Configuration next = handedOver;
         for (ReconfigureProto change : changes) {
+            String party =
+                    handedOver.holder(change.getReplica()).map(Member::party).orElse(change.getParty());
+            checkArgument(
+                    concerned.contains(party)
+                            && (change.getParty().isEmpty() || change.getParty().equals(party)),
+                    "expected only the own replicas of a party that comes, goes or gets a new key");
             checkArgument(
                     !change.getMayLowerF() || change.getKind() == ReconfigureProto.Kind.REMOVE,
                     "expected a lower f only with a removal");
@@ -328,7 +343,10 @@ final class Configurations {
     /** A key joins the group only once. So a convicted key never returns, and neither does an old REJOIN. */
     private ClientId unusedKey(ReconfigureProto change) {
         ClientId key = new ClientId(change.getKey());
-        checkArgument(!hasUsed(key), "the group has used key %s before: generate a new one", key.abbreviated());
+        checkArgument(
+                !key.isKeyless() && !hasUsed(key),
+                "the group has used key %s before: generate a new one",
+                key.abbreviated());
         return key;
     }
 

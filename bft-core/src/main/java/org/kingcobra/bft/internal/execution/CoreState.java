@@ -153,14 +153,14 @@ final class CoreState {
     }
 
     List<PartyUsage> partyUsage() {
-        return configurations.chain().newest().parties().values().stream()
-                .sorted()
+        return configurations.chain().newest().parties().entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
                 .map(party -> new PartyUsage(
-                        party,
-                        parties.keyCount(party),
+                        party.getValue(),
+                        parties.keyCount(party.getValue()),
                         rules.keysPerPartyMax(),
-                        space.journal().storage().heldBy(parties.accountOf(party)),
-                        orderedBytes.usedBy(party),
+                        space.journal().storage().heldBy(parties.of(party.getKey())),
+                        Math.max(orderedBytes.usedBy(party.getKey()), orderedBytes.usedBy(parties.of(party.getKey()))),
                         orderedBytes.bytesPerDay()))
                 .toList();
     }

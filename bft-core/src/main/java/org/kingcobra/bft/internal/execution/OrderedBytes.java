@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -12,7 +13,8 @@ import org.kingcobra.bft.state.StateSpace;
 
 /**
  * The bytes that each party has had ordered, as replicated state. A history keeps every envelope for ever, also a refused one. So
- * each party has a leaky bucket, which holds the budget of one day, and drains in one day of agreed time.
+ * each party has a leaky bucket, which holds the budget of one day, and drains in one day of agreed time. Its own key
+ * has another, so that it can still govern.
  *
  * <p>A refusal at execution would come too late, so admission applies the limit. Envelopes that were admitted before can still
  * overfill the bucket. That debt is cut at one hour, so no party is locked out for longer.
@@ -31,12 +33,12 @@ final class OrderedBytes {
 
     private final ReplicatedCell<AgreedTime> time;
     private final ReplicatedCell<Long> bytesPerDay;
-    private final ReplicatedMap<String, Bucket> buckets;
+    private final ReplicatedMap<ClientId, Bucket> buckets;
 
     OrderedBytes(StateSpace space, ReplicatedCell<AgreedTime> time) {
         this.time = time;
         bytesPerDay = space.cell("ordered-bytes-per-day", Codec.LONG, DEFAULT_BYTES_PER_DAY);
-        buckets = space.map("ordered-bytes", Codec.STRING, RecordCodec.of(Bucket.class));
+        buckets = space.map("ordered-bytes", Codec.CLIENT, RecordCodec.of(Bucket.class));
     }
 
     void inherit(OrderedBytes old) {
@@ -57,22 +59,22 @@ final class OrderedBytes {
         return Reply.DONE;
     }
 
-    void charge(String party, int bytes) {
+    void charge(ClientId account, int bytes) {
         buckets.put(
-                party,
-                new Bucket(Math.min(usedBy(party) + bytes, bytesPerDay() + bytesPerDay() / DAY_HOURS), nowSeconds()));
+                account,
+                new Bucket(Math.min(usedBy(account) + bytes, bytesPerDay() + bytesPerDay() / DAY_HOURS), nowSeconds()));
     }
 
-    long usedBy(String party) {
-        Bucket bucket = buckets.getOrDefault(party, new Bucket(0, 0));
+    long usedBy(ClientId account) {
+        Bucket bucket = buckets.getOrDefault(account, new Bucket(0, 0));
         return Math.max(
                 0,
                 bucket.bytes()
                         - Math.min(2 * DAY_SECONDS, nowSeconds() - bucket.epochSecond()) * bytesPerDay() / DAY_SECONDS);
     }
 
-    Validation.Credit creditOf(String party) {
-        long debt = usedBy(party) - bytesPerDay();
+    Validation.Credit creditOf(ClientId account) {
+        long debt = usedBy(account) - bytesPerDay();
         return debt <= 0
                 ? Validation.Credit.GOOD
                 : debt <= bytesPerDay() / DAY_HOURS / 2 ? Validation.Credit.SPENT : Validation.Credit.OVERDRAWN;

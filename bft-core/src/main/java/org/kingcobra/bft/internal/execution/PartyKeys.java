@@ -33,7 +33,7 @@ import org.kingcobra.bft.state.WorkMeter;
  */
 final class PartyKeys implements Accounts {
     /** A page of this many permits fits into the answer to an unordered read. */
-    private static final int LISTED_MAX = 160;
+    private static final int LISTED_MAX = 120;
 
     private static final int DROPPED_MAX = 2_048;
     private static final int SCAN_STEPS = 4;
@@ -63,7 +63,7 @@ final class PartyKeys implements Accounts {
         old.permits.view().values().forEach(this::store);
         old.ownKeys().forEach((key, party) -> {
             if (!ownKeys().containsKey(key)) {
-                store(new Permit(key, party, Permit.State.BANNED, /* hasConsented= */ true, 0, 0));
+                store(new Permit(key, party, Permit.State.BANNED, /* hasConsented= */ true, key, 0));
             }
         });
     }
@@ -100,7 +100,14 @@ final class PartyKeys implements Accounts {
 
     @Override
     public ClientId of(ClientId key) {
-        return partyOf(key).map(this::accountOf).orElse(key);
+        // The timers and leases of a revoked key still count against its party.
+        return partyCount() == 0
+                ? key
+                : ownerOf(key)
+                        .or(() -> permits.get(key).map(Permit::party))
+                        .filter(party -> newest().replicaIdOf(key) < 0)
+                        .map(this::accountOf)
+                        .orElse(key);
     }
 
     ClientId accountOf(String party) {
@@ -110,7 +117,9 @@ final class PartyKeys implements Accounts {
 
     /** The account in whose turn a key is served. A party's own key has a turn of its own, so it can revoke a client that floods. */
     ClientId turnOf(ClientId key) {
-        return newest().parties().containsKey(key) ? key : of(key);
+        return newest().parties().containsKey(key)
+                ? key
+                : partyOf(key).map(this::accountOf).orElse(key);
     }
 
     @Override
@@ -163,7 +172,8 @@ final class PartyKeys implements Accounts {
                     + (known.get().hasConsented()
                             ? ": generate a new one"
                             : " without its consent: send the permit with its consent"));
-        } else if (own.isEmpty() && keyCount(party) >= keysPerPartyMax) {
+        } else if (own.filter(permit -> permit.state() != Permit.State.DROPPED).isEmpty()
+                && keyCount(party) >= keysPerPartyMax) {
             return refused(party + " has used its quota of " + keysPerPartyMax + " client keys, revoked ones included");
         }
         store(new Permit(
@@ -171,7 +181,7 @@ final class PartyKeys implements Accounts {
                 party,
                 Permit.State.PERMITTED,
                 !consent.isEmpty() || own.filter(Permit::hasConsented).isPresent(),
-                own.map(Permit::firstBatch).orElse(command.sequence()),
+                command.client(),
                 command.sequence()));
         return Reply.DONE;
     }
@@ -184,7 +194,8 @@ final class PartyKeys implements Accounts {
     boolean revoke(String party, ClientId key) {
         Optional<Permit> own = permits.get(key)
                 .filter(permit -> permit.party().equals(party) && permit.state() != Permit.State.BANNED);
-        own.ifPresent(permit -> end(permit, Permit.State.REVOKED));
+        own.filter(permit -> permit.state() == Permit.State.PERMITTED)
+                .ifPresent(permit -> end(permit, Permit.State.REVOKED));
         return own.isPresent();
     }
 
@@ -193,26 +204,23 @@ final class PartyKeys implements Accounts {
     }
 
     private void end(Permit permit, Permit.State state) {
-        store(new Permit(
-                permit.key(), permit.party(), state, permit.hasConsented(), permit.firstBatch(), permit.batch()));
+        store(new Permit(permit.key(), permit.party(), state, permit.hasConsented(), permit.issuer(), permit.batch()));
     }
 
-    /** Takes back some of a party's permits from a batch on, and returns their number. Keys that were new since then are forgotten. */
+    /**
+     * Takes back some permits that a party's former keys have given from a batch on, and returns their number. They stay in the record,
+     * so each renewal, which the other parties approve, lets it grow by one quota at most.
+     */
     long dropSince(String party, long batch) {
         work.count((long) SCAN_STEPS * permits.size());
         List<Permit> dropped = permits.view().values().stream()
-                .filter(permit -> permit.party().equals(party) && permit.state() != Permit.State.BANNED)
-                .filter(permit ->
-                        (permit.state() == Permit.State.PERMITTED ? permit.batch() : permit.firstBatch()) >= batch)
+                .filter(permit -> permit.party().equals(party)
+                        && permit.batch() >= batch
+                        && !newest().isAuthorityKey(permit.issuer()))
+                .filter(permit -> permit.state() == Permit.State.PERMITTED || permit.state() == Permit.State.REVOKED)
                 .limit(DROPPED_MAX)
                 .toList();
-        for (Permit permit : dropped) {
-            if (permit.firstBatch() < batch) {
-                end(permit, Permit.State.REVOKED);
-            } else {
-                forget(permit);
-            }
-        }
+        dropped.forEach(permit -> end(permit, Permit.State.DROPPED));
         return dropped.size();
     }
 
@@ -233,13 +241,12 @@ final class PartyKeys implements Accounts {
     }
 
     private void store(Permit permit) {
-        permits.get(permit.key()).ifPresent(this::forget);
+        permits.get(permit.key()).ifPresent(old -> count(old, -1));
         permits.put(permit.key(), permit);
-        keysByParty.put(permit.party(), keyCount(permit.party()) + 1);
+        count(permit, 1);
     }
 
-    private void forget(Permit permit) {
-        permits.remove(permit.key());
-        keysByParty.put(permit.party(), keyCount(permit.party()) - 1);
+    private void count(Permit permit, int keys) {
+        keysByParty.put(permit.party(), keyCount(permit.party()) + (permit.state() == Permit.State.DROPPED ? 0 : keys));
     }
 }

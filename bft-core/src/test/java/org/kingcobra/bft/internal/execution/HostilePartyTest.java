@@ -171,8 +171,11 @@ class HostilePartyTest {
 
     @Test
     void aPartyKeepsItsShareWhenTimersHaveTakenAllThatWasFree() {
-        group.client(newClient("delta")).call(new StoreLater("x"));
+        Identity eve = newClient("delta");
+        group.client(eve).call(new StoreLater("x"));
+        as("delta").revoke(eve.id());
         group.advance(Duration.ofSeconds(1));
+        assertTrue(as("acme").usage().get(3).storedBytes() > CAPACITY_BYTES);
         for (String party : HONEST) {
             group.client(newClient(party)).call(new Store("x".repeat(CAPACITY_BYTES / 8 - 160)));
             expect(CoreStatus.STORAGE_QUOTA_EXHAUSTED, group.execute(newClient(party), new Store("x".repeat(100))));
@@ -226,6 +229,9 @@ class HostilePartyTest {
                 CoreStatus.UNKNOWN_SERVICE,
                 group.execute(newClient("delta"), 12_345, ByteString.copyFrom(new byte[2 << 20])));
         assertEquals(Validation.Credit.GOOD, applicant(newClient("acme")).credit());
+        assertEquals(
+                Validation.Credit.GOOD,
+                applicant(ServiceHarness.identity("delta")).credit());
         for (Validation.Credit expected :
                 List.of(Validation.Credit.OVERDRAWN, Validation.Credit.SPENT, Validation.Credit.GOOD)) {
             assertEquals(expected, applicant(other).credit());
@@ -290,7 +296,9 @@ class HostilePartyTest {
         List.of(lost, backDoor)
                 .forEach(key -> expect(CoreStatus.CLIENT_NOT_PERMITTED, group.execute(key, new Whose())));
         List.of(clerk, ofAcme).forEach(key -> expect(CoreStatus.DONE, group.execute(key, new Whose())));
-        assertEquals(List.of(1L, 0L, 0L, 2L), Lists.transform(as("bolt").usage(), PartyUsage::keys));
+        assertEquals(List.of(1L, 0L, 0L, 1L), Lists.transform(as("bolt").usage(), PartyUsage::keys));
+        assertRefused("belongs to delta", () -> as("acme").permit(lost));
+        assertEquals(0, as("acme").dropPermitsSince(0), "only a renewal returns quota");
         assertRefused("NOT_THE_AUTHORITY", new GroupAuthority(group.client(clerk))::permits);
     }
 
@@ -326,7 +334,8 @@ class HostilePartyTest {
                         Address.parse("echo:1"),
                         Instant.EPOCH)
                 .withStandby(
-                        new PartyCard.Standby(group.client("its standby").id(), Address.parse("echo:2")),
+                        ServiceHarness.identity("its standby"),
+                        Address.parse("echo:2"),
                         ServiceHarness.identity("echo"),
                         ServiceHarness.identity("its replica"));
         as("delta").permit(card.key());
@@ -372,7 +381,7 @@ class HostilePartyTest {
         long ofAcme = as("acme").usage().get(0).storedBytes();
         assertRefused("has left", () -> as("acme").freeStorage("delta", "shared", "texts"));
         decide(authority -> authority.expel("delta", OptionalInt.of(3), /* mayLowerF= */ false));
-        assertRefused("[$timers, texts]", () -> as("acme").freeStorage("delta", "shared", "places"));
+        assertRefused("[texts]", () -> as("acme").freeStorage("delta", "shared", "places"));
 
         decide(authority -> authority.freeStorage("delta", "shared", "texts"));
 
@@ -381,5 +390,38 @@ class HostilePartyTest {
             assertEquals(ofAcme + left * ofAcme / 5, executor.storage().usedBytes());
         }
         assertEquals(ofAcme, as("acme").usage().get(0).storedBytes());
+    }
+
+    @Test
+    void aChangeOfOnePartyTakesNoReplicaOfAnother() {
+        Authority present = executor.configuration().authority().orElseThrow();
+        ClientId key = group.client("new").id();
+        ByteString theft = AuthorityCommands.changeParties(
+                        present,
+                        with("delta", group.client("renewed").id()),
+                        List.of(AuthorityCommands.replace(0, key, "").runBy("delta")))
+                .in(0);
+        assertRefused(
+                "only the own replicas",
+                () -> group.client("delta")
+                        .execute(AuthorityCommands.TAG, theft)
+                        .orThrow());
+        ByteString account = AuthorityCommands.addStandby(
+                        1, executor.turnOf(newClient("acme").id()), "a:1")
+                .in(0);
+        expect(CoreStatus.RECONFIGURATION_REFUSED, group.client("delta").execute(AuthorityCommands.TAG, account));
+    }
+
+    @Test
+    void aLeaderThatSpreadsARivalsEnvelopeOverBatchesDoesNotMultiplyItsCharge() {
+        Identity eve = newClient("delta");
+        RequestedOperation tenth = new RequestedOperation(
+                NamedRequest.TAG, NamedRequest.payloadOf(new Compute(EnvelopeWork.CLIENT_STEPS_MAX / 10)));
+        ByteString spread = new EnvelopeSigner(executor.configurations().groupId(), newClient("acme"))
+                .sign(1, 1, Collections.nCopies(30, tenth));
+        for (int batch = 0; batch < 31; batch++) {
+            group.orderTogether(List.of(envelope(eve, new Compute(EnvelopeWork.CLIENT_STEPS_MAX - 1_000)), spread));
+        }
+        assertEquals(spread.size(), as("bolt").usage().get(0).orderedBytes());
     }
 }

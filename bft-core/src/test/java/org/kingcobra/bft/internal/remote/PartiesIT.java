@@ -1,14 +1,18 @@
 package org.kingcobra.bft.internal.remote;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +46,7 @@ import org.kingcobra.bft.internal.remote.Registry.Noted;
 import org.kingcobra.bft.internal.remote.Registry.Share;
 import org.kingcobra.bft.internal.remote.Registry.Show;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.FreeAddresses;
@@ -70,14 +75,18 @@ class PartiesIT {
     }
 
     private static ChronicleGroup start(GroupConfig config, String generation) throws InterruptedException {
+        return start(config, generation, ReplicaOptions.DEFAULT);
+    }
+
+    private static ChronicleGroup start(GroupConfig config, String generation, ReplicaOptions options)
+            throws InterruptedException {
         ChronicleGroup started = new ChronicleGroup(config);
         started.mounts.clear();
         started.mounts.addAll(List.of(Registry.HONEST, IDS));
         for (int id = 0; id < NAMES.size(); id++) {
             started.join(
                     id,
-                    ReplicaOptions.DEFAULT
-                            .withIdentity(key(generation + NAMES.get(id)))
+                    options.withIdentity(key(generation + NAMES.get(id)))
                             .withData(config.keyFolder()
                                     .resolve(generation + NAMES.get(id))
                                     .resolve("replica-" + id)));
@@ -110,6 +119,34 @@ class PartiesIT {
     private static void assertRefused(String reason, Executable attempt) {
         String message = String.valueOf(assertThrows(Exception.class, attempt).getMessage());
         assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void aPartyThatTakesAllConnectionsKeepsNoOtherOutAndShowsInTheMetrics() throws InterruptedException {
+        group.close();
+        group = start(
+                cards("few-").found(RULES, Map.of(), folder),
+                "few-",
+                ReplicaOptions.DEFAULT.withLimits(new ReplicaOptions.ConnectionLimits(10_000, 32, 6, 6)));
+        party("a").permit(key("clerk"));
+        GroupAuthority hostile = party("d");
+        for (int i = 0; i < 4; i++) {
+            hostile.permit(key("crowd " + i));
+            group.client(key("crowd " + i)).call(new Note("junk"));
+        }
+
+        Client clerk = group.client(key("clerk"));
+        clerk.call(new Note("served"));
+
+        assertEquals("served", clerk.call(new Show("a")));
+        MeterRegistry meters = new SimpleMeterRegistry();
+        new ReplicaMeters(group.server(0).metrics()).bindTo(meters);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> meters.get("kingcobra.party.keys")
+                                .tag("party", "d")
+                                .gauge()
+                                .value()
+                        == 4);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -15,6 +16,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.FastRead;
 import org.kingcobra.bft.internal.client.Replies;
@@ -26,6 +28,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.testing.ServiceHarness;
 
 class PendingReadsTest {
     private static final long HOLD_MICROS = 1_000;
@@ -126,5 +129,33 @@ class PendingReadsTest {
         execute(0);
         execute(0);
         assertEquals(List.of(1, 1), answered);
+    }
+
+    @Test
+    void theKeysOfOnePartyDisplaceNoReadOfAnother() {
+        ServiceHarness group = ServiceHarness.ofParties(List.of("acme", "delta"), 2);
+        BatchExecutor state = group.unwrap(BatchExecutor.class);
+        PendingReads held = new PendingReads(
+                () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), HOLD_MICROS);
+        List<ClientId> keys = IntStream.range(0, 71)
+                .mapToObj(i -> new ClientId(Digest.hasher().add(i).digest().bytes()))
+                .toList();
+        keys.forEach(key -> new GroupAuthority(group.client(keys.indexOf(key) < 70 ? "delta" : "acme")).permit(key));
+        for (int i = 0; i < 64 * keys.size(); i++) {
+            int key = i % keys.size();
+            held.add(
+                    new PendingReads.ReadRequest(
+                            keys.get(key),
+                            state.sequence() + 1,
+                            new RequestedOperation(1, ByteString.EMPTY),
+                            answer -> answered.add(key)),
+                    0);
+        }
+
+        group.advanceTo(1);
+        held.settle(0);
+        held.settle(0);
+
+        assertEquals(64, Collections.frequency(answered, 70));
     }
 }

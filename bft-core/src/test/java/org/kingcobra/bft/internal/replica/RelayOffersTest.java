@@ -93,4 +93,18 @@ class RelayOffersTest {
 
         assertEquals(List.of(RELAY), answer(Digest.of(ENVELOPE).bytes()));
     }
+
+    @Test
+    void theRelaysOfOnePartyDisplaceNoOfferOfAnother() {
+        offer(OTHER, ENVELOPE, CALLER.id());
+        for (int i = 0; i < 17_000; i++) {
+            ByteString any = Digest.hasher().add(i).digest().bytes();
+            offers.add(
+                    new ClientInstance(new ClientId(any), 1),
+                    ClientId.keyless(Digest.ZERO),
+                    LinkRelayOffer.newBuilder().setDigest(any).setClient(any).build());
+        }
+
+        assertTrue(offers.expects(OTHER, ENVELOPE));
+    }
 }

@@ -74,8 +74,7 @@ public final class PartyCommand implements Callable<Integer> {
         PartyCard card = GroupFileOptions.checked(() -> {
             PartyCard plain = PartyCard.sign(name, key, replica, Address.parse(host), Instant.now());
             return standbyHost
-                    .map(address -> plain.withStandby(
-                            new PartyCard.Standby(standby.id(), Address.parse(address)), key, replica))
+                    .map(address -> plain.withStandby(standby, Address.parse(address), key, replica))
                     .orElse(plain);
         });
         Path file = folder.resolve(name + ".card");

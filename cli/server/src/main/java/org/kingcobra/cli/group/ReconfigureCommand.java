@@ -366,7 +366,8 @@ public final class ReconfigureCommand implements Callable<Integer> {
 
     @Command(
             name = "drop-permits",
-            description = "Takes back all permits that this party has given from a batch on, and returns their quota.")
+            description =
+                    "Takes back all permits that this party's former keys have given from a batch on, and returns their quota.")
     int dropPermits(@Parameters(paramLabel = "BATCH") long batch) throws UsageException {
         return run(authority -> "dropped permits: " + authority.dropPermitsSince(batch));
     }

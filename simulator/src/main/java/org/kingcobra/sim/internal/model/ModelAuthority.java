@@ -1,9 +1,8 @@
 package org.kingcobra.sim.internal.model;
 
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
-import com.google.common.collect.ListMultimap;
-import com.google.common.collect.MultimapBuilder;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,9 +36,10 @@ final class ModelAuthority {
     private final int keysPerPartyMax;
     private final List<String> admissions = new ArrayList<>();
 
-    /** The batches of each key's permits. */
-    private final ListMultimap<ClientId, Long> permittedAt =
-            MultimapBuilder.treeKeys().arrayListValues().build();
+    private record Issue(ClientId issuer, long batch) {}
+
+    private final Map<ClientId, Issue> issues = new TreeMap<>();
+    private final Set<ClientId> dropped = new TreeSet<>();
 
     private long lastProposal;
 
@@ -71,14 +71,10 @@ final class ModelAuthority {
     List<ClientId> droppedBy(ClientId sender, AuthorityCommandProto command) {
         return owners.keySet().stream()
                 .filter(key -> command.hasDropPermitsSince() && partyOf(sender).equals(owners.get(key)))
-                .filter(key -> isNewSince(key, command)
-                        || (!revoked.contains(key)
-                                && Collections.max(permittedAt.get(key)) >= command.getDropPermitsSince()))
+                .filter(key -> !dropped.contains(key)
+                        && !holdsAuthority(requireNonNull(issues.get(key)).issuer())
+                        && requireNonNull(issues.get(key)).batch() >= command.getDropPermitsSince())
                 .toList();
-    }
-
-    private boolean isNewSince(ClientId key, AuthorityCommandProto drop) {
-        return permittedAt.get(key).get(0) >= drop.getDropPermitsSince();
     }
 
     /** Returns whether the command is a party's edit of its own clients, which needs no approval. */
@@ -87,11 +83,8 @@ final class ModelAuthority {
         if (party != null && command.hasDropPermitsSince()) {
             for (ClientId key : droppedBy(sender, command)) {
                 revoked.add(key);
-                if (isNewSince(key, command)) {
-                    owners.remove(key);
-                    admissions.remove(party);
-                    permittedAt.removeAll(key);
-                }
+                dropped.add(key);
+                admissions.remove(party);
             }
             return true;
         }
@@ -107,7 +100,7 @@ final class ModelAuthority {
                                 && !members.wasReplica(client)
                                 && !members.wasOfTheAuthority(client)),
                 CoreRefusal.PERMIT_OF_ANOTHERS_KEY);
-        if (command.hasPermit() && !party.equals(owners.get(client))) {
+        if (command.hasPermit() && (!party.equals(owners.get(client)) || dropped.contains(client))) {
             require(Collections.frequency(admissions, party) < keysPerPartyMax, CoreRefusal.PERMIT_BEYOND_THE_QUOTA);
             owners.put(client, party);
             admissions.add(party);
@@ -117,7 +110,8 @@ final class ModelAuthority {
         }
         if (command.hasPermit()) {
             revoked.remove(client);
-            permittedAt.put(client, sequence);
+            dropped.remove(client);
+            issues.put(client, new Issue(sender, sequence));
         } else {
             revoked.add(client);
         }
@@ -200,6 +194,9 @@ final class ModelAuthority {
         require(key.size() == ClientId.BYTES, CoreRefusal.PERMIT_WITHOUT_A_KEY);
         if (owners.containsKey(new ClientId(key))) {
             return () -> {
+                if (dropped.remove(new ClientId(key))) {
+                    admissions.add(requireNonNull(owners.get(new ClientId(key))));
+                }
                 owners.put(new ClientId(key), "");
                 listed.remove(new ClientId(key));
             };

@@ -1,0 +1,49 @@
+package org.kingcobra.mac.exchange;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
+import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
+import org.kingcobra.mac.exchange.LimitOrder.Side;
+import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
+
+class RevokedTraderTest {
+    @Test
+    void theOrderOfARevokedKeyBlocksNoOther() {
+        ClientId owner = ServiceHarness.identity("acme").id();
+        ServiceHarness group = ServiceHarness.ofParties(
+                List.of("acme", "delta"),
+                2,
+                Ledger.mount(LedgerConfiguration.usual(owner, 1_000)),
+                StockExchange.mount(owner));
+        group.advance(Duration.ofSeconds(1));
+        Client acme = group.client("acme");
+        Client delta = group.client("delta");
+        Client eve = group.client("eve");
+        new GroupAuthority(delta).permit(eve.id());
+        List.of(delta, eve).forEach(trader -> acme.call(new LedgerCommands.Mint(10, 1, trader.id())));
+        acme.call(new ListStock(new Stock("A", owner, 100, 10, 1)));
+        acme.call(order(Side.SELL, 2, 50));
+        eve.call(order(Side.BUY, 2, 1));
+        eve.call(order(Side.SELL, 1, 1));
+        new GroupAuthority(delta).revoke(eve.id());
+
+        delta.call(order(Side.BUY, 2, 2));
+
+        assertEquals(6, group.service(Ledger.class).balance(owner));
+    }
+
+    private static PlaceOrder order(Side side, long price, long quantity) {
+        return new PlaceOrder("A", side, price, quantity, TimeInForce.GOOD_TILL_CANCELLED);
+    }
+}
