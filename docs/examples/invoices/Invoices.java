@@ -6,6 +6,7 @@ import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.GroupSetting;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 
@@ -35,10 +36,10 @@ public final class Invoices {
     }
 
     private final ServiceMap<Id, Invoice> invoices;
-    private final long amountMax;
+    private final GroupSetting<Long> amountMax;
 
     public Invoices(Definition service) {
-        amountMax = Long.parseLong(service.groupSetting("invoices.amountMax").orElse("1000000"));
+        amountMax = service.groupSetting("invoices.amountMax", "1000000", Long::parseLong);
         invoices = service.map("invoices", Id.class, Invoice.class);
         service.command(Offer.class, this::offer);
         service.command(Finance.class, this::finance);
@@ -52,7 +53,7 @@ public final class Invoices {
     private Invoice offer(Offer offer, Invocation call) {
         Id id = new Id(call.party().orElseThrow(() -> new RefusedException(Refusal.NO_PARTY)), offer.number());
         call.require(call.parties().containsKey(offer.bank()), Refusal.NO_PARTY);
-        call.require(offer.amount() > 0 && offer.amount() <= amountMax, Refusal.AMOUNT_OUT_OF_RANGE);
+        call.require(offer.amount() > 0 && offer.amount() <= amountMax.get(), Refusal.AMOUNT_OUT_OF_RANGE);
         call.require(invoices.get(id).filter(Invoice::financed).isEmpty(), Refusal.FINANCED_ALREADY);
         return store(new Invoice(id, offer.amount(), offer.bank(), false), call);
     }

@@ -2,10 +2,16 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
@@ -83,6 +89,25 @@ public record Mount(
     /** A state machine as a group's only service. */
     public static Mount of(Supplier<? extends StateMachine> factory) {
         return new Mount(STATE_MACHINE_TAG, "state-machine", space -> new StateMachineService(factory.get(), space));
+    }
+
+    /**
+     * Checks that some service reads each setting whose name has a dot. The other names belong to the standard services.
+     *
+     * @throws IllegalArgumentException with the names that no service reads
+     */
+    public static void checkSettings(List<Mount> mounts, Map<String, String> settings) {
+        Set<String> unread = new TreeSet<>(Sets.filter(settings.keySet(), name -> name.contains(".")));
+        if (!unread.isEmpty()) {
+            for (Mount mount : mounts) {
+                Service service = mount.factory.apply(new StateSpace(mount.name, new Journal()));
+                unread.removeAll(service.settingsRead());
+            }
+        }
+        checkArgument(
+                unread.isEmpty(),
+                "no service reads the setting %s: correct the name in kingcobra init --set, or mount its service with --service or Services.mount(factory, settings)",
+                String.join(", ", unread));
     }
 
     /** Adapts a state machine to a service. Its whole state is one collection. */

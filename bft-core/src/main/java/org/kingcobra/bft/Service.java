@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import java.util.Set;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
@@ -58,5 +59,10 @@ public interface Service {
      */
     default long deposit(ClientId client) {
         return 0;
+    }
+
+    /** The names of the group's settings that it was given and reads. A replica refuses a {@code SERVICE.NAME} that no service reads. */
+    default Set<String> settingsRead() {
+        return Set.of();
     }
 }

@@ -153,16 +153,22 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
 
     /** Collects entries. The result does not depend on their order, or on anything that only later versions have. */
     public static final class Builder {
-        private record Added(
+        /** A request or an event, as a version of its service has it. */
+        public record Added(
                 String service, Kind kind, int version, RecordCodec<?> type, Optional<RecordCodec<?>> answer) {}
 
-        private final Map<String, Added> added = new TreeMap<>();
+        private final Map<String, Map.Entry<String, Added>> added = new TreeMap<>();
         private final Map<String, Integer> indexes = new TreeMap<>();
         private final List<DataType> types = new ArrayList<>();
 
         /** Adds an entry as a version has it. It replaces an earlier one of its name and kind. */
         public void add(String service, Kind kind, int version, RecordCodec<?> type, Optional<RecordCodec<?>> answer) {
-            added.put(type.name() + " " + kind, new Added(service, kind, version, type, answer));
+            add(type.name(), new Added(service, kind, version, type, answer));
+        }
+
+        /** Adds a request that may travel under another name than that of its type. */
+        public void add(String name, Added entry) {
+            added.put(name + " " + entry.kind, Map.entry(name, entry));
         }
 
         /** The schema of all entries so far. */
@@ -170,11 +176,12 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
             indexes.clear();
             types.clear();
             List<Entry> entries = new ArrayList<>();
-            for (Added each : added.values()) {
+            for (Map.Entry<String, Added> named : added.values()) {
+                Added each = named.getValue();
                 entries.add(new Entry(
                         each.service,
                         each.kind,
-                        each.type.name(),
+                        named.getKey(),
                         index(each.type.shape(), each.version),
                         each.answer.map(answer -> index(answer.shape(), each.version)),
                         each.type.hashes(each.version),

@@ -22,6 +22,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.store.SortKey;
@@ -300,11 +301,31 @@ public final class Definition {
     }
 
     /**
-     * A setting of {@code group.yaml}, such as {@code invoices.auditor}, as {@link Services#mount(Function, Map)} has passed it.
+     * A fixed setting of {@code group.yaml}, such as {@code invoices.auditor}, as {@link Services#mount(Function, Map)} has passed it.
      * The id of a group of parties covers it. In every group, a replica with another value does not start.
      */
     public Optional<String> groupSetting(String name) {
-        return setting(name, Optional.ofNullable(service.groupSettings().get(name)));
+        return setting(name, service.groupSettings().declareFixed(name, since));
+    }
+
+    /**
+     * A setting that starts as {@link #groupSetting(String)}, and that the authority can change with {@link ChangeSetting}.
+     * After {@link #since}, this makes a fixed setting of an earlier version changeable.
+     *
+     * @param usual the first value, unless {@code group.yaml} has one
+     * @param parser runs at each read, and rejects a text by throwing. It must give the same results in every release
+     * @throws IllegalArgumentException if the parser rejects the first value, or the name has a parser already
+     */
+    public <V> GroupSetting<V> groupSetting(String name, String usual, Function<String, V> parser) {
+        return service.groupSettings().declare(name, since, usual, parser);
+    }
+
+    /**
+     * Declares that handlers {@linkplain Invocation#call call} this request of another service, such as {@code Money.Pay}.
+     * A replica does not start unless it mounts a service that handles the request.
+     */
+    public void requires(Class<? extends Request<?>> request) {
+        service.require(RecordCodec.of(request).name());
     }
 
     /**

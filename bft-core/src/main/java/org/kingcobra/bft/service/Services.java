@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.typed.MountChecks;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -101,6 +102,17 @@ public final class Services {
             }
         }
         return schema.build();
+    }
+
+    /**
+     * Checks all services of a group against its settings, as a replica does at its start.
+     *
+     * @throws IllegalArgumentException if no service reads a setting {@code SERVICE.NAME}, two services handle one request,
+     *     or none handles a {@linkplain Definition#requires required} one
+     */
+    public static void check(List<Mount> mounts, Map<String, String> settings) {
+        Mount.checkSettings(mounts, settings);
+        MountChecks.checkRequests(MountChecks.dryRun(mounts));
     }
 
     /** The class of the object that the author of a mounted service wrote. */

@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -70,7 +72,8 @@ final class TypedService implements Dispatcher {
     private final ServiceState state;
     private final ServiceTimers timers;
     private final EventGuards eventGuards;
-    private final Map<String, String> groupSettings;
+    private final SettingTable groupSettings;
+    private final Set<String> required = new TreeSet<>();
     private final ReplicatedCell<Long> lastId;
     private final List<Declaration> declarations = new ArrayList<>();
     private final HandlerTable requests = new HandlerTable();
@@ -91,8 +94,8 @@ final class TypedService implements Dispatcher {
     private @Nullable EventLog eventLog;
 
     TypedService(StateSpace space, Function<Definition, ?> factory, Map<String, String> groupSettings) {
-        this.groupSettings = groupSettings;
         state = new ServiceState(space, this::declare);
+        this.groupSettings = new SettingTable(state, groupSettings, requests);
         eventGuards = new EventGuards(state);
         timers = new ServiceTimers(this, state);
         lastId = space.cell("$id", Codec.LONG, 0L);
@@ -132,8 +135,23 @@ final class TypedService implements Dispatcher {
         return eventGuards;
     }
 
-    Map<String, String> groupSettings() {
+    SettingTable groupSettings() {
         return groupSettings;
+    }
+
+    @Override
+    public Set<String> settingsRead() {
+        return groupSettings.namesRead();
+    }
+
+    void require(String request) {
+        state.checkDefining();
+        required.add(request);
+    }
+
+    @Override
+    public Set<String> requiredRequests() {
+        return Collections.unmodifiableSet(required);
     }
 
     @Override
@@ -324,10 +342,10 @@ final class TypedService implements Dispatcher {
     void describe(ApiSchema.Builder schema, String service, int version) {
         for (String name : requests.names()) {
             Handler newest = requests.find(name, version);
-            if (newest != null && declarations.contains(newest.declaration())) {
+            if (newest != null && !name.equals(ReadEvents.nameFor(state.space().name()))) {
                 Declaration request = newest.declaration();
                 ApiSchema.Kind kind = request.kind() == Kind.QUERY ? ApiSchema.Kind.QUERY : ApiSchema.Kind.COMMAND;
-                schema.add(service, kind, version, request.type(), request.result());
+                schema.add(name, new ApiSchema.Builder.Added(service, kind, version, request.type(), request.result()));
             }
         }
         offeredEvents.stream()
@@ -348,7 +366,10 @@ final class TypedService implements Dispatcher {
 
     @Override
     public void check(NamedRequest request) {
-        var unused = decodeOrRefuse(requireNonNull(inForce(requests, request.name())), request);
+        if (decodeOrRefuse(requireNonNull(inForce(requests, request.name())), request)
+                instanceof ChangeSetting change) {
+            groupSettings.check(change);
+        }
     }
 
     @Override

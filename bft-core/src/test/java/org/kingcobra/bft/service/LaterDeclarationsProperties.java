@@ -25,6 +25,7 @@ class LaterDeclarationsProperties {
         LISTENER,
         GUARD,
         RETENTION,
+        SETTING,
         CAPACITY
     }
 
@@ -86,6 +87,7 @@ class LaterDeclarationsProperties {
             case LISTENER -> later.on(Stepped.class, (stepped, call) -> texts.clear());
             case GUARD -> later.event(Stepped.class, (subject, reader) -> false);
             case RETENTION -> later.retainEvents(10, 1_000);
+            case SETTING -> later.groupSetting("texts.max", "1", Long::parseLong);
             case CAPACITY -> later.capacity(1);
         }
     }

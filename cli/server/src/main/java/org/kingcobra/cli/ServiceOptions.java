@@ -13,6 +13,7 @@ import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,6 +32,8 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.Money;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -73,8 +76,12 @@ public final class ServiceOptions {
 
     /** All services of a group with these settings. A group without settings has no standard services. */
     public List<Mount> mounts(Map<String, String> settings, Genesis genesis) throws UsageException {
+        return mounts(settings, Optional.of(genesis));
+    }
+
+    private List<Mount> mounts(Map<String, String> settings, Optional<Genesis> genesis) throws UsageException {
         groupSettings = settings;
-        load(Optional.of(genesis));
+        load(genesis);
         List<Mount> all = new ArrayList<>(typed);
         if (!others.isEmpty()) {
             all.addAll(0, StandardServices.withRequestIds(others, settings));
@@ -82,6 +89,38 @@ public final class ServiceOptions {
             all.addAll(0, StandardServices.mounts(settings));
         }
         return all;
+    }
+
+    /**
+     * All services of a group that is about to be founded or started.
+     *
+     * @throws UsageException if no service reads a setting, or a service needs one that is missing
+     */
+    public List<Mount> checkedMounts(Map<String, String> settings, Optional<Genesis> genesis) throws UsageException {
+        List<Mount> all = mounts(settings, genesis);
+        try {
+            if (all.stream().noneMatch(mount -> mount.name().equals(Ledger.NAME))) {
+                for (Mount mount : typed) {
+                    checkArgument(
+                            !usesMoney(Services.implementationClass(mount)),
+                            "the service %s uses Money, but the group has no ledger: found it with kingcobra init --standard-services=ledger",
+                            mount.name());
+                }
+            }
+            Services.check(all, settings);
+        } catch (IOException | IllegalArgumentException e) {
+            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+        }
+        return all;
+    }
+
+    /** A class file names each class that it uses. This finds a forgotten {@link Definition#requires}, but not in helper classes. */
+    private static boolean usesMoney(Class<?> type) throws IOException {
+        try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+            return file != null
+                    && new String(file.readAllBytes(), StandardCharsets.ISO_8859_1)
+                            .contains(Money.class.getName().replace('.', '/') + "$");
+        }
     }
 
     /** The named services alone. */

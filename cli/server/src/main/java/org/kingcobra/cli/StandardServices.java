@@ -2,13 +2,18 @@ package org.kingcobra.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
-import com.google.common.collect.Maps;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,8 +60,52 @@ public final class StandardServices {
     private static final String FEE_PER_SEAT = "feePerSeat";
     private static final String RESPONSE_SECONDS = "responseSeconds";
     private static final String REQUEST_ID_SECONDS = IdempotencyService.RETENTION_SETTING;
-    private static final List<String> SETTINGS =
-            List.of(SUPPLY_CAP, ROLL, BOND, FEE_PER_SEAT, RESPONSE_SECONDS, REQUEST_ID_SECONDS);
+
+    /** The chosen services, with commas between them. It is absent in a group that runs all of them, or none. */
+    private static final String CHOICE = "standardServices";
+
+    /** In the order of their tags. */
+    private enum Standard {
+        LEDGER,
+        FUSION,
+        MARKET,
+        COURT,
+        EXCHANGE,
+        EVENTNET;
+
+        boolean needsLedger() {
+            return this == MARKET || this == COURT || this == EXCHANGE;
+        }
+
+        List<String> settingNames() {
+            return switch (this) {
+                case LEDGER -> List.of(SUPPLY_CAP);
+                case COURT -> List.of(ROLL, BOND, FEE_PER_SEAT, RESPONSE_SECONDS);
+                default -> List.of();
+            };
+        }
+
+        Mount mount(Map<String, String> settings) throws UsageException {
+            ClientId authority = ClientId.AUTHORITY;
+            return switch (this) {
+                case LEDGER ->
+                    setting(
+                            settings,
+                            SUPPLY_CAP,
+                            cap -> Ledger.mount(LedgerConfiguration.usual(authority, Long.parseLong(cap))));
+                case FUSION -> FusionService.MOUNT;
+                case MARKET -> RequestService.mount(authority);
+                case COURT -> Court.mount(courtRules(settings, authority));
+                case EXCHANGE -> StockExchange.mount(authority);
+                case EVENTNET -> EventNetService.mount();
+            };
+        }
+
+        @Override
+        public String toString() {
+            return Ascii.toLowerCase(name());
+        }
+    }
 
     private StandardServices() {}
 
@@ -65,11 +114,6 @@ public final class StandardServices {
         return settings(ARBITERS.stream()
                 .map(name -> requireNonNull(clients.get(name), name))
                 .toList());
-    }
-
-    /** The settings of a group that runs request ids beside its own services, and nothing else. */
-    public static Map<String, String> withoutCoins() {
-        return Maps.filterKeys(settings(List.of()), REQUEST_ID_SECONDS::equals);
     }
 
     /** The settings of a new group with this first roll. The group's authority mints, and governs market and court. */
@@ -90,29 +134,70 @@ public final class StandardServices {
     }
 
     /**
-     * All services of the library, under the tags 2 to 9. Tag 1 is free for a state machine.
+     * Reduces the settings of all services to those of some. The order of the names does not change the result.
+     *
+     * @param choice {@code all}, {@code none}, or names such as {@code ledger,market}
+     * @throws UsageException if a name is unknown, or a service needs one that is not named
+     */
+    public static Map<String, String> select(String choice, Map<String, String> all) throws UsageException {
+        Set<Standard> chosen = parse(choice);
+        Map<String, String> settings = new LinkedHashMap<>(all);
+        settings.keySet().retainAll(settingNames(chosen));
+        if (!chosen.isEmpty() && chosen.size() < Standard.values().length) {
+            settings.put(CHOICE, Joiner.on(',').join(chosen));
+        }
+        return settings;
+    }
+
+    private static Set<Standard> parse(String choice) throws UsageException {
+        Set<Standard> all = EnumSet.allOf(Standard.class);
+        Set<Standard> chosen = EnumSet.noneOf(Standard.class);
+        if (choice.equals("all") || choice.equals("none")) {
+            return choice.equals("all") ? all : chosen;
+        }
+        for (String name : Splitter.on(',').trimResults().split(choice)) {
+            chosen.add(all.stream()
+                    .filter(each -> each.toString().equals(name))
+                    .findFirst()
+                    .orElseThrow(() -> new UsageException(
+                            "there is no standard service " + SafeText.of(name) + ": choose from " + all)));
+        }
+        for (Standard each : chosen) {
+            if (each.needsLedger() && !chosen.contains(Standard.LEDGER)) {
+                throw new UsageException("the " + each + " needs the ledger: use --standard-services=ledger,"
+                        + Joiner.on(',').join(chosen));
+            }
+        }
+        return chosen;
+    }
+
+    private static Set<Standard> chosen(Map<String, String> settings) throws UsageException {
+        boolean hasNone = settings.containsKey(REQUEST_ID_SECONDS) && !settings.containsKey(SUPPLY_CAP);
+        return parse(settings.getOrDefault(CHOICE, hasNone ? "none" : "all"));
+    }
+
+    private static Set<String> settingNames(Set<Standard> chosen) {
+        return Stream.concat(
+                        chosen.stream().flatMap(each -> each.settingNames().stream()), Stream.of(REQUEST_ID_SECONDS))
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    /**
+     * The services of the library that the settings choose, under the tags 2 to 9. Tag 1 is free for a state machine.
      *
      * @throws UsageException if a setting is missing, unknown or malformed
      */
     public static List<Mount> mounts(Map<String, String> settings) throws UsageException {
-        if (ownNames(settings).equals(Set.of(REQUEST_ID_SECONDS))) {
-            return List.of(requestIds(settings));
-        } else if (!areStandard(settings)) {
-            throw new UsageException(SafeText.line("the service settings in group.yaml are wrong: expected " + SETTINGS
-                    + " and names like SERVICE.NAME, got " + settings.keySet()));
+        if (!areStandard(settings)) {
+            throw new UsageException(SafeText.line("the service settings in group.yaml are wrong: expected "
+                    + settingNames(chosen(settings)) + " and names like SERVICE.NAME, got " + settings.keySet()));
         }
-        ClientId authority = ClientId.AUTHORITY;
-        return List.of(
-                setting(
-                        settings,
-                        SUPPLY_CAP,
-                        cap -> Ledger.mount(LedgerConfiguration.usual(authority, Long.parseLong(cap)))),
-                FusionService.MOUNT,
-                RequestService.mount(authority),
-                Court.mount(courtRules(settings, authority)),
-                StockExchange.mount(authority),
-                EventNetService.mount(),
-                requestIds(settings));
+        List<Mount> mounts = new ArrayList<>();
+        for (Standard each : chosen(settings)) {
+            mounts.add(each.mount(settings));
+        }
+        mounts.add(requestIds(settings));
+        return List.copyOf(mounts);
     }
 
     private static CourtRules courtRules(Map<String, String> settings, ClientId authority) throws UsageException {
@@ -135,14 +220,15 @@ public final class StandardServices {
                 : Optional.empty();
     }
 
-    private static boolean areStandard(Map<String, String> settings) {
-        return ownNames(settings).equals(Set.copyOf(SETTINGS));
+    private static boolean areStandard(Map<String, String> settings) throws UsageException {
+        return ownNames(settings).equals(settingNames(chosen(settings)));
     }
 
-    /** The names without the optional one, and without those of a user's services, which have a dot. */
+    /** The names without the optional ones, and without those of a user's services, which have a dot. */
     private static Set<String> ownNames(Map<String, String> settings) {
         return Sets.filter(
-                settings.keySet(), name -> !name.contains(".") && !name.equals(IdempotencyService.BUDGET_SETTING));
+                settings.keySet(),
+                name -> !name.contains(".") && !name.equals(CHOICE) && !name.equals(IdempotencyService.BUDGET_SETTING));
     }
 
     /** The ledger of a stored group, if it has one. */

@@ -1,8 +1,10 @@
 package org.kingcobra.console;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Section;
@@ -23,15 +25,20 @@ final class AdviceSection {
         this.names = names;
     }
 
-    Section section() {
-        return new Section(
-                "advice",
-                "Advice",
-                "Nothing here is an accusation, and nothing here has a consequence. It only helps to choose.",
-                Html.of("<div class='kinds'>{}{}{}</div>", merit(), notes(), obstructions()));
+    Optional<Section> section() {
+        List<Html> cards = Stream.of(merit(), notes(), obstructions())
+                .flatMap(Optional::stream)
+                .toList();
+        return cards.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Section(
+                        "advice",
+                        "Advice",
+                        "Nothing here is an accusation, and nothing here has a consequence. It only helps to choose.",
+                        Html.of("<div class='kinds'>{}</div>", cards.stream())));
     }
 
-    private Html merit() {
+    private Optional<Html> merit() {
         List<ClientId> seeds = court.merit().stream()
                 .filter(Merit.Score::isSeed)
                 .map(Merit.Score::member)
@@ -39,12 +46,10 @@ final class AdviceSection {
         return card(
                 "merit",
                 "Merit",
-                seeds.isEmpty()
-                        ? Html.of("Merit flows along citations, from seeds that you trust. No seed has cited anybody.")
-                        : Html.of(
-                                "It flows along citations from {}{}. 0.50 means that nothing is known.",
-                                names.list(seeds.subList(0, Math.min(seeds.size(), 3))),
-                                Html.when(seeds.size() > 3, " and {}", Html.count(seeds.size() - 3L, "other seed"))),
+                Html.of(
+                        "It flows along citations from {}{}. 0.50 means that nothing is known.",
+                        names.list(seeds.subList(0, Math.min(seeds.size(), 3))),
+                        Html.when(seeds.size() > 3, " and {}", Html.count(seeds.size() - 3L, "other seed"))),
                 court.merit().stream()
                         .filter(score -> !score.isSeed())
                         .map(score -> Html.of(
@@ -58,7 +63,7 @@ final class AdviceSection {
                         .toList());
     }
 
-    private Html notes() {
+    private Optional<Html> notes() {
         return card(
                 "notes",
                 "Notes on prices and declines",
@@ -74,7 +79,7 @@ final class AdviceSection {
                         .toList());
     }
 
-    private Html obstructions() {
+    private Optional<Html> obstructions() {
         Set<Long> lifted = court.lifts().stream().map(Lifted::verdict).collect(Collectors.toSet());
         List<Verdict> standing = court.convictions().stream()
                 .filter(verdict -> !lifted.contains(verdict.number()))
@@ -91,14 +96,14 @@ final class AdviceSection {
                         .toList());
     }
 
-    private static Html card(String id, String title, Html meaning, List<Html> items) {
-        return Html.of(
-                "<div class='card advice' id='{}'><h3>{}</h3><p class='meaning'>{}</p>{}</div>",
-                id,
-                title,
-                meaning,
-                items.isEmpty()
-                        ? Html.of("<p class='dim'>None.</p>")
-                        : Html.capped(id + "-more", items, SHOWN, some -> Html.of("<ul>{}</ul>", some.stream())));
+    private static Optional<Html> card(String id, String title, Html meaning, List<Html> items) {
+        return items.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Html.of(
+                        "<div class='card advice' id='{}'><h3>{}</h3><p class='meaning'>{}</p>{}</div>",
+                        id,
+                        title,
+                        meaning,
+                        Html.capped(id + "-more", items, SHOWN, some -> Html.of("<ul>{}</ul>", some.stream()))));
     }
 }

@@ -35,9 +35,7 @@ final class CaseSection {
                 "Cases",
                 "An open case is only a claim. Nothing has been found yet."
                         + (isCut(court) ? " These are the oldest " + ConsoleReader.OPEN_CASES_MAX + "." : ""),
-                court.openCases().isEmpty()
-                        ? Html.of("<p class='none'>No case is open.</p>")
-                        : table(court.openCases()));
+                table(court.openCases()));
     }
 
     /** The cases in which a key is a party or has a step to take. */

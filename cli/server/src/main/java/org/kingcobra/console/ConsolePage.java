@@ -149,19 +149,31 @@ public final class ConsolePage {
                 .toString();
     }
 
+    /** A section that would be empty is left out. */
     private Stream<Section> sections(Html activity) {
         ServiceHealth health = snapshot.health();
         Optional<CourtState> court = snapshot.court();
+        Optional<PartySections> parties = snapshot.parties().map(PartySections::new);
         return Stream.of(
+                        parties.flatMap(PartySections::proposals),
+                        parties.map(PartySections::parties),
+                        snapshot.status().flatMap(status -> new ServiceSection(status).section()),
                         Optional.of(new ReplicaSection(snapshot).section(activity)),
-                        court.map(state -> new MemberSection(state, names, health.now()).section()),
-                        court.map(state -> new CaseSection(state, names).section()),
+                        court.filter(state -> !state.members().isEmpty())
+                                .map(state -> new MemberSection(state, names, health.now()).section()),
+                        court.filter(state -> !state.openCases().isEmpty())
+                                .map(state -> new CaseSection(state, names).section()),
                         new VerdictSection(snapshot, names, isLive).section(),
                         health.channels()
+                                .filter(all -> !all.isEmpty())
                                 .map(all -> new SensorSection(health, names).section(all, snapshot.channels())),
-                        court.map(state -> new TreeSection(state, names).section()),
-                        snapshot.money().map(money -> new MoneySection(names).section(money)),
-                        court.map(state -> new AdviceSection(state, names).section()))
+                        court.filter(state -> !state.tree().isEmpty())
+                                .map(state -> new TreeSection(state, names).section()),
+                        snapshot.money()
+                                .filter(money -> money.supply().minted() > 0
+                                        || !money.supply().isConserved())
+                                .map(money -> new MoneySection(names).section(money)),
+                        court.flatMap(state -> new AdviceSection(state, names).section()))
                 .flatMap(Optional::stream);
     }
 

@@ -89,7 +89,8 @@ public final class ConsoleReader {
                 health,
                 readChannels(health),
                 Lookups.find(client, new TotalSupply())
-                        .map(supply -> new MoneyState(supply, client.call(new RecentPayments(Optional.empty(), 0)))));
+                        .map(supply -> new MoneyState(supply, client.call(new RecentPayments(Optional.empty(), 0)))),
+                Optional.empty());
     }
 
     /** The members come before the convictions, so that the verdict of each sentence is there. */

@@ -35,6 +35,7 @@ import org.kingcobra.mac.Supply;
  * @param court empty if the group has no court
  * @param channels the {@value ConsoleReader#CHANNELS_MAX} that matter most; {@code health} lists all
  * @param money empty if the group has no ledger
+ * @param parties empty in a group of one owner
  */
 public record ConsoleSnapshot(
         Digest group,
@@ -45,7 +46,8 @@ public record ConsoleSnapshot(
         Optional<CourtState> court,
         ServiceHealth health,
         List<ChannelState> channels,
-        Optional<MoneyState> money) {
+        Optional<MoneyState> money,
+        Optional<PartyState> parties) {
     /**
      * The court's records.
      *
@@ -121,12 +123,19 @@ public record ConsoleSnapshot(
                 Optional.empty(),
                 new ServiceHealth(Instant.EPOCH, names, Optional.empty(), List.of(), Optional.empty()),
                 List.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 
     /** Adds the replicas' own reports, from {@code Clients.status}. */
     public ConsoleSnapshot withStatus(GroupStatus reports) {
         return new ConsoleSnapshot(
-                group, names, readAt, Optional.of(reports), replicas, court, health, channels, money);
+                group, names, readAt, Optional.of(reports), replicas, court, health, channels, money, parties);
+    }
+
+    /** Adds the parties. */
+    public ConsoleSnapshot withParties(PartyState state) {
+        return new ConsoleSnapshot(
+                group, names, readAt, status, replicas, court, health, channels, money, Optional.of(state));
     }
 }

@@ -4,7 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
 import com.google.common.html.HtmlEscapers;
+import com.google.common.math.LongMath;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -162,6 +165,25 @@ public final class Html {
 
     static Html bar(String style, long value, long max) {
         return of("<progress class='{}' value='{}' max='{}'></progress>", style, Math.min(value, max), max);
+    }
+
+    /** An amount, with a bar if it has a limit. */
+    static Html used(long value, long max, LongFunction<String> unit) {
+        return max == Long.MAX_VALUE
+                ? of("{}", unit.apply(value))
+                : of(
+                        "<span class='score'>{}<span>{} of {}</span></span>",
+                        bar("", value, max),
+                        unit.apply(value),
+                        unit.apply(max));
+    }
+
+    static String bytes(long count) {
+        int power = count < 1 << 10 ? 0 : LongMath.log2(count, RoundingMode.DOWN) / 10;
+        return power == 0
+                ? count(count, "byte")
+                : String.format(
+                        Locale.ROOT, "%.1f %ciB", (double) count / (1L << (10 * power)), "KMGTPE".charAt(power - 1));
     }
 
     static String number(long value) {

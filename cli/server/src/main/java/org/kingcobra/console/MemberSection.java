@@ -40,7 +40,7 @@ final class MemberSection {
                 "Members",
                 "Integrity is proofs, test scores and sentences. Availability is how well a member responds, and it"
                         + " accuses nobody. A score below its alarm is no accusation either.",
-                court.members().isEmpty() ? Html.none("Nobody has joined.") : tables);
+                tables);
     }
 
     /** The record of one key, which need not be a member. */

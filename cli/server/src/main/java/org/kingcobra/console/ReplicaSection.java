@@ -117,10 +117,13 @@ final class ReplicaSection {
         boolean isLeader = status.filter(reports -> reports.leader().equals(OptionalInt.of(id)))
                 .isPresent();
         return Html.of(
-                "<div class='card replica{}' id='replica-{}'><h3>replica {} <code title='{}'>{}</code></h3><p>{}{}{}{}</p>{}{}</div>",
+                "<div class='card replica{}' id='replica-{}'><h3>replica {}{} <code title='{}'>{}</code></h3><p>{}{}{}{}</p>{}{}</div>",
                 isConvicted ? " proof" : "",
                 id,
                 id,
+                entry.map(FaultRecord.Entry::party)
+                        .filter(party -> !party.isEmpty())
+                        .map(party -> " of " + party),
                 KeyNames.hex(key),
                 key.abbreviated(),
                 entry.map(each -> Html.of("<span class='badge'>{}</span> ", Html.words(each.role()))),

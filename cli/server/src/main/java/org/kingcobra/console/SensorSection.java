@@ -41,16 +41,14 @@ final class SensorSection {
                 "Sensors",
                 "An alarm silences a sensor in its channel until its score is 0 again. Only alarms in the authority's"
                         + " channels reach the court.",
-                all.isEmpty()
-                        ? Html.none("No channel is open.")
-                        : Html.of(
-                                "<div class='channels'>{}</div>{}",
-                                charted.stream().map(this::card),
-                                Html.when(
-                                        all.size() > charted.size(),
-                                        "<h3>All channels <span>{}</span></h3>{}",
-                                        all.size(),
-                                        table(all))));
+                Html.of(
+                        "<div class='channels'>{}</div>{}",
+                        charted.stream().map(this::card),
+                        Html.when(
+                                all.size() > charted.size(),
+                                "<h3>All channels <span>{}</span></h3>{}",
+                                all.size(),
+                                table(all))));
     }
 
     /** The channels that a key owns, and the charted ones in which it is a sensor or a bridge. */

@@ -74,23 +74,29 @@ final class SummarySection {
 
     Html html() {
         boolean isCalm = replicas.isEmpty() && proven.isEmpty() && alarmed.isEmpty() && named.isEmpty();
-        Stream<Html> facts = Stream.concat(
-                Stream.of(new ReplicaSection(snapshot).health()),
-                Stream.concat(
-                        snapshot.court().stream()
-                                .flatMap(court -> Stream.of(
-                                        Html.of(
-                                                "<a href='#members'>{}</a>",
-                                                Html.count(court.members().size(), "member")),
-                                        Html.of("<a href='#cases'>{}</a>", CaseSection.count(court)))),
-                        snapshot.readAt().stream().map(at -> Html.of("<span>as of {}</span>", at))));
+        Optional<CourtState> court = snapshot.court();
+        Stream<Optional<Html>> facts = Stream.of(
+                Optional.of(new ReplicaSection(snapshot).health()),
+                snapshot.parties().map(state -> new PartySections(state).facts()),
+                court.filter(state -> !state.members().isEmpty())
+                        .map(state -> Html.of(
+                                "<a href='#members'>{}</a>",
+                                Html.count(state.members().size(), "member"))),
+                court.filter(state -> !state.openCases().isEmpty())
+                        .map(state -> Html.of("<a href='#cases'>{}</a>", CaseSection.count(state))),
+                snapshot.readAt().map(at -> Html.of("<span>as of {}</span>", at)));
         return Html.of(
                 "<section id='summary'><h1 class='{}'>{}</h1><p class='facts'>{}</p>{}{}</section>\n",
                 isCalm && snapshot.readAt().isPresent() ? "calm" : "",
                 Html.joined(" ", headline().stream().map(sentence -> Html.of("<span>{}</span>", sentence))),
                 facts,
                 new WarningList(snapshot.health(), names).html(),
-                Html.when(snapshot.court().isPresent() || !isCalm, "<div class='kinds'>{}</div>", cards()));
+                Html.when(
+                        !isCalm
+                                || court.filter(state -> !losers(state).isEmpty())
+                                        .isPresent(),
+                        "<div class='kinds'>{}</div>",
+                        cards()));
     }
 
     private Stream<Html> cards() {

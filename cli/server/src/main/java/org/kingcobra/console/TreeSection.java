@@ -37,13 +37,11 @@ final class TreeSection {
                 "Tree",
                 "Members with a better QoS move towards the root once a day, and suspended ones sink. A parent hears of"
                         + " its children's verdicts, and has no power over them.",
-                tree.isEmpty()
-                        ? Html.of("<p class='none'>The tree is empty.</p>")
-                        : Html.of(
-                                "<div class='card tree{}'><figure>{}</figure><div class='branches'>{}</div></div>",
-                                depth <= 1 ? " small" : "",
-                                picture(),
-                                branch(0)));
+                Html.of(
+                        "<div class='card tree{}'><figure>{}</figure><div class='branches'>{}</div></div>",
+                        depth <= 1 ? " small" : "",
+                        picture(),
+                        branch(0)));
     }
 
     private Html picture() {

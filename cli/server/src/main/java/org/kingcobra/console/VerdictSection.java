@@ -64,13 +64,11 @@ final class VerdictSection {
     }
 
     Optional<Section> section() {
-        if (snapshot.readAt().isEmpty()) {
+        if (verdicts.isEmpty() && convictions().isEmpty()) {
             return Optional.empty();
         }
-        Html body = verdicts.isEmpty() && convictions().isEmpty()
-                ? Html.of("<p class='none'>The group has passed no verdict.</p>")
-                : Html.of(
-                        "{}{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key -> true)), lifts());
+        Html body =
+                Html.of("{}{}", Arrays.stream(EvidenceStyle.values()).map(style -> kind(style, key -> true)), lifts());
         boolean isCut = snapshot.court()
                 .filter(court -> court.convictions().size() >= ConsoleReader.CONVICTIONS_MAX
                         || court.decisions().size() >= ConsoleReader.DECISIONS_MAX)

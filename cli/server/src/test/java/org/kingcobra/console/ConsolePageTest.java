@@ -8,11 +8,13 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,11 +23,18 @@ import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Usage;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.cli.group.RequestText;
 import org.kingcobra.court.CourtCommands.Lift;
 import org.kingcobra.court.CourtCommands.Suspend;
 
@@ -154,7 +163,7 @@ class ConsolePageTest {
         String page = page();
         assertEquals(ConsolePage.html(ConsoleSnapshot.read(harness.client("other"), NAMES, NOW), List.of()), page);
         assertHas(page, "26 participants are proven corrupt. 1 other is");
-        assertHas(between(page, "money", "advice"), "<b>620</b><small>minted", "data-label='Amount'>10<");
+        assertHas(between(page, "money", "legend"), "<b>620</b><small>minted", "data-label='Amount'>10<");
         assertHas(between(page, "sensors", "tree"), "statistics'>alarm", "missed 4 of 8");
         assertEquals(sequence, harness.sequence());
     }
@@ -219,8 +228,10 @@ class ConsolePageTest {
                                 List.of(),
                                 0,
                                 envelopes[id],
-                                List.of(),
-                                new TreeMap<>(),
+                                Collections.nCopies(
+                                        2,
+                                        new ServiceStatus(2_000, id == 0 ? "invented" : "shop", 1, 1, 1, 1, List.of())),
+                                new TreeMap<>(Map.of("shop", new Usage(id == 0 ? 0 : 2_048, 1 << 20))),
                                 new TreeMap<>())),
                         ""))
                 .toList());
@@ -257,6 +268,55 @@ class ConsolePageTest {
     void aReplicaShowsItsAvailabilityOnceAnIntervalHasEnded() {
         assertLacks(page(), "heard in");
         IntStream.range(0, 11).forEach(minute -> harness.advance(Duration.ofMinutes(1)));
-        assertHas(between(page(), "replica-0", "members"), "heard in 2 of 2 intervals of 5 min");
+        assertHas(between(page(), "replica-0", "legend"), "heard in 2 of 2 intervals of 5 min");
+    }
+
+    @Test
+    void oneReplicaCannotMakeUpAServiceOrItsStorage() {
+        String page =
+                ConsolePage.html(ConsoleSnapshot.unread(Digest.ZERO, NAMES).withStatus(status(0, 0, 0, 0)), List.of());
+        assertHas(between(page, "services", "replicas"), "shop", "2.0 KiB of 1.0 MiB");
+        assertLacks(page, "invented");
+    }
+
+    @Test
+    void emptySectionsAreHidden() {
+        String page = page();
+        assertEquals(
+                List.of("summary", "replicas"),
+                Pattern.compile("<section id='(\\w+)")
+                        .matcher(page)
+                        .results()
+                        .map(found -> found.group(1))
+                        .toList());
+        assertLacks(page, "0 members", "#cases'", "id='proof'");
+    }
+
+    @Test
+    void aRivalsProposalIsInertAndItsValuesAreShownOnlyOnRequest() {
+        ServiceHarness group = ServiceHarness.ofParties(
+                List.of("acme", "bolt", "cedar"),
+                2,
+                Services.mount("shop", service -> service.groupSetting("shop.motto", "", text -> text)));
+        Client acme = group.client("acme");
+        assertLacks(partyPage(acme, false), "id='proposals'");
+        new GroupAuthority(acme).permit(ServiceHarness.identity("clerk"));
+        group.client("bolt")
+                .execute(NamedRequest.TAG, new ChangeSetting("shop.motto", ConsoleTown.HOSTILE).requestTo("shop"));
+
+        String page = partyPage(acme, true);
+        assertHas(between(page, "proposals", "parties"), "shop.motto", "&lt;img", "1 of 2", "bolt");
+        assertHas(between(page, "parties", "replicas"), "acme", "cedar", ">1 of ");
+        assertLacks(page, "<img", "\u202e");
+        assertHas(partyPage(acme, false), "shop.ChangeSetting");
+        assertLacks(partyPage(acme, false), "shop.motto", "&lt;img");
+        assertHas(partyPage(group.client("clerk"), true), "cedar", "own key");
+        assertLacks(partyPage(group.client("clerk"), true), "ChangeSetting");
+    }
+
+    private static String partyPage(Client client, boolean showsValues) {
+        PartyState parties = PartyState.read(
+                client, showsValues ? Optional.of(new RequestText(client)::describe) : Optional.empty());
+        return ConsolePage.html(ConsoleSnapshot.read(client, NAMES, NOW).withParties(parties), List.of());
     }
 }

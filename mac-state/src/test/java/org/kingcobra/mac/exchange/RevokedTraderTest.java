@@ -32,7 +32,7 @@ class RevokedTraderTest {
         Client eve = group.client("eve");
         new GroupAuthority(delta).permit(eve.id());
         List.of(delta, eve).forEach(trader -> acme.call(new LedgerCommands.Mint(10, 1, trader.id())));
-        acme.call(new ListStock(new Stock("A", owner, 100, 10, 1)));
+        acme.call(new ListStock(new Stock("A", owner, 100, 1, 1)));
         acme.call(order(Side.SELL, 2, 50));
         eve.call(order(Side.BUY, 2, 1));
         eve.call(order(Side.SELL, 1, 1));

@@ -7,8 +7,8 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +33,7 @@ import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
+import org.kingcobra.bft.internal.typed.MountChecks;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -120,6 +121,7 @@ final class MountedServices {
         List<Mount> ordered = new ArrayList<>(mounts);
         ordered.sort(Comparator.comparingInt(Mount::tag));
         TreeMap<Integer, Mounted> byTag = new TreeMap<>();
+        Map<String, Dispatcher> typed = new LinkedHashMap<>();
         Set<String> names = new TreeSet<>(List.of(CoreState.NAME));
         for (Mount mount : ordered) {
             checkArgument(!byTag.containsKey(mount.tag()), "two services are mounted under tag %s", mount.tag());
@@ -127,9 +129,12 @@ final class MountedServices {
             StateSpace space = new StateSpace(mount.name(), journal);
             Service service = mount.factory().apply(space);
             byTag.put(mount.tag(), new Mounted(mount, space.seal(), space, service));
+            if (service instanceof Dispatcher dispatcher) {
+                typed.put(mount.name(), dispatcher);
+            }
         }
         all = ImmutableSortedMap.copyOfSorted(byTag);
-        checkUniqueRequestNames(all.values());
+        MountChecks.checkRequests(typed);
         ranges = rangesUpTo(tag -> Integer.MAX_VALUE);
     }
 
@@ -150,23 +155,6 @@ final class MountedServices {
         throw new IllegalArgumentException(
                 "expected services whose names, collection names and request names take at most "
                         + ServiceVersions.ANNOUNCEMENT_BYTES_MAX + " bytes in all");
-    }
-
-    private static void checkUniqueRequestNames(Collection<Mounted> services) {
-        Map<String, String> owners = new TreeMap<>();
-        for (Mounted each : services) {
-            if (each.service instanceof Dispatcher dispatcher) {
-                for (String request : dispatcher.requestNames()) {
-                    String other = owners.put(request, each.space.name());
-                    checkArgument(
-                            other == null,
-                            "the services %s and %s both handle a request named %s: rename one, or give it a @Namespace",
-                            other,
-                            each.space.name(),
-                            request);
-                }
-            }
-        }
     }
 
     /** The service in force under a tag, or the one that handles a {@link NamedRequest} in its version in force. */

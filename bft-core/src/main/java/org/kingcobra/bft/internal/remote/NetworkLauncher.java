@@ -103,6 +103,7 @@ public final class NetworkLauncher implements Replicas.Networking {
     public static ReplicaServer join(
             GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         requireNetty();
+        Mount.checkSettings(mounts, config.services());
         return NetworkReplica.join(config, id, options, mounts, wrapper);
     }
 

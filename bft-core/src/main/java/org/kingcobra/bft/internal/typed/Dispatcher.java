@@ -36,6 +36,9 @@ public interface Dispatcher extends Service {
     /** The names of its commands and queries, in all versions. */
     Set<String> requestNames();
 
+    /** The names of the requests that it needs from other services, in all versions. */
+    Set<String> requiredRequests();
+
     /** Whether the version in force has a command or query of this name. */
     boolean handles(String name);
 
@@ -54,7 +57,7 @@ public interface Dispatcher extends Service {
     /** Answers a query that it {@link #handles}, as {@link #read} does. */
     Reply ask(NamedRequest query, Requester reader);
 
-    /** Throws a {@link RefusedException} unless a request that it {@link #handles} decodes. It runs no handler. */
+    /** Throws a {@link RefusedException} unless a request that it {@link #handles} may be proposed. It runs no handler. */
     void check(NamedRequest request);
 
     /** Whether the version in force chooses the readers of a topic. */

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "console",
         description = "Serves live, read-only pages on loopback: the group's state, warnings, corrupt members, "
-                + "payments and sensors.",
+                + "parties, proposals, payments and sensors.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -75,6 +75,12 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for an answer (default: 5)")
     private int timeoutSeconds = 5;
 
+    @Option(
+            names = "--proposal-values",
+            description =
+                    "show the values in proposed commands of services; each user of this machine can then read them")
+    private boolean showsProposalValues;
+
     /** Serves until the process ends, or the thread is interrupted. The group need not run yet. */
     @Override
     public Integer call() throws UsageException {
@@ -93,7 +99,8 @@ public final class ConsoleCommand implements Callable<Integer> {
         Optional<InetSocketAddress> scraped = GroupFileOptions.checked(() ->
                 monitor.map(Address::parse).map(address -> new InetSocketAddress(address.host(), address.port())));
         try (Client client = Clients.connect(config, identity, options);
-                ConsoleFeed feed = new ConsoleFeed(client, config, seedKeys, Duration.ofSeconds(timeoutSeconds));
+                ConsoleFeed feed = new ConsoleFeed(
+                        client, config, seedKeys, Duration.ofSeconds(timeoutSeconds), showsProposalValues);
                 ConsoleServer server = new ConsoleServer(port, feed);
                 MonitorServer metrics = scraped.isPresent() ? new MonitorServer(scraped.get()) : null) {
             if (metrics != null) {

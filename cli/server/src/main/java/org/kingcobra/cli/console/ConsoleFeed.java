@@ -16,20 +16,24 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.verify.ProofFile;
+import org.kingcobra.cli.group.RequestText;
 import org.kingcobra.console.ConsoleReader;
 import org.kingcobra.console.ConsoleSite;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.GroupActivity;
+import org.kingcobra.console.PartyState;
 import org.kingcobra.console.ServiceHealth;
 
 /** Gives the server the pages, receipts and health of one group. It is safe to use from any thread. */
@@ -60,15 +64,23 @@ final class ConsoleFeed implements AutoCloseable {
     private final OnDemand<ServiceHealth> health;
     private final AtomicReference<GroupActivity> activity = new AtomicReference<>(GroupActivity.NONE);
 
-    ConsoleFeed(Client client, GroupConfig config, Set<ClientId> seeds, Duration timeout) {
+    ConsoleFeed(Client client, GroupConfig config, Set<ClientId> seeds, Duration timeout, boolean showsValues) {
         this.client = client;
         this.config = config;
         names = ConsoleSnapshot.namesOf(config);
         ConsoleReader reader = new ConsoleReader(client, names, seeds);
-        state = new OnDemand<>(() -> reader.read(clock.instant()), STATE, clock, readers);
+        state = new OnDemand<>(() -> withParties(reader.read(clock.instant()), showsValues), STATE, clock, readers);
         status = new OnDemand<>(() -> readStatus(timeout), STATUS, clock, readers);
         probe = new OnDemand<>(this::measureLatency, STATUS, clock, readers);
         health = new OnDemand<>(() -> ServiceHealth.read(client, names, clock.instant()), STATE, clock, readers);
+    }
+
+    private ConsoleSnapshot withParties(ConsoleSnapshot snapshot, boolean showsValues) {
+        Optional<Function<Proposal, String>> describer =
+                showsValues ? Optional.of(new RequestText(client)::describe) : Optional.empty();
+        return config.chain().newest().parties().isEmpty()
+                ? snapshot
+                : snapshot.withParties(PartyState.read(client, describer));
     }
 
     /** The reports are dated by the start, because only a replica that is down makes the end late. */

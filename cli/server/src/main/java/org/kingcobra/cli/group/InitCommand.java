@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
@@ -21,6 +23,7 @@ import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
@@ -55,24 +58,36 @@ public final class InitCommand implements Callable<Integer> {
 
     @Option(
             names = "--standard-services",
-            description = "with --cards: also run the ledger, market, court, exchange and fusion")
-    private boolean hasStandardServices;
+            paramLabel = "NAMES",
+            arity = "0..1",
+            fallbackValue = "all",
+            description =
+                    "the standard services to run, with commas: ledger, market, court, exchange, fusion, eventnet. "
+                            + "Without names it means all (default: none with --cards, else all)")
+    private @Nullable String standardServices;
+
+    @Mixin
+    private ServiceOptions services;
 
     @Option(
             names = "--set",
             paramLabel = "NAME=VALUE",
-            description = "a setting of a standard service, or SERVICE.NAME for one of yours. Repeatable")
+            description = "a setting of a standard service, or SERVICE.NAME for one of yours. "
+                    + "With --service, a name that no service reads is refused. Repeatable")
     private Map<String, String> settings = new TreeMap<>();
 
     @Override
     public Integer call() throws UsageException {
         try {
             Optional<Consortium> parties = cards.read(target);
-            boolean isStandard = parties.isEmpty() || hasStandardServices;
-            Map<String, String> all =
-                    withOwn(isStandard ? StandardServices.settings(List.of()) : StandardServices.withoutCoins());
-            var unusedButChecked = settings.isEmpty() ? List.of() : StandardServices.mounts(all);
-            return parties.isPresent() ? found(parties.get(), all) : foundAlone();
+            String choice = Objects.requireNonNullElse(standardServices, parties.isEmpty() ? "all" : "none");
+            Map<String, String> all = withOwn(StandardServices.select(choice, StandardServices.settings(List.of())));
+            if (!services.isEmpty()) {
+                var unused = services.checkedMounts(all, Optional.empty());
+            } else if (!settings.isEmpty()) {
+                var unused = StandardServices.mounts(all);
+            }
+            return parties.isPresent() ? found(parties.get(), all) : foundAlone(choice);
         } catch (IOException | IllegalArgumentException | GroupStartException e) {
             throw new UsageException(SafeText.line(RecoverCommand.describe(e)));
         }
@@ -99,8 +114,8 @@ public final class InitCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private int foundAlone() {
-        GroupConfig config = create();
+    private int foundAlone(String choice) throws UsageException {
+        GroupConfig config = create(choice);
         PrintWriter out = spec.commandLine().getOut();
         out.print(config.genesis() + " replicas, which tolerates "
                 + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME) + "\n");
@@ -118,7 +133,7 @@ public final class InitCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private GroupConfig create() {
+    private GroupConfig create(String choice) throws UsageException {
         List<Address> all = target.addresses(standbys);
         int voters = all.size() - standbys;
         GroupConfig made = GroupConfig.create(
@@ -135,7 +150,8 @@ public final class InitCommand implements Callable<Integer> {
                 clients.put(name, key.id());
             }
         }
-        GroupConfig config = made.withServices(withOwn(StandardServices.settings(clients)));
+        GroupConfig config =
+                made.withServices(withOwn(StandardServices.select(choice, StandardServices.settings(clients))));
         config.save(target.folder.resolve(GroupConfig.FILE_NAME));
         return config;
     }

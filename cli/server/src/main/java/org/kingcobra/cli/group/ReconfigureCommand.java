@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -41,6 +42,7 @@ import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.ChangeSetting;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
@@ -54,7 +56,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "reconfigure",
         description =
-                "Changes the parties, the replicas, the permitted clients, a service version or the authority of a running group.",
+                "Changes the parties, the replicas, the permitted clients, a service's version or settings, or the authority of a running group.",
         subcommands = HelpCommand.class,
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -156,6 +158,21 @@ public final class ReconfigureCommand implements Callable<Integer> {
             RequestText text = new RequestText(client);
             ByteString request = text.encode(name, json, names);
             return "done: " + text.answer(request, authority.proposeRequest(request));
+        });
+    }
+
+    @Command(
+            name = "set",
+            description = "Changes a setting of a service. Without an argument, lists those that can change.")
+    int set(@Parameters(paramLabel = "NAME=VALUE", arity = "0..1") @Nullable String assignment) throws UsageException {
+        Set<String> founding = group.load().services().keySet();
+        return connected((client, authority) -> {
+            SettingLines settings = new SettingLines(ChangeSetting.inForce(client), founding);
+            if (assignment == null) {
+                return settings.list();
+            }
+            authority.proposeRequest(settings.request(assignment));
+            return "done";
         });
     }
 
@@ -417,11 +434,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
     }
 
     static String describe(Proposal proposal, Client client) {
-        return "proposal " + proposal.number() + ": "
-                + proposal.command()
-                        .request()
-                        .flatMap(request -> new RequestText(client).request(request))
-                        .orElseGet(proposal.command()::toString);
+        return "proposal " + proposal.number() + ": " + new RequestText(client).describe(proposal);
     }
 
     private static String describe(Configuration configuration) {

@@ -126,7 +126,7 @@ public final class ReplicaCommand implements Callable<Integer> {
         GroupConfig config = group.load();
         id = GroupFileOptions.checked(() -> namedId.orElseGet(() -> idOfKey(config)));
         ReplicaOptions options = GroupFileOptions.checked(() -> options(config));
-        List<Mount> mounts = services.mounts(config.services(), config.genesis());
+        List<Mount> mounts = services.checkedMounts(config.services(), Optional.of(config.genesis()));
         Optional<Address> watched = GroupFileOptions.checked(() -> monitor.map(Address::parse));
         try (MonitorServer http = watched.isPresent()
                         ? new MonitorServer(new InetSocketAddress(

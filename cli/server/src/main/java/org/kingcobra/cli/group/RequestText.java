@@ -1,11 +1,14 @@
 package org.kingcobra.cli.group;
 
+import com.google.common.base.Suppliers;
 import com.google.protobuf.ByteString;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -15,25 +18,31 @@ import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.http.internal.JsonEncoder;
 
 /** Converts a proposed command of a service to and from JSON, by the group's own schema. */
-final class RequestText {
-    private final ApiSchema schema;
+public final class RequestText {
+    private final Supplier<ApiSchema> schema;
 
-    RequestText(Client client) {
-        schema = Describe.ask(client);
+    /** It reads the schema once, when it first needs it. */
+    public RequestText(Client client) {
+        schema = Suppliers.memoize(() -> Describe.ask(client));
+    }
+
+    /** All that a proposal would do. */
+    public String describe(Proposal proposal) {
+        return proposal.command().request().flatMap(this::request).orElseGet(proposal.command()::toString);
     }
 
     ByteString encode(String name, String json, Map<String, ClientId> names) {
         ApiSchema.Entry entry = command(name)
                 .orElseThrow(() -> new IllegalArgumentException(
                         "the group has no command " + SafeText.of(name) + ": see kingcobra client describe"));
-        return NamedRequest.payloadFor(entry, new JsonEncoder(schema, names).encode(entry.type(), name, json));
+        return NamedRequest.payloadFor(entry, new JsonEncoder(schema.get(), names).encode(entry.type(), name, json));
     }
 
     /** The command's name and all its values; empty if the schema cannot read them. */
     Optional<String> request(ByteString payload) {
         return NamedRequest.decode(payload)
                 .flatMap(request -> command(request.name())
-                        .flatMap(entry -> JsonDecoder.decoded(schema, request.body(), unused -> entry.type()))
+                        .flatMap(entry -> JsonDecoder.decoded(schema.get(), request.body(), unused -> entry.type()))
                         .map(json -> request.name() + " " + json));
     }
 
@@ -41,13 +50,13 @@ final class RequestText {
         return NamedRequest.decode(payload)
                 .flatMap(request -> command(request.name()))
                 .flatMap(entry -> JsonDecoder.decoded(
-                        schema, reply.result(), unused -> entry.answer().orElseThrow()))
+                        schema.get(), reply.result(), unused -> entry.answer().orElseThrow()))
                 .orElseGet(() -> JsonDecoder.undecoded(reply.result()));
     }
 
     /** A request id would hide any other command in its bytes. */
     private Optional<ApiSchema.Entry> command(String name) {
-        return schema.entries().stream()
+        return schema.get().entries().stream()
                 .filter(entry -> !entry.service().equals(IdempotencyService.NAME))
                 .filter(entry ->
                         entry.kind() == ApiSchema.Kind.COMMAND && entry.name().equals(name))

@@ -18,18 +18,26 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.ChangeSetting;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.GroupSetting;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
@@ -38,6 +46,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.court.CourtCommands;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.Money;
 
 class FoundingCommandsTest {
     private static final List<String> PARTIES = List.of("a", "b", "c", "d");
@@ -153,5 +162,72 @@ class FoundingCommandsTest {
                 .submit(new CourtCommands.Lift(friend, "a favour"))
                 .join()
                 .is(CoreStatus.APPROVAL_RECORDED));
+    }
+
+    static final class Shop {
+        record Buy() implements Command<Done> {}
+
+        Shop(Definition service) {
+            GroupSetting<Long> price = service.groupSetting("shop.price", "1", Long::parseLong);
+            service.action(Buy.class, (buy, call) -> call.call(new Money.Pay(call.client(), price.get())));
+        }
+    }
+
+    private List<String> mounted(String target, String... options) throws UsageException {
+        assertEquals("", init(target, "abcd", options).err());
+        return StandardServices.mounts(GroupConfig.load(file(target)).services()).stream()
+                .map(Mount::name)
+                .toList();
+    }
+
+    @Test
+    void standardServicesAreChosenOneByOne() throws IOException, UsageException {
+        assertEquals(List.of("idempotency"), mounted("none"));
+        assertEquals(List.of("fusion", "idempotency"), mounted("sensors", "--standard-services=fusion"));
+        assertEquals(
+                7, mounted("all", "--standard-services", "--set", "bond=200").size());
+        assertEquals(List.of("mac", "request", "idempotency"), mounted("one", "--standard-services=ledger,market"));
+        init("two", "abcd", "--standard-services=market,ledger");
+        assertEquals(Files.readString(file("one")), Files.readString(file("two")));
+        assertRefused("the market needs the ledger", "abcd", "--standard-services=market");
+        assertRefused("choose from [ledger,", "abcd", "--standard-services=legder");
+        assertRefused("bond", "abcd", "--standard-services=ledger", "--set", "bond=200");
+    }
+
+    @Test
+    void anUnreadSettingAndAMissingLedgerStopInitAndTheReplica() {
+        String shop = "--service=" + Shop.class.getName();
+        assertRefused("the group has no ledger", "abcd", shop);
+        assertRefused(
+                "no service reads the setting shop.pirce",
+                "abcd",
+                shop,
+                "--standard-services=ledger",
+                "--set=shop.pirce=2");
+
+        init("late", "abcd", "--set=shop.pirce=2");
+        GroupConfig config = GroupConfig.load(file("late"));
+        config.saveIdentity("replica", Identities.generate());
+        CommandRun run = CommandRun.of("replica", "--config=" + file("late"), "--id=0", "--listen=127.0.0.1:1", shop);
+        assertTrue(run.err().contains("the group has no ledger"), run.err());
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> Replicas.join(config, 0))
+                .toString()
+                .contains("shop.pirce"));
+    }
+
+    @Test
+    void approversReadTheNameAndTheValueOfASetting() {
+        Client client =
+                ServiceHarness.ofParties(PARTIES, 3, Services.mount(Shop::new)).client("a");
+        SettingLines settings = new SettingLines(ChangeSetting.inForce(client), Set.of("bond"));
+        assertEquals("shop.price=1", settings.list());
+        assertTrue(assertThrows(IllegalArgumentException.class, () -> settings.request("bond=1"))
+                .toString()
+                .contains("bond is fixed"));
+        client.execute(NamedRequest.TAG, settings.request("shop.price=2"));
+        assertEquals(
+                "proposal 1: shop.ChangeSetting {\"name\":\"shop.price\",\"value\":\"2\"}",
+                ReconfigureCommand.describe(
+                        new GroupAuthority(client).proposals().get(0), client));
     }
 }

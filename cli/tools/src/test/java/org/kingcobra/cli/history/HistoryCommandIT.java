@@ -22,6 +22,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -75,7 +76,6 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.cli.StandardServices;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -87,7 +87,8 @@ class HistoryCommandIT {
     private static final Duration WAIT = Duration.ofMinutes(2);
     private static final Identity CLERK = Identities.wellKnown("clerk");
     private static final Mount BOOKS = Services.mount(Books::new);
-    private static final Mount IDS = IdempotencyService.mount(StandardServices.withoutCoins());
+    private static final Map<String, String> SETTINGS = Map.of(IdempotencyService.RETENTION_SETTING, "86400");
+    private static final Mount IDS = IdempotencyService.mount(SETTINGS);
 
     public record Terms(LocalDate due, BigDecimal rate, List<String> tags) {}
 
@@ -214,7 +215,7 @@ class HistoryCommandIT {
                 usual.batchEnvelopesMax(),
                 usual.envelopeBytesMax(),
                 usual.storedMebibytesMax());
-        config = cards("old").found(rules, StandardServices.withoutCoins(), folder);
+        config = cards("old").found(rules, SETTINGS, folder);
         start("old", BOOKS.withVersions(1, 1));
         List<GroupAuthority> parties = PARTIES.stream()
                 .limit(3)

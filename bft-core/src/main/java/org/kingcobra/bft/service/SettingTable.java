@@ -1,0 +1,155 @@
+package org.kingcobra.bft.service;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.ChangeSetting.InForce;
+import org.kingcobra.bft.service.Declaration.Kind;
+import org.kingcobra.bft.service.HandlerTable.Handler;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedMap;
+
+/** The group settings that one typed service reads. The state holds only the values that the authority has changed. */
+final class SettingTable {
+    private static final int PARSE_STEPS = 16;
+
+    private record Changeable(int since, String first, Function<String, ?> parser) {}
+
+    private final ServiceState state;
+    private final Map<String, String> founding;
+    private final HandlerTable requests;
+    private final Map<String, Integer> fixedSince = new TreeMap<>();
+    private final Map<String, Changeable> changeable = new TreeMap<>();
+
+    /** Null unless some version has a changeable setting, so other services have no such collection. */
+    private @Nullable ReplicatedMap<String, String> changed;
+
+    SettingTable(ServiceState state, Map<String, String> founding, HandlerTable requests) {
+        this.state = state;
+        this.founding = founding;
+        this.requests = requests;
+    }
+
+    /** The names of the founding values that any version reads. */
+    Set<String> namesRead() {
+        return Sets.intersection(founding.keySet(), Sets.union(fixedSince.keySet(), changeable.keySet()));
+    }
+
+    Optional<String> declareFixed(String name, int since) {
+        state.checkDefining();
+        fixedSince.merge(name, since, Math::min);
+        return Optional.ofNullable(founding.get(name));
+    }
+
+    <V> GroupSetting<V> declare(String name, int since, String usual, Function<String, V> parser) {
+        state.checkDefining();
+        Changeable setting = new Changeable(since, founding.getOrDefault(name, usual), parser);
+        checkArgument(!changeable.containsKey(name), "the setting %s is declared twice: share one GroupSetting", name);
+        checkArgument(
+                accepts(setting, setting.first),
+                "the setting %s cannot be '%s': give a value that its parser accepts (the default is '%s')",
+                name,
+                setting.first,
+                usual);
+        if (changed == null) {
+            changed = state.space().map("$settings", Codec.STRING, Codec.STRING);
+        }
+        if (changeable.values().stream().allMatch(other -> other.since > since)) {
+            addRequests(since);
+        }
+        changeable.put(name, setting);
+        state.settings().set(name + " (first value)", since, setting.first);
+        return () -> parser.apply(since <= state.version() ? charged(text(name)) : setting.first);
+    }
+
+    /** They are the library's own, so they are not among the service's declarations, and the simulator does not draw them. */
+    private void addRequests(int since) {
+        String service = state.space().name();
+        requests.add(new Handler(
+                new Declaration(
+                        Kind.COMMAND,
+                        service + ChangeSetting.COMMAND,
+                        since,
+                        RecordCodec.of(ChangeSetting.class),
+                        Optional.of(RecordCodec.of(InForce.class))),
+                (change, call) -> apply((ChangeSetting) change),
+                /* isGoverned= */ true));
+        requests.add(new Handler(
+                new Declaration(
+                        Kind.QUERY,
+                        service + ChangeSetting.QUERY,
+                        since,
+                        RecordCodec.of(ChangeSetting.ListSettings.class),
+                        Optional.of(RecordCodec.of(ChangeSetting.Settings.class))),
+                (list, reader) -> new ChangeSetting.Settings(
+                        inForce().keySet().stream().map(this::describe).toList()),
+                /* isGoverned= */ false));
+    }
+
+    private InForce apply(ChangeSetting change) {
+        check(change);
+        requireNonNull(changed).put(change.name(), change.value());
+        return describe(change.name());
+    }
+
+    /** A refusal names nothing of a later version, and has no text of the parser's exception. Both can differ between replicas. */
+    void check(ChangeSetting change) {
+        Changeable setting = inForce().get(change.name());
+        if (setting == null) {
+            boolean isFixed = fixedSince.getOrDefault(change.name(), Integer.MAX_VALUE) <= state.version();
+            throw new RefusedException(
+                    CoreStatus.MALFORMED_COMMAND,
+                    isFixed
+                            ? change.name() + " is fixed: a later version of the service must declare it with a parser"
+                            : "the service has no such setting: name one of "
+                                    + String.join(", ", inForce().keySet()));
+        }
+        RefusedException.unless(
+                change.value().length() <= ChangeSetting.VALUE_LENGTH_MAX,
+                CoreStatus.MALFORMED_COMMAND,
+                "the value is too long: give at most " + ChangeSetting.VALUE_LENGTH_MAX + " characters");
+        RefusedException.unless(
+                accepts(setting, charged(change.value())),
+                CoreStatus.MALFORMED_COMMAND,
+                "the service rejects this value of " + change.name() + ": give one like '" + setting.first + "'");
+    }
+
+    @SuppressWarnings("IllegalCatch") // A parser that others wrote may throw anything.
+    private static boolean accepts(Changeable setting, String text) {
+        try {
+            return setting.parser.apply(text) != null;
+        } catch (RuntimeException e) {
+            Invariants.stopUnlessCommon(e);
+            return false;
+        }
+    }
+
+    private Map<String, Changeable> inForce() {
+        return Maps.filterValues(changeable, setting -> setting.since <= state.version());
+    }
+
+    private InForce describe(String name) {
+        return new InForce(state.space().name(), name, text(name));
+    }
+
+    private String text(String name) {
+        return requireNonNull(changed).view().getOrDefault(name, requireNonNull(changeable.get(name)).first);
+    }
+
+    private String charged(String text) {
+        state.space().work().spend((long) PARSE_STEPS + text.length());
+        return text;
+    }
+}

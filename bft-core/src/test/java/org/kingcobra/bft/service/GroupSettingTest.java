@@ -1,0 +1,112 @@
+package org.kingcobra.bft.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+class GroupSettingTest {
+    private static final Map<String, String> FOUNDING = Map.of("shop.max", "5", "shop.fee", "2");
+
+    record Show() implements Query<Long> {}
+
+    private static Mount shop(int version, Map<String, String> settings) {
+        return Services.mount(
+                "shop",
+                service -> {
+                    GroupSetting<Long> max = service.groupSetting("shop.max", "1", Long::parseLong);
+                    service.groupSetting("shop.fee");
+                    service.query(Show.class, show -> max.get());
+                    if (version > 1) {
+                        service.since(2).groupSetting("shop.fee", "0", Long::parseLong);
+                        service.since(2).groupSetting("shop.later");
+                    }
+                    return max;
+                },
+                settings);
+    }
+
+    private static ServiceHarness group() {
+        Mount shop = shop(1, FOUNDING);
+        ServiceHarness group = ServiceHarness.ofParties(List.of("a", "b", "c"), 2, shop);
+        group.switchTo(shop.tag(), 1);
+        return group;
+    }
+
+    private static Reply change(ServiceHarness group, String client, String name, String value) {
+        return group.client(client).execute(NamedRequest.TAG, new ChangeSetting(name, value).requestTo("shop"));
+    }
+
+    @Test
+    void aValueChangesAtTheLastApprovalAndSurvivesARestore() {
+        ServiceHarness group = group();
+        new GroupAuthority(group.client("a")).permit(ServiceHarness.identity("clerk"));
+        assertTrue(change(group, "clerk", "shop.max", "9").is(CoreStatus.NOT_THE_AUTHORITY));
+        assertTrue(change(group, "a", "shop.max", "9").is(CoreStatus.APPROVAL_RECORDED));
+        assertEquals(5, group.client("c").call(new Show()));
+        assertTrue(change(group, "b", "shop.max", "9").isDone());
+        Client restored = group.restoredCopy().client("c");
+        assertEquals(9, restored.call(new Show()));
+        assertEquals(List.of(new ChangeSetting.InForce("shop", "shop.max", "9")), ChangeSetting.inForce(restored));
+    }
+
+    @Test
+    void aWrongChangeOpensNoProposal() {
+        ServiceHarness group = group();
+        assertEquals(
+                "the service rejects this value of shop.max: give one like '5'",
+                change(group, "a", "shop.max", "many").text());
+        assertEquals(
+                "the service has no such setting: name one of shop.max",
+                change(group, "a", "shop.mxa", "1").text());
+        assertTrue(change(group, "a", "shop.fee", "1").text().startsWith("shop.fee is fixed"));
+        assertTrue(change(group, "a", "shop.max", "0".repeat(1_025)).text().contains("too long"));
+        assertEquals(List.of(), new GroupAuthority(group.client("a")).proposals());
+    }
+
+    @Test
+    void aFixedSettingBecomesChangeableOnlyAtTheSwitch() {
+        ServiceHarness old = group();
+        Mount release = shop(2, FOUNDING);
+        ServiceHarness next = old.restoredCopy(release);
+        for (String name : List.of("shop.max", "shop.fee", "shop.later")) {
+            for (String party : List.of("a", "b")) {
+                assertEquals(change(old, party, name, "7"), change(next, party, name, "7"));
+            }
+        }
+        assertEquals(old.stateRoots().get("shop"), next.stateRoots().get("shop"));
+        assertEquals(ChangeSetting.inForce(old.client("a")), ChangeSetting.inForce(next.client("a")));
+        next.switchTo(release.tag(), 2);
+        change(next, "a", "shop.fee", "3");
+        assertTrue(change(next, "b", "shop.fee", "3").isDone());
+    }
+
+    @Test
+    void aWrongOrUnreadSettingAndAMissingServiceAreNamed() {
+        assertRefused("shop.max cannot be 'x'", () -> shop(1, Map.of("shop.max", "x")));
+        assertRefused("setting shop.fee, shop.max:", () -> Services.check(List.of(shop(1, Map.of())), FOUNDING));
+        Mount till = Services.mount("till", service -> {
+            service.requires(Show.class);
+            return service;
+        });
+        Services.check(List.of(till, shop(1, FOUNDING)), FOUNDING);
+        assertRefused("till requires Show", () -> ServiceHarness.with(till));
+    }
+
+    private static void assertRefused(String reason, Executable action) {
+        String message = assertThrows(IllegalArgumentException.class, action).toString();
+        assertTrue(message.contains(reason), message);
+    }
+}

@@ -1,0 +1,48 @@
+package org.kingcobra.cli.group;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.service.ChangeSetting;
+
+/**
+ * Lists the changeable settings for an operator, and finds the service of one.
+ *
+ * @param founding the names of all settings in group.yaml
+ */
+record SettingLines(List<ChangeSetting.InForce> settings, Set<String> founding) {
+    String list() {
+        return settings.isEmpty()
+                ? "No service has a setting that can change."
+                : settings.stream()
+                        .map(each -> SafeText.line(each.name() + "=" + each.value()))
+                        .collect(Collectors.joining("\n"));
+    }
+
+    ByteString request(String assignment) {
+        List<String> parts = Splitter.on('=').limit(2).splitToList(assignment);
+        checkArgument(parts.size() == 2, "expected NAME=VALUE, got %s", assignment);
+        String name = parts.get(0);
+        List<String> readers = settings.stream()
+                .filter(each -> each.name().equals(name))
+                .map(ChangeSetting.InForce::service)
+                .toList();
+        checkArgument(
+                !readers.isEmpty(),
+                "%s is %s. The changeable settings are %s. A service declares one with groupSetting(name, default, parser)",
+                name,
+                founding.contains(name) ? "fixed" : "unknown or fixed",
+                settings.stream().map(ChangeSetting.InForce::name).toList());
+        checkArgument(
+                readers.size() == 1,
+                "the services %s each keep a value of %s: use kingcobra reconfigure propose SERVICE.ChangeSetting",
+                readers,
+                name);
+        return new ChangeSetting(name, parts.get(1)).requestTo(readers.get(0));
+    }
+}

@@ -1,0 +1,51 @@
+package org.kingcobra.console;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.PartyUsage;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.Authority;
+
+/** The parties of a group. Their use and their proposals are empty unless the reader has a party's own key. */
+public record PartyState(Authority authority, List<PartyUsage> usage, List<OpenProposal> proposals) {
+    /**
+     * A proposal in words.
+     *
+     * @param hidesValues whether the text is only the name of a service's command
+     */
+    public record OpenProposal(Proposal proposal, String text, boolean hidesValues) {}
+
+    /**
+     * Reads a group that has an authority.
+     *
+     * @param describer gives all values of a proposed command of a service. Without it, they stay hidden
+     */
+    public static PartyState read(Client client, Optional<Function<Proposal, String>> describer) {
+        GroupAuthority group = new GroupAuthority(client);
+        Authority authority = group.configuration().authority().orElseThrow();
+        return authority.includes(client.id())
+                ? new PartyState(
+                        authority,
+                        group.usage(),
+                        group.proposals().stream()
+                                .map(each -> describe(each, describer))
+                                .toList())
+                : new PartyState(authority, List.of(), List.of());
+    }
+
+    private static OpenProposal describe(Proposal proposal, Optional<Function<Proposal, String>> describer) {
+        Optional<ByteString> request = proposal.command().request();
+        String text = request.isEmpty()
+                ? proposal.command().toString()
+                : describer
+                        .map(each -> each.apply(proposal))
+                        .or(() -> request.flatMap(NamedRequest::decode).map(NamedRequest::name))
+                        .orElse("");
+        return new OpenProposal(proposal, text, request.isPresent() && describer.isEmpty());
+    }
+}
