@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.replica;
 
+import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Multimaps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -8,7 +10,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.ClientId;
 
@@ -31,7 +32,7 @@ public final class EventFanOut<S> {
     private long sinceMicros;
 
     // A key may have many instances, and a topic many events. These answers hold for one batch.
-    private final Map<String, Map<ClientId, List<S>>> byTopic = new TreeMap<>();
+    private final Map<String, ImmutableListMultimap<ClientId, S>> byTopic = new TreeMap<>();
     private final Map<Map.Entry<ClientId, String>, Boolean> mayRead = new LinkedHashMap<>();
 
     public EventFanOut(Function<S, ClientId> keyOf) {
@@ -51,13 +52,10 @@ public final class EventFanOut<S> {
     /** Those subscribers of a topic that get an event of this size, in the state after its batch. */
     public List<S> receivers(String topic, int bytes, Collection<S> subscribers, BatchExecutor state) {
         List<S> chosen = new ArrayList<>();
-        byTopic.computeIfAbsent(
+        Multimaps.asMap(byTopic.computeIfAbsent(
                         topic,
-                        unused -> subscribers.stream()
-                                .collect(Collectors.groupingBy(
-                                        each -> state.storage().accounts().of(keyOf.apply(each)),
-                                        LinkedHashMap::new,
-                                        Collectors.toList())))
+                        unused -> Multimaps.index(
+                                subscribers, each -> state.storage().accounts().of(keyOf.apply(each)))))
                 .forEach((account, own) -> {
                     for (int i = 0; i < own.size() && (i == 0 || hasCredit(account)); i++) {
                         ClientId key = keyOf.apply(own.get(i));
