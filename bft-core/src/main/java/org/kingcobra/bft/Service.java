@@ -1,5 +1,6 @@
 package org.kingcobra.bft;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.Set;
 import org.kingcobra.bft.Context.DomainEvent;
@@ -63,6 +64,6 @@ public interface Service {
 
     /** The names of the group's settings that it was given and reads. A replica refuses a {@code SERVICE.NAME} that no service reads. */
     default Set<String> settingsRead() {
-        return Set.of();
+        return ImmutableSet.of();
     }
 }

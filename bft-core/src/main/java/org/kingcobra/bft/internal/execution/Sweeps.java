@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +35,7 @@ final class Sweeps {
     Reply order(FreeStorageProto wanted, MountedServices services) {
         Set<String> maps = services.typed(wanted.getService())
                 .map(Dispatcher::sweepableMaps)
-                .orElse(Set.of());
+                .orElse(ImmutableSet.of());
         if (!parties.hasLeft(wanted.getParty())) {
             return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "expected a party that has left the group");
         } else if (!maps.contains(wanted.getMap())) {
