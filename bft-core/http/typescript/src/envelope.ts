@@ -33,6 +33,8 @@ export async function signerFromPem(pem: string): Promise<Signer> {
 export interface Operation {
   service: number;
   payload: Bytes;
+  /** An agreed time that the group has reached, for a client that has no later receipt yet. */
+  knownMicros?: number;
 }
 
 /** All attempts of one command carry the same request id. It can be stored as JSON. */
@@ -73,7 +75,8 @@ export function named(entry: { name: string; typeHashes?: string; answerHashes?:
 }
 
 export function once(command: Operation, { id, firstSentMicros }: RequestId): Operation {
-  return named({ name: EXECUTE_ONCE }, encode(ONCE, { ...command, id, note: "", firstSentMicros }, "the request id"));
+  const body = encode(ONCE, { ...command, id, note: "", firstSentMicros }, "the request id");
+  return { ...named({ name: EXECUTE_ONCE }, body), knownMicros: firstSentMicros };
 }
 
 export function orderedRead(query: Operation): Operation {
@@ -86,10 +89,11 @@ export async function seal(
   signer: Signer,
   instance: bigint,
   number: bigint,
-  operation: Operation,
+  { service, payload }: Operation,
   agreedMicros: number,
 ) {
-  const deadlineMicros = operation.service === CORE ? 0 : agreedMicros + ENVELOPE_LIFE_MICROS;
+  const operation = { service, payload };
+  const deadlineMicros = service === CORE ? 0 : agreedMicros + ENVELOPE_LIFE_MICROS;
   const fields = { group, client: signer.id, firstOperation: number, floor: number, operations: [operation], instance };
   const body = encode(BODY, { ...fields, repliers: "", deadlineMicros });
   return encode(SIGNED, { body, signature: await signer.sign(await sha256(sized("kingcobra envelope 1"), body)) });

@@ -106,7 +106,7 @@ export class Gateway {
       instance: crypto.getRandomValues(new BigUint64Array(1))[0],
       next: BigInt.asUintN(62, BigInt(JSON.parse(textOf(await this.#fetch({ signal }))).operation)) || 1n,
     });
-    const [number, signedAt] = [numbering.next++, this.#agreedMicros];
+    const [number, signedAt] = [numbering.next++, this.#agreedMicros || Number(operation.knownMicros ?? 0)];
     const envelope = await seal(this.trust.group, this.signer, numbering.instance, number, operation, signedAt);
     const file = await this.#fetch({ method: "POST", body: concat([envelope]), signal });
     const proven = await this.#receipts.verify(file, envelope);

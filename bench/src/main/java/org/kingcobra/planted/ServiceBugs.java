@@ -69,8 +69,8 @@ final class ServiceBugs {
                         "all instances of a key have one floor and one set of numbers",
                         in(
                                 "BatchExecution",
-                                "windows.open(envelope.sender());",
-                                "windows.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()));")),
+                                "windows.open(envelope.sender(), party);",
+                                "windows.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()), party);")),
                 bug(
                         "validity-of-now",
                         "a batch is validated against the current state, not against that of one window earlier",
@@ -123,8 +123,8 @@ final class ServiceBugs {
                                 "other.number() != proposal.number()")),
                 bug(
                         "party-edits-anothers-client",
-                        "a party alone may permit and revoke the clients of other parties",
-                        in("PermittedClients", "known.party().equals(party)", "true")),
+                        "a party alone may permit the clients of other parties",
+                        in("PartyKeys", "known.filter(permit -> permit.party().equals(party))", "known")),
                 bug(
                         "reply-of-another-history-convicts",
                         "a reply is judged without a look at its history",

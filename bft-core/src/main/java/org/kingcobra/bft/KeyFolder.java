@@ -110,7 +110,6 @@ public record KeyFolder(Path path) {
                 : Optional.empty();
     }
 
-    /** If no password is set, this also tries the empty one, which a file of another tool may have. */
     /**
      * The owner's names for public keys. Each is a file {@code NAME.id} with 64 hexadecimal digits. A name grants no access.
      *
@@ -154,6 +153,7 @@ public record KeyFolder(Path path) {
         }
     }
 
+    /** If no password is set, this also tries the empty one, which a file of another tool may have. */
     private static Identity readKey(Path file) throws KeyFiles.KeyFileException {
         try {
             return KeyFiles.read(file, password());

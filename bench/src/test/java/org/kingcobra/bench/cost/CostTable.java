@@ -123,7 +123,9 @@ public final class CostTable {
         List<RequestedOperation> operations = asked.commands().stream()
                 .map(payload -> new RequestedOperation(asked.service(), payload))
                 .toList();
-        return new EnvelopeSigner(ServiceHarness.groupId(), asked.client()).sign(first, first, operations);
+        return new EnvelopeSigner(ServiceHarness.groupId(), asked.client())
+                .at(replica.agreedTimeMicros())
+                .sign(first, first, operations);
     }
 
     /** The state of the services alone, because the client table has a limit of its own. */

@@ -42,6 +42,7 @@ record SocketAttacks(AttackedGroup group, int target, Random random) {
 
     ByteString envelope(Identity signer, long operation, List<ByteString> commands) {
         return new EnvelopeSigner(group.id(), signer)
+                .at(1_000 * (System.currentTimeMillis() - 60_000))
                 .sign(
                         operation,
                         operation,

@@ -170,6 +170,7 @@ class StrangersIT {
     private ByteString envelope(Identity signer) {
         long number = Limits.freshOperation(replica.status().sequence());
         return new EnvelopeSigner(group(), signer)
+                .at(1_000 * (System.currentTimeMillis() - 60_000))
                 .sign(number, number, List.of(new RequestedOperation(Chronicle.TAG, Chronicle.line("relayed"))));
     }
 

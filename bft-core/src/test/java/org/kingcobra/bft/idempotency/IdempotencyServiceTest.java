@@ -155,7 +155,7 @@ class IdempotencyServiceTest {
         group = ServiceHarness.with(COUNTER, IdempotencyService.mount(RETENTION, (512L << 20) / 16));
         String text = "x".repeat(43);
         List<Outcome> firsts = new ArrayList<>();
-        for (int step = 0; step < 130; step++) {
+        for (int step = 0; step < 150; step++) {
             firsts.add(send(ALICE, count("step-" + step, text)));
             flood(1_500 * 10 / 16, text);
             int oldest = Math.max(0, step - 60);

@@ -18,6 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Query;
@@ -250,6 +251,9 @@ final class ServiceOracle implements Check {
     private void afterOperation(OperationId id, RequestedOperation operation, Reply reply) {
         sequences.put(id, executor().sequence());
         operationsDone++;
+        if (reply.is(CoreStatus.DEADLINE_EXCEEDED) && !reply.effective()) {
+            return; // No service has seen the operation, and its client signs it again.
+        }
         if (operation.service() != CoreCommands.TAG) {
             afterCommand(id, requester(id.client()), operation, reply);
         } else if (executor().agreedTimeMicros() != timeMicros) {

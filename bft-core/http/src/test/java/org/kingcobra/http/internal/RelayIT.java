@@ -106,7 +106,9 @@ class RelayIT {
 
     private ByteString signed(Identity key, RequestedOperation... operations) {
         instances++;
-        return new EnvelopeSigner(carrier.groupId(), key, instances).sign(1, 1, List.of(operations));
+        return new EnvelopeSigner(carrier.groupId(), key, instances)
+                .at(aMinuteAgoMicros())
+                .sign(1, 1, List.of(operations));
     }
 
     private HttpResponse<byte[]> send(HttpRequest.Builder request) {
@@ -267,11 +269,16 @@ class RelayIT {
                 HttpGateway gateway =
                         HttpGateway.builder("127.0.0.1", 0).relay(true).start(embedded.client(bank))) {
             ByteString envelope = new EnvelopeSigner(embedded.genesis().groupId(), acme)
+                    .at(aMinuteAgoMicros())
                     .sign(1, 1, List.of(command(new Notes.Put("box", "text"))));
             embedded.crash(0);
 
             assertResponse(200, "receipt", post(gateway.url(), envelope));
             assertResponse(409, "NUMBER_SPENT", post(gateway.url(), envelope));
         }
+    }
+
+    private static long aMinuteAgoMicros() {
+        return 1_000 * (System.currentTimeMillis() - 60_000);
     }
 }

@@ -270,10 +270,18 @@ public final class ClientCore<C> {
     /** An unanswered operation. */
     public record Oldest(long operation, long sentMicros) {}
 
-    /** Whether this client has sent an envelope that begins with the operation and has not forgotten it. */
-    public boolean remembers(long firstOperation) {
-        return sent.awaited(firstOperation).isPresent()
-                || sent.answered(firstOperation).isPresent();
+    /** Whether a replica's answer to the envelope that begins with the operation would count now. */
+    public boolean listensTo(int replica, long firstOperation, long nowMicros) {
+        return sent.awaited(firstOperation)
+                .map(envelope -> !ignores(envelope, replica, nowMicros))
+                .orElseGet(() -> sent.answered(firstOperation).isPresent());
+    }
+
+    /** A replica that is passed over must not force the slow path by answering without being asked. */
+    private boolean ignores(OutgoingEnvelope<C> envelope, int replica, long nowMicros) {
+        return !(configuration.votes(replica) && envelope.names(replica))
+                && sent.isAtLeaderOnly(envelope)
+                && choice.isPassedOver(replica, nowMicros);
     }
 
     /** Sends envelopes while operations are queued and both the in-flight limit and the client's window allow it. */
@@ -511,7 +519,7 @@ public final class ClientCore<C> {
             OutgoingEnvelope<C> envelope, int replica, SignedReply reply, long nowMicros) {
         ReplyCollector collector = envelope.collector();
         boolean isNamed = configuration.votes(replica) && envelope.names(replica);
-        if (!isNamed && sent.isAtLeaderOnly(envelope) && choice.isPassedOver(replica, nowMicros)) {
+        if (ignores(envelope, replica, nowMicros)) {
             return Optional.empty();
         }
         // An early false answer must not shorten the wait for the correct replicas.

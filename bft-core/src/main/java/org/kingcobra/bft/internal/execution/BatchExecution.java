@@ -70,9 +70,8 @@ final class BatchExecution {
                             envelope.operations().size()),
                     ByteString.EMPTY);
         } else {
-            ClientWindow window = windows.open(
-                    envelope.sender(),
-                    env.state().parties.partyOf(envelope.client()).orElse(""));
+            String party = env.state().parties.partyOf(envelope.client()).orElse("");
+            ClientWindow window = windows.open(envelope.sender(), party);
             window.raiseFloor(envelope.floor());
             execute(envelope, window);
             windows.close(window);

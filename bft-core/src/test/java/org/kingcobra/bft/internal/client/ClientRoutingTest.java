@@ -155,7 +155,7 @@ class ClientRoutingTest {
         assertEquals(List.of(), asked());
         assertTrue(isAnswered());
         assertEquals(0, verifications);
-        assertFalse(core.remembers(sent.number), "no further answer is awaited");
+        assertFalse(core.listensTo(0, sent.number, nowMicros), "no further answer is awaited");
         assertEquals(allBut(sent.named), call().named);
     }
 

@@ -3,7 +3,7 @@ package org.kingcobra.cli.group;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Maps;
-import com.google.common.collect.Sets;
+import com.google.common.io.MoreFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -18,7 +18,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -230,9 +229,9 @@ public final class RecoverCommand implements Callable<Integer> {
     /** Clients keep their keys, and tools look for these beside the group.yaml. Returns the names that were found. */
     private List<String> copyKeys(GroupConfig old, GroupConfig successor) throws IOException {
         List<String> copied = new ArrayList<>();
-        for (String name : new TreeSet<>(Sets.union(old.keys().names().keySet(), Set.copyOf(ownerKeys())))) {
-            if (name.matches("\\w[\\w.-]*")
-                    && Files.exists(old.keyFile(name))
+        for (Path file : new TreeSet<>(MoreFiles.listFiles(old.keys().path().toAbsolutePath()))) {
+            String name = MoreFiles.getNameWithoutExtension(file);
+            if (String.valueOf(file.getFileName()).matches("(?!(replica|standby)([-.]))\\w[\\w.-]*\\.p12")
                     && !Files.exists(successor.keyFile(name))) {
                 Files.copy(old.keyFile(name), successor.keyFile(name), StandardCopyOption.COPY_ATTRIBUTES);
                 copied.add(name);

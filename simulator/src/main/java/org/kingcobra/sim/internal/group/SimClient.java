@@ -488,7 +488,7 @@ final class SimClient {
 
     private void receive(ClientCore<Caller> core, int from, SignedReply reply, EnvelopeAnswer answer) {
         long first = answer.firstOperation();
-        if (honest && !answer.settlesNothing() && core.remembers(first)) {
+        if (honest && !answer.settlesNothing() && core.listensTo(from, first, group.nowMicros())) {
             group.publish(new ReplyReceived(
                     group.nowMicros(), role.node(), from, new OperationId(core.instance(), first), reply));
         }
