@@ -71,7 +71,7 @@ stop() {
 
 new_key() {
     keys[$1]=replica-$1-$SECONDS
-    reconfigure key "${keys[$1]}"
+    "$kingcobra" client key "${keys[$1]}" >>reconfigure.out
 }
 
 send() {

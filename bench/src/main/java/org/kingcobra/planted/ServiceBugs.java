@@ -122,6 +122,10 @@ final class ServiceBugs {
                                 "other.command().request().isPresent()",
                                 "other.number() != proposal.number()")),
                 bug(
+                        "turn-for-each-key",
+                        "each key of a party has its own turn in the queues",
+                        in("PartyKeys", "partyOf(key).map(this::accountOf).orElse(key)", "key")),
+                bug(
                         "party-edits-anothers-client",
                         "a party alone may permit the clients of other parties",
                         in("PartyKeys", "known.filter(permit -> permit.party().equals(party))", "known")),

@@ -73,8 +73,7 @@ final class ConsortiumLife implements AutoCloseable {
         CRASH,
         LOST_DISK,
         UNWRITABLE_HISTORY,
-        RELAY,
-        FLOOD
+        RELAY
     }
 
     final ConsortiumOracle oracle;
@@ -99,7 +98,7 @@ final class ConsortiumLife implements AutoCloseable {
         random = RandomStream.named(seed, "consortium");
         keys = new Keys.RealKeys(random);
         hostile = random.pick(FOUNDERS);
-        keysPerParty = USUAL_KEYS + (random.below(6) == 0 ? 1_000 : 0);
+        keysPerParty = USUAL_KEYS + (random.below(6) == 0 ? 2 * Siege.KEYS : 0);
         Map<String, Identity> founders = Maps.toMap(FOUNDERS, keys::identity);
         GroupConfig config = cards(founders, PartyGroup.FOUNDED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
@@ -159,7 +158,7 @@ final class ConsortiumLife implements AutoCloseable {
                     outage(random.pick(List.of(DiskOutcome.KILLED, DiskOutcome.SYNCED_PREFIX, DiskOutcome.TORN)));
                 case LOST_DISK -> outage(DiskOutcome.LOST_DIRECTORY);
                 case UNWRITABLE_HISTORY -> unmountHistory();
-                case FLOOD -> business.flood(group, keysPerParty - USUAL_KEYS);
+
                 case RELAY -> IntStream.range(0, 3).forEach(unused -> business.relay(group));
             }
             awaitRest();
@@ -172,6 +171,23 @@ final class ConsortiumLife implements AutoCloseable {
         tryUnfitReleases();
         tell("audit");
         new HistoryChecks(group, lostHistories).audit();
+        if (keysPerParty > Siege.KEYS) {
+            besiege(random.pick(group.machines));
+        }
+    }
+
+    /** A party turns hostile, and the others expel it with its replica. */
+    private void besiege(PartyMachine attacker) {
+        tell("siege by " + attacker.party);
+        Siege siege = new Siege(group, business, attacker.party);
+        siege.run();
+        business.partyKeys.remove(attacker.party);
+        approve(
+                business.changeTo(
+                        Authority.ofParties(Maps.transformValues(business.partyKeys, Identity::id), THRESHOLD),
+                        AuthorityCommands.remove(attacker.replicaId, /* mayLowerF= */ true)),
+                () -> {});
+        siege.free();
     }
 
     private void tell(String event) {
@@ -333,12 +349,16 @@ final class ConsortiumLife implements AutoCloseable {
 
     /** Three honest parties approve a new configuration. Business goes on while the replicas endorse it. */
     private void decide(AuthorityCommands.Command change) {
+        approve(change, () -> business.round(group));
+    }
+
+    private void approve(AuthorityCommands.Command change, Runnable meanwhile) {
         long number = oracle.reference().configuration().number() + 1;
         group.order(honestKeys().stream()
                 .limit(THRESHOLD)
                 .map(key -> group.sign(key, List.of(business.ofAuthority(change))))
                 .toList());
-        business.round(group);
+        meanwhile.run();
         group.await(
                 "configuration " + number,
                 () -> oracle.reference().configuration().number() == number,

@@ -85,6 +85,7 @@ final class ConsortiumOracle {
     private long nowMicros;
     private int version;
     private long answers;
+    private boolean predicts = true;
 
     ConsortiumOracle(GroupConfig group, SimReport.Marks marks) {
         this.marks = marks;
@@ -114,6 +115,11 @@ final class ConsortiumOracle {
     /** The number of answers that the models have predicted. */
     long answers() {
         return answers;
+    }
+
+    /** From now on, the replicas are only compared with the reference. */
+    void stopPredicting() {
+        predicts = false;
     }
 
     /** On a recovery: take back the dropped batches, and continue from a new replica's first state. */
@@ -308,7 +314,12 @@ final class ConsortiumOracle {
                                 execution.leaves().get(i).leaf())
                         .orElseThrow()
                         .replies();
-                if (reference
+                if (!predicts) {
+                    for (int index = 0; index < given.size(); index++) {
+                        replies.putIfAbsent(envelopes.get(i).operationId(index), given.get(index));
+                        record(envelopes.get(i), index, given.get(index));
+                    }
+                } else if (reference
                         .configurations()
                         .lastWith(envelopes.get(i).client())
                         .isPresent()) {
@@ -317,12 +328,19 @@ final class ConsortiumOracle {
                     judgeClient(envelopes.get(i), given);
                 }
             }
-            judgeEvents(
-                    eventsBefore,
-                    execution
-                            .leaves()
-                            .subList(envelopes.size(), execution.leaves().size()));
             MapBounds.check(reference);
+            if (predicts) {
+                judgeEvents(
+                        eventsBefore,
+                        execution
+                                .leaves()
+                                .subList(envelopes.size(), execution.leaves().size()));
+                judgeState();
+            }
+            outcomes.put(execution.sequence(), new Outcome(execution, calls, reference.stateRoots(), journal.mark()));
+        }
+
+        private void judgeState() {
             version = reference.services().get(0).versionInForce();
             if (version > 0) {
                 checkCharge(Factoring.NAME, model.storage.totalBytes());
@@ -335,7 +353,6 @@ final class ConsortiumOracle {
                         dueMicros,
                         model.nextDueMicros(version));
             }
-            outcomes.put(execution.sequence(), new Outcome(execution, calls, reference.stateRoots(), journal.mark()));
         }
 
         /** A replica's envelope has one operation, which may advance the time or begin a configuration. */

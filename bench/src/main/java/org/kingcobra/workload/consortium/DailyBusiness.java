@@ -2,8 +2,6 @@ package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,13 +13,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Envelope;
-import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
@@ -76,9 +72,9 @@ final class DailyBusiness {
                         : client.sign(AuthorityCommands.consentTo(group.id(), party.id()))));
     }
 
-    AuthorityCommands.Command changeTo(Authority next) {
+    AuthorityCommands.Command changeTo(Authority next, AuthorityCommands.Command... replicas) {
         return AuthorityCommands.changeParties(
-                oracle.reference().configurations().newest().authority().orElseThrow(), next, List.of());
+                oracle.reference().configurations().newest().authority().orElseThrow(), next, List.of(replicas));
     }
 
     private String partyOf(Identity key) {
@@ -202,40 +198,5 @@ final class DailyBusiness {
     void relay(PartyGroup group) {
         Identity signer = random.below(8) == 0 ? random.pick(group.machines).key : anybody();
         RelayChecks.relay(group, signer, draws.command(partyOf(signer)));
-    }
-
-    /** The hostile party stores from many new keys at once. Each honest party sends after them, and must not wait for most of them. */
-    void flood(PartyGroup group, int keys) {
-        Identity hostile = partyKeys.get(group.forger.party);
-        if (hostile == null || keys == 0) {
-            return;
-        }
-        List<Identity> crowd =
-                Stream.generate(() -> group.keys.identity("crowd")).limit(keys).toList();
-        group.order(List.of(group.sign(
-                hostile,
-                crowd.stream()
-                        .map(key -> ofAuthority(AuthorityCommands.permit(key.id())))
-                        .toList())));
-        group.awaitRest();
-        List<Envelope> flood = crowd.stream()
-                .filter(key -> partyOf(key).equals(group.forger.party))
-                .map(key -> group.sign(key, List.of(draws.hoard())))
-                .toList();
-        List<Envelope> honest = partyKeys.values().stream()
-                .filter(key -> !key.equals(hostile))
-                .map(key -> group.sign(key, List.of(draws.hoard())))
-                .toList();
-        long before = oracle.reference().sequence();
-        group.order(ImmutableList.copyOf(Iterables.concat(flood, honest)));
-        List<OperationId> order = oracle.outcomes().tailMap(before, false).values().stream()
-                .flatMap(batch -> batch.calls().stream())
-                .map(HistoryReplay.Call::operation)
-                .toList();
-        for (Envelope envelope : honest) {
-            int position = order.indexOf(envelope.operationId(0));
-            Breach.unless(
-                    position < keys / 4, "I26", "an honest party waits for %s commands of one party's keys", position);
-        }
     }
 }

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.LeasedMap;
@@ -94,7 +95,9 @@ final class Factoring {
                 Services.mount(1, NAME, service -> new Factoring(service, release))
                         .withVersions(1, release),
                 Services.mount(2, "stamps", service -> new StampOffice(service, hotfix)),
-                Services.mount(3, CarelessService.NAME, service -> new CarelessService(service, hotfix)));
+                Services.mount(3, CarelessService.NAME, service -> new CarelessService(service, hotfix)),
+                Services.mount(4, Commons.NAME, Commons::new),
+                IdempotencyService.mount(Duration.ofDays(1), Commons.CAPACITY_BYTES));
     }
 
     static long capacityBytes(int version) {

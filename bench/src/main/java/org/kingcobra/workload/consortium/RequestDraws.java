@@ -117,12 +117,6 @@ final class RequestDraws {
                 });
     }
 
-    /** One large invoice. All have the same size. */
-    RequestedOperation hoard() {
-        return named(new Offer(
-                Book.INVOICES, 1 + random.below(100), 1, "bolt", "hoard", 1, "h".repeat(200), false, Ending.SUCCEED));
-    }
-
     Decree decree() {
         return new Decree(oneIn(20) ? "d".repeat(9_000) : oneIn(2) ? "again" : remark(), ending());
     }
@@ -228,10 +222,14 @@ final class RequestDraws {
                 after,
                 Stream.generate(() -> topic(party)).limit(1L + random.below(2)).toList(),
                 oneIn(8) ? List.of(RecordCodec.of(InvoiceChanged.class).hashes()) : List.of());
+        return toEventsOf(Factoring.NAME, query);
+    }
+
+    static RequestedOperation toEventsOf(String service, ReadEvents query) {
         return new RequestedOperation(
                 NamedRequest.TAG,
                 new NamedRequest(
-                                ReadEvents.nameFor(Factoring.NAME),
+                                ReadEvents.nameFor(service),
                                 RecordCodec.of(ReadEvents.class).encode(query))
                         .encode());
     }

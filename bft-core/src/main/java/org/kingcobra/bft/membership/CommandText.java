@@ -1,5 +1,7 @@
 package org.kingcobra.bft.membership;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Maps;
 import com.google.common.collect.SortedMapDifference;
 import com.google.protobuf.ByteString;
@@ -86,8 +88,8 @@ final class CommandText {
         keys.entriesOnlyOnRight()
                 .forEach((party, key) -> changes.add("admit " + party + " with the key " + hex(key.key())));
         keys.entriesDiffering()
-                .forEach((party, key) -> changes.add(
-                        "give " + party + " the new key " + hex(key.rightValue().key())));
+                .forEach((party, key) -> changes.add("give " + party + " the new key "
+                        + hex(requireNonNull(key.rightValue()).key())));
         if (next.parties().isEmpty()) {
             changes.add(of(next));
         } else if (changes.isEmpty()

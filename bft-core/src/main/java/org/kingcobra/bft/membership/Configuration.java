@@ -6,7 +6,6 @@ import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +123,10 @@ public final class Configuration {
                                 "",
                                 /* votes= */ false,
                                 /* isStandby= */ true,
-                                Iterables.get(genesis.charter().operators(), members.size(), ""))));
+                                genesis.charter().operators().stream()
+                                        .skip(members.size())
+                                        .findFirst()
+                                        .orElse(""))));
         return new Configuration(
                 0,
                 members,

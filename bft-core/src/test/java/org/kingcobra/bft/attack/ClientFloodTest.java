@@ -76,7 +76,7 @@ class ClientFloodTest implements TransportHandler {
     }
 
     @Override
-    public void afterFrames(Runnable task) {
+    public void afterFrames(Connection connection, Runnable task) {
         paused.add(task);
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A breach of an invariant.
  *
- * @param invariant I1 to I30, or I0 for a bug in the library that stopped a replica
+ * @param invariant I1 to I31, or I0 for a bug in the library that stopped a replica
  * @param atMicros the virtual time of the breach
  * @param node the replica or client at which it was seen; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it concerns; 0 if it concerns none
@@ -78,17 +78,18 @@ public record Violation(String invariant, long atMicros, int node, long sequence
                     "with timely links and no faulty node, replicas send at most n - 1 bytes for each byte that they order"),
             new Rule(
                     "true-records",
-                    "a history or a backup gives what the group has executed, and an altered one gives nothing false"));
+                    "a history or a backup gives what the group has executed, and an altered one gives nothing false"),
+            new Rule("party-shares", "no party within its share is refused, kept waiting, or loses data"));
 
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException unless the invariant is one of I0 to I30
+     * @throws IllegalArgumentException unless the invariant is one of I0 to I31
      */
     public Violation {
         checkArgument(
-                invariant.matches("I([0-9]|1[0-9]|2[0-9]|30)"),
-                "expected an invariant from I0 to I30, got %s",
+                invariant.matches("I([0-9]|1[0-9]|2[0-9]|3[01])"),
+                "expected an invariant from I0 to I31, got %s",
                 invariant);
         details = ImmutableList.copyOf(details);
     }

@@ -208,17 +208,19 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
     @Override
     public void read(GroupClient client, ClientEffect.SendRead<?> read) {
         RunningReplica replica = replicas().get(read.replica());
-        replica.receive(new Inbox.Input.Query(new PendingReads.ReadRequest(
-                client.id(),
-                read.minimum(),
-                read.query(),
-                answer -> replica.replies().notice(client, new Notice.ReadReply(read.number(), answer)))));
+        replica.receive(new Inbox.Input.Query(
+                Inbox.CLIENTS,
+                new PendingReads.ReadRequest(
+                        client.id(),
+                        read.minimum(),
+                        read.query(),
+                        answer -> replica.replies().notice(client, new Notice.ReadReply(read.number(), answer)))));
     }
 
     @Override
     public void offer(GroupClient relay, int replica, LinkRelayOffer offer) {
         if (isLinked(replica)) {
-            replicas().get(replica).receive(new Inbox.Input.Offer(relay.instance(), offer));
+            replicas().get(replica).receive(new Inbox.Input.Offer(Inbox.CLIENTS, relay.instance(), offer));
         }
     }
 

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -140,6 +141,11 @@ public final class Connection {
     /** The account of the client's party, if it has one. */
     Optional<ClientId> party() {
         return party;
+    }
+
+    /** The replica at the other end. It is empty for a client that has dialed in. */
+    public OptionalInt peer() {
+        return link == null ? OptionalInt.empty() : OptionalInt.of(link.replicaId);
     }
 
     /** The first frame of the other side. */
@@ -343,20 +349,15 @@ public final class Connection {
         }
     }
 
-    /** Busy clients share one window, because keys and connections cost nothing. Each replica has its own. */
+    /** Busy clients share one window, because keys and connections cost nothing. Each replica and each party has its own. */
     private void pauseIfDue() {
-        boolean isFull = windowBytes >= WINDOW_BYTES / (link == null ? 1 + transport.pausedClients : 1);
+        boolean isFull = windowBytes >= WINDOW_BYTES / (link == null ? 1 + transport.pausedClients.count(party) : 1);
         if (!isPaused && (isFull || pauseMicros() > 0)) {
-            transport.pausedClients += link == null ? 1 : 0;
+            transport.pausedClients.add(party, link == null ? 1 : 0);
             windowBytes = 0;
             isPaused = true;
             channel.config().setAutoRead(false);
-            Runnable resume = () -> transport.threads.execute(this::resume);
-            if (link == null) {
-                transport.handler.afterFrames(resume);
-            } else {
-                transport.handler.afterFrames(link.replicaId, resume);
-            }
+            transport.handler.afterFrames(this, () -> transport.threads.execute(this::resume));
         }
     }
 
@@ -371,7 +372,7 @@ public final class Connection {
             return;
         }
         isPaused = false;
-        transport.pausedClients -= link == null ? 1 : 0;
+        transport.pausedClients.remove(party, link == null ? 1 : 0);
         while (!isPaused && !deferred.isEmpty()) {
             hold(-deferred.element().heldBytes());
             channel.pipeline().fireChannelRead(deferred.remove()); // The decoders pass on what is no buffer.

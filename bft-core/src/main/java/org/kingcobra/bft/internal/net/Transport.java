@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.net;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.ImmutableListMultimap;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.netty.bootstrap.Bootstrap;
@@ -66,7 +68,7 @@ public final class Transport implements AutoCloseable {
     final TlsContexts tls;
     final TransportHandler handler;
     final LinkLog log;
-    int pausedClients;
+    final Multiset<Optional<ClientId>> pausedClients = HashMultiset.create();
     private final Settings settings;
     private final ConnectionQuotas quotas;
     private final Set<Connection> connections = new LinkedHashSet<>();

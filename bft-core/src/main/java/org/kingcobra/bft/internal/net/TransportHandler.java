@@ -54,12 +54,7 @@ public interface TransportHandler {
     default void clientClosed(Connection connection) {}
 
     /** Runs the task, on any thread, when the frames so far are handled. Until then one connection reads nothing. */
-    void afterFrames(Runnable task);
-
-    /** As {@link #afterFrames(Runnable)}, for the frames of one replica. */
-    default void afterFrames(int replicaId, Runnable task) {
-        afterFrames(task);
-    }
+    void afterFrames(Connection connection, Runnable task);
 
     /** How long the connections of this key are to read nothing; 0 if they may read. It is asked after each frame. */
     default long pauseMicros(ClientId key) {

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.pool;
 
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +32,7 @@ public final class RequestPool {
      * @param isFirst whether the envelope begins its batch, so that it is sure to be executed
      * @param turn its virtual time in the fair queue
      */
-    private record Proposed(long sequence, boolean isFirst, long costSteps, long turn) {}
+    private record Proposed(ClientId account, long sequence, boolean isFirst, long costSteps, long turn) {}
 
     /** The pool's capacity for each envelope that it may hold. The total is at least four full batches. */
     public static final int ENVELOPE_BYTES = 4 << 10;
@@ -40,6 +42,15 @@ public final class RequestPool {
 
     /** A new key is expected to fill its share with 32 KiB. */
     private static final long NEW_KEY_STEPS_PER_KIB = EnvelopeWork.CLIENT_STEPS_MAX / 32;
+
+    /** The proposed envelopes of one account that keep a group busy without a distance between its replicas. */
+    static final int PIPELINE_ENVELOPES = 32;
+
+    /** The time that a replica needs for a small envelope. */
+    private static final long ENVELOPE_MICROS = 100;
+
+    /** Accounts compete if they have had turns within this many batches. */
+    static final int COMPETING_BATCHES = 32;
 
     private static final int KNOWN_KEYS_MAX = 4_096;
     private static final long NEVER = Long.MAX_VALUE;
@@ -60,6 +71,10 @@ public final class RequestPool {
 
     /** The steps for each KiB that the keys' envelopes have taken lately, the least recent key first. */
     private final Map<ClientId, Long> stepsPerKiB = new LinkedHashMap<>();
+
+    private final Multiset<ClientId> proposedByAccount = LinkedHashMultiset.create();
+    private Optional<ClientId> lastServed = Optional.empty();
+    private long competingUntil;
 
     private long bytes;
     private long arrivals;
@@ -133,7 +148,7 @@ public final class RequestPool {
      * the expected work of all unexecuted proposals would exceed that of one batch. One envelope of each replica is
      * appended.
      */
-    public List<Request> take(long sequence) {
+    public List<Request> take(long sequence, long roundTripMicros) {
         List<Request> batch = new ArrayList<>();
         Optional<Map.Entry<Integer, Request>> slot =
                 slotAfter(lastPeer).or(() -> queue.size() == 0 ? slotAfter(-1) : Optional.empty());
@@ -149,7 +164,9 @@ public final class RequestPool {
         long batchBytes = batch.isEmpty() ? 0 : batch.get(0).envelope().size();
         while (queue.size() > 0 && (batch.isEmpty() || batch.size() < positions)) {
             Request next = queue.first().request();
-            if (!fits(next) || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
+            if (!fits(next)
+                    || (sequence < competingUntil && allWaitingHaveEnough(roundTripMicros))
+                    || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
                 break;
             }
             batchBytes += next.envelope().size();
@@ -196,6 +213,15 @@ public final class RequestPool {
         return proposed.containsKey(envelope) && proposed.get(envelope).isFirst();
     }
 
+    /**
+     * Nothing overtakes a proposal. An account with many clients would fill the window whenever its rivals wait for answers, and
+     * their next envelopes would wait behind all of that. So its backlog stays in the fair queue, beyond what keeps the group busy.
+     */
+    private boolean allWaitingHaveEnough(long roundTripMicros) {
+        long enough = Math.max(PIPELINE_ENVELOPES, roundTripMicros / ENVELOPE_MICROS);
+        return queue.accounts().allMatch(account -> proposedByAccount.count(account) >= enough);
+    }
+
     private boolean fits(Request request) {
         return proposed.isEmpty() || proposedSteps + costSteps(request) <= EnvelopeWork.BATCH_STEPS_MAX;
     }
@@ -214,8 +240,15 @@ public final class RequestPool {
 
     private void propose(List<Request> batch, Request request, long sequence, long turn) {
         long costSteps = costSteps(request);
-        proposed.put(request.digest(), new Proposed(sequence, batch.isEmpty(), costSteps, turn));
+        proposed.put(request.digest(), new Proposed(request.account(), sequence, batch.isEmpty(), costSteps, turn));
         proposedSteps += costSteps;
+        proposedByAccount.add(request.account());
+        if (!request.isReplica()) {
+            competingUntil = lastServed.orElse(request.account()).equals(request.account())
+                    ? competingUntil
+                    : sequence + COMPETING_BATCHES;
+            lastServed = Optional.of(request.account());
+        }
         batch.add(request);
     }
 
@@ -234,7 +267,10 @@ public final class RequestPool {
     private void release(Digest envelope, boolean keepsTurn) {
         Proposed was = proposed.remove(envelope);
         Pending waiting = pending.get(envelope);
-        proposedSteps -= was == null ? 0 : was.costSteps();
+        if (was != null) {
+            proposedSteps -= was.costSteps();
+            proposedByAccount.remove(was.account());
+        }
         if (was != null && waiting != null && keepsTurn) {
             queue.add(waiting, was.turn(), was.costSteps());
         } else if (was != null && waiting != null) {

@@ -33,6 +33,7 @@ import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.Successor;
 import org.kingcobra.bft.internal.embedded.EmbeddedGroup;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
 import org.kingcobra.bft.internal.wire.BackupResponse;
@@ -66,7 +67,9 @@ public final class BackupProvider implements Backups.Provider {
         }
         BackupTaker.Donors donors =
                 (replica, request) -> replica < embedded.replicas().size()
-                        ? embedded.replicas().get(replica).answerBackup(RunningReplica.AUTHORITY, request.build())
+                        ? embedded.replicas()
+                                .get(replica)
+                                .answerBackup(RunningReplica.AUTHORITY, Inbox.CLIENTS, request.build())
                         : CompletableFuture.completedFuture(BackupResponse.getDefaultInstance());
         return new BackupTaker(
                         embedded.replicas().get(0).record(group.configurations()),

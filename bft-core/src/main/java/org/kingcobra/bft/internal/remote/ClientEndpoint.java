@@ -462,7 +462,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     @Override
-    public void afterFrames(Runnable task) {
+    public void afterFrames(Connection connection, Runnable task) {
         afterReplies(task);
     }
 

@@ -154,6 +154,9 @@ final class ClientSessions {
     private final Map<ClientId, ConnectedKey> keys = new HashMap<>();
     private final Multiset<ClientId> subscriptions = HashMultiset.create();
 
+    /** Each of these accounts has needed a change of the configuration, so they are few. */
+    private final Map<ClientId, Integer> queues = new HashMap<>();
+
     ClientSessions(RunningReplica replica, Supplier<ConfigurationChain> chain) {
         this.replica = replica;
         this.chain = chain;
@@ -168,6 +171,14 @@ final class ClientSessions {
         })) {
             verdict.accept(Optional.empty());
         }
+    }
+
+    /** The inbox queue of a connection. A party has one for its clients, and one for its own key. */
+    int queueOf(Connection connection) {
+        ClientId account = connection.account();
+        return account.isKeyless() || chain.get().newest().parties().containsKey(account)
+                ? queues.computeIfAbsent(account, unused -> Inbox.OWN - 1 - queues.size())
+                : Inbox.CLIENTS;
     }
 
     /** Refuses one instance too many of a key. The instances that are connected stay. */
@@ -272,7 +283,7 @@ final class ClientSessions {
     /** A REQUEST holds an envelope of the connection's own key. So the policy and a ban reach the key that pays for them. */
     private void request(Session session, ByteString envelope) {
         if (EnvelopeCheck.names(envelope, session.connection.key())) {
-            replica.receive(new Input.Request(Inbox.CLIENTS, envelope, session));
+            replica.receive(new Input.Request(queueOf(session.connection), envelope, session));
         } else {
             session.ban("it sent a request that is no envelope of its own key");
         }
@@ -284,13 +295,13 @@ final class ClientSessions {
                 || offer.getOperation() < 1) {
             throw new InvalidProtocolBufferException("expected an offer with a digest, a key and an operation");
         }
-        replica.receive(new Input.Offer(instanceOf(session.connection), offer));
+        replica.receive(new Input.Offer(queueOf(session.connection), instanceOf(session.connection), offer));
     }
 
     /** A forgery bans the relay, which must have checked the signature. A batch may overtake an envelope, and end its offer. */
     private void relay(Session session, ByteString envelope) {
         if (replica.replies().expects(instanceOf(session.connection), envelope)) {
-            replica.receive(new Input.Request(Inbox.CLIENTS, envelope, session));
+            replica.receive(new Input.Request(queueOf(session.connection), envelope, session));
         } else {
             replica.budgets().charge(session.connection.account(), envelope.size(), 0, RunningReplica.nowMicros());
         }
@@ -299,11 +310,14 @@ final class ClientSessions {
     private void read(Session session, LinkRead read) throws InvalidProtocolBufferException {
         RequestedOperation query = new RequestedOperation(
                 read.getService(), LinkCodec.atMost(read.getQuery(), Limits.UNORDERED_QUERY_BYTES_MAX));
-        replica.receive(new Input.Query(new PendingReads.ReadRequest(
-                session.connection.key(),
-                read.getMinimum(),
-                query,
-                answer -> replica.replies().notice(session.sink, new Notice.ReadReply(read.getNumber(), answer)))));
+        replica.receive(new Input.Query(
+                queueOf(session.connection),
+                new PendingReads.ReadRequest(
+                        session.connection.key(),
+                        read.getMinimum(),
+                        query,
+                        answer -> replica.replies()
+                                .notice(session.sink, new Notice.ReadReply(read.getNumber(), answer)))));
     }
 
     private void subscribe(Session session, String topic) {

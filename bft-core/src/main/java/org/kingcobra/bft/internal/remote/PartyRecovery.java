@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.remote;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Consent;
 import org.kingcobra.bft.Consortium;
@@ -48,12 +50,11 @@ final class PartyRecovery implements Backups.Rebuilt {
         cards = parties.cards();
         Instant newest = Instant.EPOCH;
         for (PartyCard card : cards) {
-            if (lost.chain().lastWith(card.replicaKey()).isPresent() || wasReplica(card.replicaKey(), old)) {
+            if (Stream.concat(Stream.of(card.replicaKey()), card.standby().map(PartyCard.Standby::key).stream())
+                    .anyMatch(key -> lost.chain().lastWith(key).isPresent() || wasReplica(key, old))) {
                 throw new IOException(
                         "the card of " + card.party() + " has the key of an old replica: ask for a new card");
-            } else if (card.standby().isPresent()) {
-                throw new IOException("the card of " + card.party()
-                        + " has a standby: ask for a card without one, and add the standby afterwards");
+
             } else if (card.made().isAfter(Instant.now().plus(CLOCK_ERROR_MAX))) {
                 throw new IOException("the card of " + card.party() + " is dated " + card.made()
                         + ": correct the clock, and ask for a new card");
@@ -137,15 +138,22 @@ final class PartyRecovery implements Backups.Rebuilt {
                 genesis.size().quorum(),
                 votes.size());
 
-        int id = replicaId(replicaKey);
-        Path data = GroupFolder.replica(folder, id);
+        String party = cards.get(replicaId(replicaKey)).party();
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         if (Files.exists(file)) {
             throw new IOException(file + " exists, and a recovery replaces no file: name the folder of your new card");
-        } else if (Files.exists(data)) {
-            throw new IOException(data + " exists: if an interrupted recovery has left it, delete it");
         }
-        LostGroup.seed(successor, id, votes, data);
+        for (int id : Maps.filterValues(
+                        config.chain().newest().members(),
+                        member -> member.party().equals(party))
+                .keySet()) {
+            Path data = GroupFolder.replica(folder, id);
+            if (Files.exists(data)) {
+                throw new IOException(
+                        data + " exists: if an interrupted recovery has left it, delete the replicas' folders there");
+            }
+            LostGroup.seed(successor, id, votes, data);
+        }
         config.save(file);
         return config;
     }

@@ -366,12 +366,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
             nothing.setRefusal("key " + connection.key().abbreviated()
                     + " belongs neither to the authority nor to a replica: use one that does");
         } else if (owner.isCleared()) {
-            // Each party has a rate of its own.
-            int asker = replicaId < 0
-                    ? RunningReplica.AUTHORITY
-                            - newest.parties().headMap(connection.key()).size()
-                    : replicaId;
-            var unused = replica.answerBackup(asker, request)
+            int queue = sessions.queueOf(connection);
+            // Each party has a rate of its own, under the number of its queue.
+            var unused = replica.answerBackup(replicaId < 0 ? queue : replicaId, queue, request)
                     .thenAccept(response ->
                             transport.execute(() -> connection.send(FrameKind.BACKUP, response.toByteString())));
             return;
@@ -410,7 +407,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                             .setChainHead(last.head().bytes())
                             .build()
                             .toByteString());
-        } else if (!replica.afterInputs(node -> connection.send(FrameKind.REPORT, complete(report, node, asker)))) {
+        } else if (!replica.afterInputs(
+                sessions.queueOf(connection),
+                node -> connection.send(FrameKind.REPORT, complete(report, node, asker)))) {
             connection.send(FrameKind.REPORT, report.build().toByteString());
         }
     }
@@ -451,14 +450,13 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
-    public void afterFrames(Runnable task) {
-        afterFrames(Inbox.CLIENTS, task);
+    public void afterFrames(Connection connection, Runnable task) {
+        afterFrames(connection.peer().orElseGet(() -> sessions.queueOf(connection)), task);
     }
 
-    @Override
-    public void afterFrames(int replicaId, Runnable task) {
+    private void afterFrames(int queue, Runnable task) {
         Runnable rest = () -> afterReplies(() -> owner.afterBootFrames(task));
-        if (!replica.afterInputs(replicaId, node -> rest.run())) {
+        if (!replica.afterInputs(queue, node -> rest.run())) {
             rest.run();
         }
     }

@@ -18,8 +18,8 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * The inputs of one replica's thread. Each peer has a queue of its own, and so have the clients together. An input is
- * dropped if its queue is full: replicas repeat their messages, and clients get BUSY.
+ * The inputs of one replica's thread. Each peer has a queue of its own. So has each party, and all other
+ * clients share one. An input is dropped if its queue is full: replicas repeat their messages, and clients get BUSY.
  *
  * <p>A turn takes a bounded share of each queue, so a peer's message overtakes the backlog of every other sender.
  * Within a turn the order of arrival stays. So a proposal by digests still follows the requests that it names.
@@ -27,7 +27,7 @@ import org.kingcobra.bft.model.Limits;
 public final class Inbox {
     /** An input for a replica's thread. */
     public sealed interface Input {
-        /** Its queue: a peer's replica id, {@link #CLIENTS} or {@link #OWN}. */
+        /** Its queue: a peer's replica id, {@link #CLIENTS}, {@link #OWN}, or a lower number for an account. */
         int from();
 
         /** Runs after the earlier inputs of its queue. It is never dropped. */
@@ -62,20 +62,10 @@ public final class Inbox {
         }
 
         /** A client's offer to relay an envelope. */
-        record Offer(ClientInstance relay, LinkRelayOffer offer) implements Input {
-            @Override
-            public int from() {
-                return CLIENTS;
-            }
-        }
+        record Offer(int from, ClientInstance relay, LinkRelayOffer offer) implements Input {}
 
         /** An unordered read. It counts as a request of the largest size that a read may have. */
-        record Query(PendingReads.ReadRequest request) implements Input {
-            @Override
-            public int from() {
-                return CLIENTS;
-            }
-        }
+        record Query(int from, PendingReads.ReadRequest request) implements Input {}
     }
 
     /** The connection on which a request came. The replica's thread calls it. */
@@ -94,7 +84,7 @@ public final class Inbox {
         }
     }
 
-    /** The queue of all clients. */
+    /** The queue of all clients that have no other. */
     public static final int CLIENTS = -1;
 
     /** The queue of the replica itself, such as for a confirmation of its disk. A turn takes all of it. */
@@ -122,10 +112,14 @@ public final class Inbox {
     private final TreeMap<Integer, SenderQueue> queues = new TreeMap<>();
     private long arrivals;
     private int size;
+
+    /** The queues of clients that are not empty. They share the capacity and each turn equally. */
+    private int busyClientQueues;
+
     private boolean isParked;
 
     /**
-     * @param bytesMax the capacity of each peer's queue, and of the clients' queue. The last input may exceed it
+     * @param bytesMax the capacity of each peer's queue, and of the clients' queues together. Each may exceed it by one input
      */
     Inbox(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -137,7 +131,10 @@ public final class Inbox {
         try {
             SenderQueue queue = queues.computeIfAbsent(input.from(), unused -> new SenderQueue());
             long bytes = memoryBytes(input);
-            if (bytes > 0 && queue.usedBytes >= bytesMax) {
+            boolean isOfClients = isOfClients(input.from());
+            if (queue.waiting.isEmpty()) {
+                busyClientQueues += isOfClients ? 1 : 0;
+            } else if (bytes > 0 && queue.usedBytes >= bytesMax / (isOfClients ? busyClientQueues : 1)) {
                 return false;
             }
             queue.usedBytes += bytes;
@@ -151,6 +148,10 @@ public final class Inbox {
         } finally {
             lock.unlock();
         }
+    }
+
+    private static boolean isOfClients(int queue) {
+        return queue < 0 && queue != OWN;
     }
 
     boolean isEmpty() {
@@ -197,19 +198,23 @@ public final class Inbox {
     /** The peers come first, because they decide the clients' share. */
     private void fill(List<Arrival> turn) {
         int clientsShare = CLIENTS_SHARE;
+        int sharers = Math.max(1, busyClientQueues);
+        busyClientQueues = 0;
         for (Map.Entry<Integer, SenderQueue> entry : queues.descendingMap().entrySet()) {
             SenderQueue queue = entry.getValue();
-            int share = switch (entry.getKey()) {
-                case OWN -> Integer.MAX_VALUE;
-                case CLIENTS -> clientsShare;
-                default -> PEER_SHARE;
-            };
+            boolean isOfClients = isOfClients(entry.getKey());
+            int share = isOfClients
+                    ? Math.max(1, clientsShare / sharers)
+                    : entry.getKey() == OWN ? Integer.MAX_VALUE : PEER_SHARE;
             for (int taken = 0; taken < share && !queue.waiting.isEmpty(); taken++) {
                 Arrival next = queue.waiting.remove();
                 queue.usedBytes -= memoryBytes(next.input());
                 turn.add(next);
             }
-            clientsShare = queue.waiting.isEmpty() ? clientsShare : PEER_SHARE;
+            if (!queue.waiting.isEmpty()) {
+                busyClientQueues += isOfClients ? 1 : 0;
+                clientsShare = isOfClients ? clientsShare : PEER_SHARE;
+            }
         }
         size -= turn.size();
     }

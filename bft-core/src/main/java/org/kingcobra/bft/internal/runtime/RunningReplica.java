@@ -322,9 +322,10 @@ public final class RunningReplica implements ReplicaHandle {
     /**
      * Answers one request of a backup, on the replica's thread. The response is empty if that thread does not run.
      *
-     * @param requester the id of the replica whose key asks, or {@link #AUTHORITY}
+     * @param requester the id of the replica whose key asks, or a negative number for a holder of the authority
+     * @param queue as {@link Input#from()}
      */
-    public CompletableFuture<BackupResponse> answerBackup(int requester, BackupRequest request) {
+    public CompletableFuture<BackupResponse> answerBackup(int requester, int queue, BackupRequest request) {
         if (request.hasBatches()) {
             return keeper.map(kept -> kept.answer(requester, request.getBatches()))
                     .orElseGet(() -> CompletableFuture.completedFuture(ByteString.EMPTY))
@@ -334,7 +335,7 @@ public final class RunningReplica implements ReplicaHandle {
                             .build());
         }
         CompletableFuture<BackupResponse> answer = new CompletableFuture<>();
-        boolean isAsked = afterInputs(node -> {
+        boolean isAsked = afterInputs(queue, node -> {
             BackupResponse.Builder response = node.answerBackup(requester, request, nowMicros());
             if (request.hasConfiguration()) {
                 GroupRecord.ServiceRecord.of(setup.mounts()).forEach(service -> response.addServices(service.encode()));

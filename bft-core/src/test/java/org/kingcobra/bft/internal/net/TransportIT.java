@@ -122,7 +122,7 @@ class TransportIT {
         }
 
         @Override
-        public void afterFrames(Runnable task) {
+        public void afterFrames(Connection connection, Runnable task) {
             var unused = reading.thenRun(task);
         }
 

@@ -245,7 +245,13 @@ class PartiesIT {
         Backups.take(group.config, key("d"), backup);
         group.close();
         GroupConfig old = group.config;
-        Consortium parties = cards("new-");
+        Consortium parties = new Consortium(
+                cards("new-").cards().stream()
+                        .map(card -> card.party().equals("b")
+                                ? card.withStandby(key("standby"), FreeAddresses.next(), key("b"), key("new-b"))
+                                : card)
+                        .toList(),
+                3);
         Backups.Rebuilt honest = Backups.rebuild(backup, old, parties, RULES, Registry.HONEST, IDS);
         Backups.Rebuilt altered = Backups.rebuild(backup, old, parties, RULES, Registry.storing(text -> "bank D"), IDS);
         Backups.Rebuilt elsewhere = Backups.rebuild(backup, old, cards("new-"), RULES, Registry.HONEST, IDS);
@@ -287,6 +293,9 @@ class PartiesIT {
         assertEquals(Optional.empty(), next.succession().orElseThrow().reasonAgainst(old));
         group = start(next.withKeyFolder(folder), "new-");
         assertEquals("bank C", group.client(key("clerk of a")).call(new Show("a")));
+        assertTrue(Files.isDirectory(folder.resolve("new-b/replica-4")));
+        group.join(4, ReplicaOptions.DEFAULT.withIdentity(key("standby")).withData(folder.resolve("new-b/replica-4")));
+        ChronicleGroup.await(group.server(4).endpoint.replica::isReady);
 
         Files.writeString(file, Files.readString(file).replaceFirst("(?m)^.*\\p{XDigit}{128}.*\n", ""));
         assertRefused("needs the consents of 3", () -> GroupConfig.load(file));

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -162,6 +163,23 @@ class InboxTest {
             rest += turn.size();
         }
         assertEquals(2 * (1_000 - Inbox.PEER_SHARE), rest);
+    }
+
+    @Test
+    void aPartysBacklogNeitherRefusesNorDelaysAnother() throws InterruptedException {
+        Inbox roomy = new Inbox(1 << 20);
+        IntPredicate send = queue -> roomy.put(new Inbox.Input.Request(queue, ByteString.EMPTY, Inbox.Sender.LOCAL));
+
+        assertEquals(
+                8_192, IntStream.generate(() -> -3).limit(10_000).filter(send).count());
+        assertEquals(
+                4_096, IntStream.generate(() -> -4).limit(10_000).filter(send).count());
+        assertEquals(
+                ImmutableMultiset.builder()
+                        .addCopies(-3, Inbox.CLIENTS_SHARE / 2)
+                        .addCopies(-4, Inbox.CLIENTS_SHARE / 2)
+                        .build(),
+                ImmutableMultiset.copyOf(senders(roomy.take(0))));
     }
 
     @Test

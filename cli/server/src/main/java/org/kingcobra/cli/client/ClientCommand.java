@@ -3,6 +3,7 @@ package org.kingcobra.cli.client;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Strings;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
@@ -11,7 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -27,7 +30,10 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.UsageException;
@@ -274,14 +280,16 @@ public final class ClientCommand implements Callable<Integer> {
         };
     }
 
-    /** Prints a public key. For a new name, it writes a key file first and adds the name to the configuration. */
+    /** Prints a public key, and perhaps its consent to a party. For a new name, it writes a key file first. */
     private int key() throws UsageException, IOException {
-        if (words.size() != 2 || !AddressBook.isName(words.get(1))) {
+        if (words.size() < 2 || words.size() > 3 || !AddressBook.isName(words.get(1))) {
             throw new UsageException(
-                    "wrong arguments: expected key NAME, a name of at most 63 letters, digits and hyphens");
+                    "wrong arguments: expected key NAME [PARTY], with a name of at most 63 letters, digits and hyphens");
         }
         String name = words.get(1);
         GroupConfig config = connection.config();
+        Optional<Digest> statement =
+                words.size() == 2 ? Optional.empty() : Optional.of(consentTo(words.get(2), config));
         Closeable lock = connection.lock(config.keyFolder(), ".names.lock");
         try (lock) {
             ClientId named = config.keys().names().get(name);
@@ -289,13 +297,31 @@ public final class ClientCommand implements Callable<Integer> {
                 config.saveIdentity(name, Identities.generate());
                 spec.commandLine().getErr().println("wrote " + config.keyFile(name));
             }
-            ClientId key = ConnectionOptions.identity(config, name).id();
+            Identity identity = ConnectionOptions.identity(config, name);
+            ClientId key = identity.id();
             if (!key.equals(named)) {
                 config.keys().saveName(name, key);
             }
-            spec.commandLine().getOut().print(AddressBook.hex(key) + "\n");
+            spec.commandLine()
+                    .getOut()
+                    .print(AddressBook.hex(key)
+                            + statement
+                                    .map(digest -> ":"
+                                            + HexFormat.of()
+                                                    .formatHex(identity.sign(digest)
+                                                            .toByteArray()))
+                                    .orElse("")
+                            + "\n");
         }
         return ExitCode.OK;
+    }
+
+    private static Digest consentTo(String party, GroupConfig config) throws UsageException {
+        Map<ClientId, String> parties = config.chain().newest().parties();
+        return Maps.filterValues(parties, party::equals).keySet().stream()
+                .findFirst()
+                .map(key -> AuthorityCommands.consentTo(config.genesis().groupId(), key))
+                .orElseThrow(() -> new UsageException("unknown party: expected one of " + parties.values()));
     }
 
     /** Lists the verbs at the end of the help. */
@@ -309,7 +335,8 @@ public final class ClientCommand implements Callable<Integer> {
                             + "take your turns in a case, appeal, and print its verdict",
                     Strings.padEnd("  watch EVENT [SUBJECT]", 35, ' ') + "print a typed service's events as JSON",
                     Strings.padEnd("  schema", 35, ' ') + "print the typed services' .proto file",
-                    Strings.padEnd("  key NAME", 35, ' ') + "print a public key; create the key if it is new");
+                    Strings.padEnd("  key NAME [PARTY]", 35, ' ')
+                            + "create or print a key, with its consent to a party");
             command.usageMessage()
                     .footer(Stream.concat(Arrays.stream(Verb.values()).map(Verb::help), key)
                             .toArray(String[]::new));

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +29,6 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
@@ -235,21 +233,6 @@ public final class ReconfigureCommand implements Callable<Integer> {
         }
     }
 
-    @Command(name = "key", description = "Writes a new key to NAME.p12, and prints the public key.")
-    int key(@Parameters(paramLabel = "NAME") String name) throws UsageException {
-        GroupConfig config = group.load();
-        Identity made = GroupFileOptions.checked(() -> {
-            Identity identity = Identities.generate();
-            config.saveIdentity(name, identity);
-            return identity;
-        });
-        config.keys().passwordWarning(name).ifPresent(this::warn);
-        spec.commandLine()
-                .getOut()
-                .print(HexFormat.of().formatHex(made.id().key().toByteArray()) + "\n");
-        return ExitCode.OK;
-    }
-
     @Command(
             name = "add",
             description = "Adds a replica under a free id. It starts as a learner, and votes once it has caught up.")
@@ -371,7 +354,15 @@ public final class ReconfigureCommand implements Callable<Integer> {
     }
 
     @Command(name = "permit", description = "Adds a client to the list of permitted clients. A party does this alone.")
-    int permit(@Parameters(paramLabel = "KEY", description = KEY) String key) throws UsageException {
+    int permit(
+            @Parameters(paramLabel = "KEY[:CONSENT]", description = KEY + "; 'client key NAME PARTY' adds the consent")
+                    String key)
+            throws UsageException {
+        if (key.matches("\\p{XDigit}{64}:\\p{XDigit}{128}")) {
+            ClientId consenting = publicKey(key.substring(0, key.indexOf(':')));
+            return perform(
+                    authority -> authority.permit(consenting, ByteString.fromHex(key.substring(key.indexOf(':') + 1))));
+        }
         GroupConfig config = group.load();
         if (GroupFileOptions.checked(() -> config.keys().has(key))) {
             Identity own = GroupFileOptions.checked(() -> config.identity(key));

@@ -1,0 +1,259 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.replica.PendingReads;
+import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.ChangeSetting;
+
+/**
+ * One party attacks each shared resource with a thousand keys, its own key and its replica. The models would repeat a
+ * wrong rule about shares, so they rest. I31 judges the promise itself: no other party within its share is refused,
+ * kept waiting, or loses data.
+ */
+final class Siege {
+    static final int KEYS = 1_000;
+
+    private static final int BUDGET_BYTES = 1 << 20;
+
+    private final PartyGroup group;
+    private final DailyBusiness business;
+    private final String attacker;
+    private final Map<String, Identity> clerks = new TreeMap<>();
+    private final Map<String, Reply> firstTickets = new TreeMap<>();
+    private final List<Identity> crowd;
+
+    /** How often each clerk has used each resource. Three uses are within each share. */
+    private int uses;
+
+    Siege(PartyGroup group, DailyBusiness business, String attacker) {
+        this.group = group;
+        this.business = business;
+        this.attacker = attacker;
+        crowd = Stream.generate(() -> group.keys.identity("crowd")).limit(KEYS).toList();
+    }
+
+    void run() {
+        group.oracle.stopPredicting();
+        for (String party : business.partyKeys.keySet()) {
+            if (!party.equals(attacker)) {
+                Identity clerk = group.keys.identity("clerk");
+                clerks.put(party, clerk);
+                permit(party, List.of(clerk));
+            }
+        }
+        permit(attacker, crowd);
+        serveClerksBehind(List.of());
+        clerks.forEach((party, clerk) -> firstTickets.put(party, ticketOf(clerk)));
+        group.advanceClocks(1_000_000);
+
+        List<Envelope> flood = flood();
+        serveClerksBehind(flood);
+        Envelope last = flood.get(KEYS - 1);
+        Breach.unless(
+                IntStream.range(0, last.operations().size())
+                        .noneMatch(index -> group.oracle
+                                .replyTo(last.operationId(index))
+                                .orElseThrow()
+                                .isDone()),
+                "I31",
+                "a party gets more of a resource with each new key");
+        group.advanceClocks(1_000_000);
+        fillReplicas();
+        decide(AuthorityCommands.request(new ChangeSetting(Commons.MOTTO, "unbowed").requestTo(Commons.NAME)));
+        spendBudget();
+        serveClerksBehind(List.of());
+        checkNothingIsLost();
+    }
+
+    /** After the attacker has left: the authority frees its storage, and no other party's. */
+    void free() {
+        decide(AuthorityCommands.freeStorage(attacker, Commons.NAME, Commons.FILES));
+        group.await(
+                "the storage of a former party", () -> holdingsOf(attacker).files() == 0, () -> group.advanceClocks(1));
+        checkNothingIsLost();
+    }
+
+    private Identity keyOf(String party) {
+        return requireNonNull(business.partyKeys.get(party));
+    }
+
+    private void permit(String party, List<Identity> clients) {
+        Envelope permits = group.sign(
+                keyOf(party),
+                Lists.transform(clients, key -> business.ofAuthority(AuthorityCommands.permit(key.id()))));
+        group.order(List.of(permits));
+        requireDone(permits);
+        group.awaitRest();
+    }
+
+    private void decide(AuthorityCommands.Command command) {
+        Reply last = Reply.DONE;
+        for (String party : clerks.keySet()) {
+            last = group.call(keyOf(party), business.ofAuthority(command));
+        }
+        Breach.unless(last.isDone(), "I31", "three parties cannot %s: %s", command, last);
+    }
+
+    private static ExecuteOnce ticket(int number) {
+        return new ExecuteOnce("ticket-" + number, NamedRequest.TAG, NamedRequest.payloadOf(new Commons.NextTicket()));
+    }
+
+    private Reply ticketOf(Identity clerk) {
+        return NamedRequest.answer(ticket(0), group.call(clerk, RequestDraws.named(ticket(0))))
+                .orThrow()
+                .reply();
+    }
+
+    private List<RequestedOperation> useEach() {
+        return Stream.of(new Commons.Rent(), new Commons.Notice(), ticket(uses), new Commons.Keep("x".repeat(100)))
+                .map(RequestDraws::named)
+                .toList();
+    }
+
+    /** The first keys also set timers and take whole shares of work. The party's own key opens proposals. */
+    private List<Envelope> flood() {
+        List<Envelope> flood = new ArrayList<>();
+        for (Identity key : crowd) {
+            List<RequestedOperation> operations = new ArrayList<>(useEach());
+            if (flood.size() < 16) {
+                operations.add(RequestDraws.named(new Commons.KeepLater(Commons.CAPACITY_BYTES / 8)));
+                operations.add(RequestDraws.named(new FactoringApi.Compute(EnvelopeWork.CLIENT_STEPS_MAX / 2, 0)));
+            }
+            flood.add(group.sign(key, operations));
+        }
+        flood.add(group.sign(
+                keyOf(attacker),
+                IntStream.range(0, 300)
+                        .mapToObj(number -> RequestDraws.named(
+                                new FactoringApi.Decree("junk " + number, FactoringApi.Ending.SUCCEED)))
+                        .toList()));
+        return flood;
+    }
+
+    private void serveClerksBehind(List<Envelope> flood) {
+        List<Envelope> honest = clerks.values().stream()
+                .map(clerk -> group.sign(clerk, useEach()))
+                .toList();
+        uses++;
+        long before = group.oracle.reference().sequence();
+        group.order(ImmutableList.copyOf(Iterables.concat(flood, honest)));
+        List<ClientId> order = group.oracle.outcomes().tailMap(before, false).values().stream()
+                .flatMap(batch -> batch.calls().stream())
+                .map(call -> call.operation().client())
+                .distinct()
+                .toList();
+        for (Envelope envelope : honest) {
+            int position = order.indexOf(envelope.client());
+            Breach.unless(position < KEYS / 4, "I31", "an honest party waits for %s keys of another", position);
+            requireDone(envelope);
+        }
+    }
+
+    private void requireDone(Envelope envelope) {
+        for (int index = 0; index < envelope.operations().size(); index++) {
+            Reply reply = group.oracle.replyTo(envelope.operationId(index)).orElseThrow();
+            Breach.unless(
+                    reply.isDone(),
+                    "I31",
+                    "a party within its share gets %s for operation %s",
+                    reply.statusName(),
+                    index);
+        }
+    }
+
+    /** The attacker's replica forwards junk and asks for a share of its own, and the crowd sends reads that must wait. */
+    private void fillReplicas() {
+        group.awaitRest();
+        PartyMachine own = group.machines.stream()
+                .filter(machine -> machine.party.equals(attacker))
+                .findFirst()
+                .orElseThrow();
+        PartyMachine victim = group.machines.get((own.replicaId + 1) % group.machines.size());
+        RequestedOperation query = RequestDraws.named(new Commons.HoldingsOf(attacker));
+        long next = group.oracle.reference().sequence() + 1;
+        List<ReadResponse> answers = new ArrayList<>();
+        int reads = 100;
+        victim.input((node, now) -> {
+            for (int i = 0; i < 5 * KEYS; i++) {
+                if (i % (5 * KEYS / reads) == 0) {
+                    node.read(
+                            new PendingReads.ReadRequest(
+                                    Iterables.get(clerks.values(), 0).id(), next, query, answers::add),
+                            now);
+                }
+                node.read(new PendingReads.ReadRequest(crowd.get(i % KEYS).id(), next, query, answer -> {}), now);
+            }
+        });
+        Breach.unless(answers.isEmpty(), "I31", "an honest party loses %s waiting reads", answers.size());
+        for (Identity key : Iterables.concat(List.of(own.key), crowd.subList(0, 64))) {
+            Message forward = new Message.Forward(group.sign(key, useEach()).bytes());
+            group.running().stream()
+                    .filter(peer -> peer.replicaId != own.replicaId)
+                    .forEach(peer ->
+                            group.send(own, peer.replicaId, (node, now) -> node.receive(own.replicaId, forward, now)));
+        }
+        group.await("the reads of an honest party", () -> answers.size() == reads, () -> group.advanceClocks(1));
+        group.awaitRest();
+    }
+
+    /** Each history keeps what is ordered, so the replicas must stop ordering a party's junk. */
+    private void spendBudget() {
+        decide(AuthorityCommands.limitOrderedBytes(BUDGET_BYTES));
+        List<RequestedOperation> junk =
+                List.of(new RequestedOperation(NamedRequest.TAG, ByteString.copyFrom(new byte[BUDGET_BYTES * 3 / 5])));
+        crowd.subList(0, 2).forEach(key -> group.order(List.of(group.sign(key, junk))));
+        group.awaitRest();
+        Envelope beyond = group.sign(crowd.get(2), junk);
+        group.submit(List.of(beyond));
+        group.awaitRest();
+        Breach.unless(!group.oracle.reference().isSpent(beyond), "I31", "a party has junk ordered beyond its budget");
+    }
+
+    private Commons.Holdings holdingsOf(String party) {
+        Commons.HoldingsOf query = new Commons.HoldingsOf(party);
+        return NamedRequest.answer(query, group.call(Iterables.get(clerks.values(), 0), RequestDraws.named(query)))
+                .orThrow();
+    }
+
+    private void checkNothingIsLost() {
+        ReadEvents all = new ReadEvents(
+                ReadEvents.Start.POSITION,
+                ReadEvents.Position.START,
+                List.of(NamedRequest.topic(Commons.Notice.class, "")));
+        clerks.forEach((party, clerk) -> {
+            Commons.Holdings held = holdingsOf(party);
+            Breach.unless(
+                    held.equals(new Commons.Holdings(uses, uses, "unbowed")), "I31", "%s is left with %s", party, held);
+            Breach.unless(ticketOf(clerk).equals(firstTickets.get(party)), "I31", "%s has lost a request id", party);
+            ReadEvents.Page page = Answer.of(
+                            group.call(clerk, RequestDraws.toEventsOf(Commons.NAME, all)),
+                            RecordCodec.of(ReadEvents.Page.class))
+                    .orThrow();
+            Breach.unless(page.outcome() == ReadEvents.Outcome.CAUGHT_UP, "I31", "%s has lost retained events", party);
+        });
+    }
+}
