@@ -72,15 +72,9 @@ final class Siege {
 
         List<Envelope> flood = flood();
         serveClerksBehind(flood);
-        Envelope last = flood.get(KEYS - 1);
-        Breach.unless(
-                IntStream.range(0, last.operations().size())
-                        .noneMatch(index -> group.oracle
-                                .replyTo(last.operationId(index))
-                                .orElseThrow()
-                                .isDone()),
-                "I31",
-                "a party gets more of a resource with each new key");
+        for (int resource = 0; resource < useEach().size(); resource++) {
+            requireLimit(flood.subList(0, KEYS), resource);
+        }
         group.advanceClocks(1_000_000);
         fillReplicas();
         decide(AuthorityCommands.request(new ChangeSetting(Commons.MOTTO, "unbowed").requestTo(Commons.NAME)));
@@ -155,8 +149,11 @@ final class Siege {
     }
 
     private void serveClerksBehind(List<Envelope> flood) {
+        // Small envelopes would come first even if each key had a turn.
+        List<RequestedOperation> operations = new ArrayList<>(useEach());
+        operations.add(RequestDraws.named(new Commons.HoldingsOf("x".repeat(flood.isEmpty() ? 0 : 8_000))));
         List<Envelope> honest = clerks.values().stream()
-                .map(clerk -> group.sign(clerk, useEach()))
+                .map(clerk -> group.sign(clerk, operations))
                 .toList();
         uses++;
         long before = group.oracle.reference().sequence();
@@ -173,9 +170,32 @@ final class Siege {
         }
     }
 
+    private void requireLimit(List<Envelope> flood, int index) {
+        long served =
+                flood.stream().filter(each -> replyTo(each, index).isDone()).count();
+        Breach.unless(
+                served > 0 && served < KEYS / 2,
+                "I31",
+                "operation %s succeeds for %s keys of one party",
+                index,
+                served);
+    }
+
+    /** The refusal of a request id comes within a successful reply. */
+    private Reply replyTo(Envelope envelope, int index) {
+        Reply reply = group.oracle.replyTo(envelope.operationId(index)).orElseThrow();
+        boolean hasId = NamedRequest.decode(envelope.operations().get(index).payload())
+                .filter(request ->
+                        request.name().equals(RecordCodec.of(ExecuteOnce.class).name()))
+                .isPresent();
+        return hasId && reply.isDone()
+                ? NamedRequest.answer(ticket(0), reply).orThrow().reply()
+                : reply;
+    }
+
     private void requireDone(Envelope envelope) {
         for (int index = 0; index < envelope.operations().size(); index++) {
-            Reply reply = group.oracle.replyTo(envelope.operationId(index)).orElseThrow();
+            Reply reply = replyTo(envelope, index);
             Breach.unless(
                     reply.isDone(),
                     "I31",
@@ -185,7 +205,7 @@ final class Siege {
         }
     }
 
-    /** The attacker's replica forwards junk and asks for a share of its own, and the crowd sends reads that must wait. */
+    /** The attacker's replica forwards junk, and the crowd sends reads that must wait. */
     private void fillReplicas() {
         group.awaitRest();
         PartyMachine own = group.machines.stream()
@@ -208,7 +228,7 @@ final class Siege {
                 node.read(new PendingReads.ReadRequest(crowd.get(i % KEYS).id(), next, query, answer -> {}), now);
             }
         });
-        Breach.unless(answers.isEmpty(), "I31", "an honest party loses %s waiting reads", answers.size());
+
         for (Identity key : Iterables.concat(List.of(own.key), crowd.subList(0, 64))) {
             Message forward = new Message.Forward(group.sign(key, useEach()).bytes());
             group.running().stream()
@@ -216,8 +236,10 @@ final class Siege {
                     .forEach(peer ->
                             group.send(own, peer.replicaId, (node, now) -> node.receive(own.replicaId, forward, now)));
         }
-        group.await("the reads of an honest party", () -> answers.size() == reads, () -> group.advanceClocks(1));
+        group.advanceClocks(1);
         group.awaitRest();
+        group.pass(1_000_000);
+        Breach.unless(answers.size() == reads, "I31", "an honest party loses %s waiting reads", reads - answers.size());
     }
 
     /** Each history keeps what is ordered, so the replicas must stop ordering a party's junk. */

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.remote;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -74,7 +75,10 @@ class PartyRulesTest {
         assertEquals(proposal, proposeErasure());
         assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("c").call(new Erase("a")));
         assertEquals(
-                2, Iterables.getOnlyElement(party("c").proposals()).approvals().size());
+                2,
+                requireNonNull(Iterables.getOnlyElement(party("c").proposals()))
+                        .approvals()
+                        .size());
         party("c").retract();
         List.of("b", "c", "c").forEach(name -> assertWaits(() -> party(name).approve(proposal)));
         assertEquals("17", group.client("a").call(new Show("a")));
