@@ -222,7 +222,7 @@ final class Siege {
                 if (i % (5 * KEYS / reads) == 0) {
                     node.read(
                             new PendingReads.ReadRequest(
-                                    Iterables.get(clerks.values(), 0).id(), next, query, answers::add),
+                                    clerks.values().iterator().next().id(), next, query, answers::add),
                             now);
                 }
                 node.read(new PendingReads.ReadRequest(crowd.get(i % KEYS).id(), next, query, answer -> {}), now);
@@ -257,7 +257,7 @@ final class Siege {
 
     private Commons.Holdings holdingsOf(String party) {
         Commons.HoldingsOf query = new Commons.HoldingsOf(party);
-        return NamedRequest.answer(query, group.call(Iterables.get(clerks.values(), 0), RequestDraws.named(query)))
+        return NamedRequest.answer(query, group.call(clerks.values().iterator().next(), RequestDraws.named(query)))
                 .orThrow();
     }
 
