@@ -20,7 +20,7 @@ class CheckoutCommandsTest {
         Set<String> others = Sets.difference(
                 Launcher.COMMANDS.parser().getSubcommands().keySet(),
                 server.getSubcommands().keySet());
-        assertTrue(others.contains("history"));
+        assertTrue(others.contains("fuse"));
         for (String name : others) {
             for (String line : List.of(name, name + " --json", "help " + name)) {
                 StringWriter err = new StringWriter();

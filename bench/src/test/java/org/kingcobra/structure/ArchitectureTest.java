@@ -114,7 +114,7 @@ class ArchitectureTest {
             replica: bft crypto execution log membership message order pool state transfer wire
             backup: bft crypto execution log membership message state transfer wire
             verify: backup bft crypto execution idempotency log membership message schema wire
-            history: backup bft crypto execution membership message order state transfer wire
+            history: backup bft crypto execution membership message order state transfer verify wire
             net: bft crypto wire
             runtime: backup bft client crypto execution history log membership message net order pool replica state transfer verify wire
             embedded: bft client crypto execution membership net replica runtime state wire

@@ -93,17 +93,24 @@ public final class Backups {
      * @param config its {@code group.yaml}, against which all signatures are verified. It is empty only for an embedded group
      * @param authority as many keys of its newest authority as its threshold asks for; none if it had no authority
      */
-    public record OldGroup(Optional<GroupConfig> config, List<Identity> authority) {
+    public record OldGroup(Optional<GroupConfig> config, List<Identity> authority, List<Path> histories) {
         /** An embedded group without an authority. */
-        public static final OldGroup EMBEDDED = new OldGroup(Optional.empty(), List.of());
+        public static final OldGroup EMBEDDED = new OldGroup(Optional.empty(), List.of(), List.of());
 
         public OldGroup {
             authority = List.copyOf(authority);
+            histories = List.copyOf(histories);
+            checkArgument(config.isPresent() || histories.isEmpty(), "a history needs the old group.yaml");
         }
 
         /** A group on several machines. */
         public static OldGroup of(GroupConfig config, Identity... authority) {
-            return new OldGroup(Optional.of(config), List.of(authority));
+            return new OldGroup(Optional.of(config), List.of(authority), List.of());
+        }
+
+        /** The same group with history folders, which may complete each other. A recovery also executes their batches after its source. */
+        public OldGroup withHistories(List<Path> folders) {
+            return new OldGroup(config, authority, folders);
         }
     }
 
@@ -182,6 +189,13 @@ public final class Backups {
     public static Rebuilt rebuild(
             Path from, GroupConfig old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)
             throws IOException {
+        return rebuild(from, OldGroup.of(old), parties, rules, mounts);
+    }
+
+    /** The same, for an old group {@linkplain OldGroup#withHistories with histories}. It needs its configuration, and no key. */
+    public static Rebuilt rebuild(Path from, OldGroup old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)
+            throws IOException {
+        checkArgument(old.config().isPresent(), "expected the old group.yaml");
         return Replicas.load(Provider.class).rebuild(from, old, parties, rules, List.of(mounts));
     }
 
@@ -247,7 +261,7 @@ public final class Backups {
          *
          * @throws IOException as that method does
          */
-        Rebuilt rebuild(Path from, GroupConfig old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
+        Rebuilt rebuild(Path from, OldGroup old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
                 throws IOException;
     }
 }

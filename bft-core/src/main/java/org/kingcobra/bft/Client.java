@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kingcobra.bft.model.ClientId;
@@ -96,6 +97,19 @@ public interface Client extends AutoCloseable {
      */
     default Receipt<ByteString> readReceipt(int service, ByteString query) {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " gathers no receipts");
+    }
+
+    /**
+     * Has the file of any caller's receipt signed again under today's keys, after its signers have been replaced. A replica signs only
+     * what its own history proves, so a quorum must keep that batch. The group executes nothing.
+     *
+     * @return the new file; empty if too few replicas have signed, as for a receipt that retired keys have forged
+     * @throws IllegalArgumentException if the file is no receipt of this group
+     * @throws ClientException if the client cannot connect
+     * @throws UnsupportedOperationException unless the client is connected to real replicas
+     */
+    default Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " renews no receipts");
     }
 
     /**

@@ -128,7 +128,8 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
                     subject + "More than f = " + f + " replicas have been convicted, so a service is probably"
                             + " not deterministic. The group skips only " + f + " as leader, and replaces "
                             + (replacementsLeft == 0 ? "no more" : "at most " + replacementsLeft + " more")
-                            + ". Check the services first. Then run 'kingcobra reconfigure lift ID REASON' for each sound"
+                            + ". Follow " + Split.PAGE
+                            + " first. Then run 'kingcobra reconfigure lift ID REASON' for each sound"
                             + " replica, and 'kingcobra reconfigure resume' to let standbys replace the others.");
         } else if (replacementsLeft == 0 && !standbys().isEmpty()) {
             return Optional.of(
@@ -136,7 +137,7 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
                             + " a standby take over, or 'lift' if the cause is mended.");
         } else if (standbys().isEmpty()) {
             return Optional.of(subject + "The group has no standby. Run 'kingcobra reconfigure replace',"
-                    + " or 'lift' if the cause is mended.");
+                    + " or 'lift' if the cause is mended. For a bad release, see " + Split.PAGE + ".");
         }
         return Optional.of(subject + "One of the standbys " + standbys()
                 + " takes over when it has caught up. If that does not happen, check that they run.");

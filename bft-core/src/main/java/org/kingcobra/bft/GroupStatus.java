@@ -4,10 +4,13 @@ import com.google.common.collect.ImmutableSortedMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -78,7 +81,8 @@ public record GroupStatus(List<MemberStatus> replicas) {
             long envelopes,
             List<ServiceStatus> services,
             SortedMap<String, Usage> storage,
-            SortedMap<Integer, Duration> roundTrips) {
+            SortedMap<Integer, Duration> roundTrips,
+            Split.Trace trace) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             services = List.copyOf(services);
@@ -118,6 +122,18 @@ public record GroupStatus(List<MemberStatus> replicas) {
     /** How many more replicas may fail: f, less the voters that are not ready. If it is negative, the group may stall. */
     public int faultsStillTolerated() {
         return size().f() - (int) voters().filter(member -> !member.isReady()).count();
+    }
+
+    /** The first difference between the results of voters in one history; empty if their reports show none. */
+    public Optional<Split> split() {
+        Map<Optional<Digest>, Map<Integer, SelfReport>> byHistory = new LinkedHashMap<>();
+        voters().forEach(voter -> voter.report()
+                .ifPresent(report -> byHistory
+                        .computeIfAbsent(report.history(), unused -> new TreeMap<>())
+                        .put(voter.id(), report)));
+        return byHistory.values().stream()
+                .flatMap(reports -> Split.among(reports, size().f()).stream())
+                .findFirst();
     }
 
     private Stream<MemberStatus> voters() {

@@ -8,6 +8,6 @@ public final class NoQuorumReplyException extends ClientException {
     /** Creates the exception for an operation that got this number of differing replies. */
     public NoQuorumReplyException(OperationId operation, int replies) {
         super("all " + replies + " replicas answered operation " + operation.number() + " and no f+1 answers are equal:"
-                + " more than f replicas are faulty, or a service is not deterministic");
+                + " more than f replicas are faulty, or a service is not deterministic: see " + Split.PAGE);
     }
 }

@@ -23,6 +23,7 @@ public final class ReplicaOptions {
     private final Optional<Path> tls;
     private final Optional<Path> history;
     private final EngineSettings settings;
+    private final long historyFrom;
     private final ConnectionLimits limits;
 
     private ReplicaOptions(Draft draft) {
@@ -33,6 +34,7 @@ public final class ReplicaOptions {
         tls = draft.tls;
         history = draft.history;
         settings = draft.settings;
+        historyFrom = draft.historyFrom;
         limits = draft.limits;
     }
 
@@ -64,6 +66,11 @@ public final class ReplicaOptions {
     /** The folder in which the replica keeps all batches; empty if it keeps none. */
     public Optional<Path> history() {
         return history;
+    }
+
+    /** The oldest batch that the history folder keeps. */
+    public long historyFrom() {
+        return historyFrom;
     }
 
     /** The replica's timeouts and format version. */
@@ -120,6 +127,17 @@ public final class ReplicaOptions {
         return changed(draft -> draft.history = Optional.of(newHistory));
     }
 
+    /**
+     * Keeps the history only from this batch on. The replica moves older batches into the folder {@code cold} within its history folder,
+     * and neither reads nor fetches them again. It deletes nothing.
+     *
+     * @throws IllegalArgumentException if the batch is below 1
+     */
+    public ReplicaOptions withHistoryFrom(long batch) {
+        checkArgument(batch >= 1, "expected a history from batch 1 or later, got %s", batch);
+        return changed(draft -> draft.historyFrom = batch);
+    }
+
     /** Sets the timeouts and the format version. The sizes of batches and envelopes come from the group's rules instead. */
     public ReplicaOptions withSettings(EngineSettings newSettings) {
         return changed(draft -> draft.settings = newSettings);
@@ -145,6 +163,7 @@ public final class ReplicaOptions {
         private Optional<Path> tls = Optional.empty();
         private Optional<Path> history = Optional.empty();
         private EngineSettings settings = EngineSettings.DEFAULT;
+        private long historyFrom = 1;
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
 
         private Draft() {}
@@ -157,6 +176,7 @@ public final class ReplicaOptions {
             tls = options.tls;
             history = options.history;
             settings = options.settings;
+            historyFrom = options.historyFrom;
             limits = options.limits;
         }
     }

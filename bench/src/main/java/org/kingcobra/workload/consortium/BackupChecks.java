@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.backup.BackupTaker;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.history.RebuiltBatches;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.model.ClientId;
@@ -156,10 +157,10 @@ final class BackupChecks {
                 .filter(each -> each.execution().sequence() <= last)
                 .flatMap(each -> each.calls().stream())
                 .anyMatch(call -> call.request().equals(STAMPS) && call.reply().isDone())) {
+            RebuiltBatches rebuilt = new RebuiltBatches();
+            stored.restore(Factoring.release(Factoring.NEWEST, Hotfix.OF_ANSWERS), rebuilt);
             Breach.unless(
-                    stored.restore(Factoring.release(Factoring.NEWEST, Hotfix.OF_ANSWERS))
-                            .differingSequence()
-                            .isPresent(),
+                    rebuilt.firstDifference().isPresent(),
                     "I30",
                     "a copy is restored with other answers, and without a warning");
         }
@@ -179,7 +180,8 @@ final class BackupChecks {
         StoredGroup stored = random.below(2) == 0
                 ? new StoredGroup(source)
                 : new StoredGroup(source, Optional.of(GroupRecord.of(group.founding())), Optional.of(group.history()));
-        StoredGroup.Restored restored = stored.restore(mounts);
+        RebuiltBatches rebuilt = new RebuiltBatches();
+        StoredGroup.Restored restored = stored.restore(mounts, rebuilt);
         Breach.unless(
                 StoredGroup.isAt(source)
                         && stored.history().equals(group.history())
@@ -194,13 +196,13 @@ final class BackupChecks {
                 restored.executor().sequence() == sequence
                         && stored.sequence() == sequence
                         && stored.votedSequence() >= sequence
-                        && restored.differingSequence().isEmpty(),
+                        && rebuilt.firstDifference().isEmpty(),
                 "I30",
                 "a copy of batch %s claims batch %s, gives batch %s, and differs at %s",
                 sequence,
                 stored.sequence(),
                 restored.executor().sequence(),
-                restored.differingSequence());
+                rebuilt.firstDifference());
         group.oracle.checkState(restored.executor(), "I30", "a restored copy");
         if (sequence == group.oracle.reference().sequence()) {
             group.oracle.checkRead(restored.executor(), ClientId.AUTHORITY, STAMPS);

@@ -31,6 +31,8 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.backup.StoredGroup;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.log.FirstBoot;
@@ -171,9 +173,30 @@ final class ConsortiumLife implements AutoCloseable {
         tryUnfitReleases();
         tell("audit");
         new HistoryChecks(group, lostHistories).audit();
+        if (random.below(3) == 0) {
+            shortenHistory(random.pick(group.machines));
+        }
         if (keysPerParty > Siege.KEYS) {
             besiege(random.pick(group.machines));
         }
+    }
+
+    private void shortenHistory(PartyMachine machine)
+            throws IOException, InterruptedException, MalformedStateException {
+        tell("cold storage");
+        BatchExecutor backup = new StoredGroup(
+                        new BackupChecks(group).takeBackup(honestKeys().get(0)))
+                .restoreCertified(Factoring.release(Factoring.NEWEST))
+                .executor();
+        HistoryChecks histories = new HistoryChecks(group, lostHistories);
+        histories.awaitComplete();
+        machine.historyFrom = backup.sequence() + 1;
+        restart(machine, release);
+        long checkpointed =
+                oracle.reference().sequence() + group.founding().rules().checkpointInterval();
+        group.await(
+                "a later checkpoint", () -> oracle.reference().sequence() > checkpointed, () -> group.advanceClocks(1));
+        histories.auditShortened(machine, backup);
     }
 
     /** A party turns hostile, and the others expel it with its replica. */
@@ -410,12 +433,18 @@ final class ConsortiumLife implements AutoCloseable {
         lostHistories.add(random.pick(group.machines).historyFolder);
         group.close();
         Instant now = Instant.EPOCH.plus(oracle.reference().agreedTimeMicros(), ChronoUnit.MICROS);
+        List<Path> later = random.below(3) == 0 ? List.of(lostHistories.get(lostHistories.size() - 1)) : List.of();
         Backups.Rebuilt rebuilt = Backups.rebuild(
                 source,
-                group.founding(),
+                Backups.OldGroup.of(group.founding()).withHistories(later),
                 cards(business.partyKeys, now),
                 drawRules(),
                 Factoring.release(release).toArray(Mount[]::new));
+        Breach.unless(
+                later.isEmpty()
+                        || rebuilt.recovery().sequence() == oracle.reference().sequence(),
+                "I30",
+                "a recovery loses batches that its history has");
         List<Consent> consents = replicaKeys.entrySet().stream()
                 .filter(each -> !each.getKey().equals(hostile))
                 .map(each -> rebuilt.consent(requireNonNull(business.partyKeys.get(each.getKey())), each.getValue()))
@@ -438,7 +467,7 @@ final class ConsortiumLife implements AutoCloseable {
             machine.start();
         }
         oracle.recovered(group.founding(), group.machines.get(0).state().snapshot());
-        if (Files.isDirectory(source)) {
+        if (Files.isDirectory(source) && later.isEmpty()) {
             business.round(group);
             new BackupChecks(group).checkBeside(source);
         }

@@ -273,6 +273,7 @@ final class Forger {
                     .add(last.chainHead())
                     .add(sequence)
                     .add(root)
+                    .add(0)
                     .digest();
             ByteString summary = StateSummary.newBuilder()
                     .setSequence(sequence)

@@ -21,9 +21,13 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Succession;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.history.CertifiedHistory;
 import org.kingcobra.bft.internal.history.HistoryException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.wire.HistoryEntryProto;
 import org.kingcobra.bft.model.Digest;
@@ -33,6 +37,8 @@ import org.kingcobra.sim.random.RandomStream;
 final class HistoryChecks {
     private static final int TURNS_MAX = 200;
     private static final int ALTERATIONS = 3;
+
+    private record Audit(BatchExecutor executor, Optional<String> shortfall, List<String> notes) {}
 
     private final PartyGroup group;
     private final List<Path> predecessors;
@@ -129,7 +135,7 @@ final class HistoryChecks {
         Path folder = random.pick(group.machines).historyFolder;
         long end = group.oracle.reference().sequence();
         checkSizes(folder);
-        HistoryReplay.Result whole = replay(
+        Audit whole = replay(
                 random.below(3) == 0 ? List.of(damaged, folder) : List.of(folder),
                 random.pick(List.of(group.config(), group.founding())),
                 HistoryReplay.TO_THE_END,
@@ -145,6 +151,7 @@ final class HistoryChecks {
                 whole.shortfall(),
                 whole.notes());
         group.oracle.checkListing(whole.executor());
+        checkAttestation(random.pick(group.machines));
         requireRefused(folder, end + 1, Hotfix.NONE, "a batch after the last");
         switch (random.below(5)) {
             case 0 -> requireRefused(folder, HistoryReplay.TO_THE_END, Hotfix.OF_STATE, "a release with another state");
@@ -162,6 +169,47 @@ final class HistoryChecks {
         for (int i = 0; i < ALTERATIONS; i++) {
             auditAltered(copyOf(folder), i == 0);
         }
+    }
+
+    /** A replica signs any batch of its group again as it would have signed it then, and no other. */
+    private void checkAttestation(PartyMachine machine) {
+        long after = group.founding().succession().map(Succession::sequence).orElse(0L);
+        Execution batch = random.pick(group.oracle.outcomes().tailMap(after, false).values().stream()
+                .map(ConsortiumOracle.Outcome::execution)
+                .filter(each -> !each.leaves().isEmpty())
+                .toList());
+        HeadProto.Builder head = HeadProto.newBuilder()
+                .setSequence(batch.sequence())
+                .setChainHead(batch.chainHead().bytes());
+        Breach.unless(
+                machine.attest(head.build()).equals(machine.sign(batch, 0).getSignature())
+                        && machine.attest(head.setSequence(batch.sequence() - 1).build())
+                                .isEmpty(),
+                "I30",
+                "a replica signs batch %s wrongly for an old receipt",
+                batch.sequence());
+    }
+
+    /** After a replica was told to begin after a backup's checkpoint: its folder continues that backup, and has nothing older. */
+    void auditShortened(PartyMachine machine, BatchExecutor backup) throws IOException, InterruptedException {
+        awaitComplete();
+        Path cold = machine.historyFolder.resolve("cold");
+        for (Path file : filesIn(machine.historyFolder)) {
+            Breach.unless(
+                    file.startsWith(cold)
+                            || Long.parseLong(MoreFiles.getNameWithoutExtension(file)
+                                            .replaceFirst("-.*", ""))
+                                    >= machine.historyFrom,
+                    "I30",
+                    "a history keeps or fetches batches before %s",
+                    machine.historyFrom);
+        }
+        long end = group.oracle.reference().sequence();
+        replay(
+                prove(List.of(machine.historyFolder), group.config(), machine.historyFrom, end),
+                Optional.of(backup),
+                Hotfix.NONE);
+        prove(List.of(machine.historyFolder, Files.createDirectories(cold)), group.config(), 1, end);
     }
 
     /** A file ends with the batch that takes it past 32 pages. It loses its decisions once a checkpoint in the folder covers it. */
@@ -245,7 +293,7 @@ final class HistoryChecks {
             Path file = random.below(2) == 0 ? files.get(files.size() - 1) : random.pick(files);
             Files.write(file, group.forger.alteredHistory(read(file)).toByteArray());
         }
-        Optional<HistoryReplay.Result> unqualified = tryReplay(copy, HistoryReplay.TO_THE_END, Hotfix.NONE)
+        Optional<Audit> unqualified = tryReplay(copy, HistoryReplay.TO_THE_END, Hotfix.NONE)
                 .filter(result -> result.shortfall().isEmpty());
         for (Path file : unqualified.isEmpty() ? List.<Path>of() : filesIn(copy)) {
             List<HistoryEntryProto.Builder> entries = Forger.historyEntries(read(file));
@@ -263,7 +311,7 @@ final class HistoryChecks {
     }
 
     /** Empty if the history is refused. */
-    private Optional<HistoryReplay.Result> tryReplay(Path folder, long last, Hotfix hotfix) throws IOException {
+    private Optional<Audit> tryReplay(Path folder, long last, Hotfix hotfix) throws IOException {
         try {
             return Optional.of(replay(List.of(folder), group.config(), last, hotfix));
         } catch (HistoryException e) {
@@ -272,16 +320,28 @@ final class HistoryChecks {
     }
 
     /** Each reported batch must be the next true one, even if the replay fails later. */
-    private HistoryReplay.Result replay(List<Path> folders, GroupConfig trusted, long last, Hotfix hotfix)
-            throws IOException {
-        Iterator<ConsortiumOracle.Outcome> expected =
-                group.oracle.outcomes().values().iterator();
-        return HistoryReplay.run(
-                ImmutableList.copyOf(Iterables.concat(predecessors, folders)),
-                trusted,
-                Factoring.release(Factoring.NEWEST, hotfix),
-                last,
-                new HistoryReplay.Listener() {
+    private Audit replay(List<Path> folders, GroupConfig trusted, long last, Hotfix hotfix) throws IOException {
+        return replay(prove(folders, trusted, 1, last), Optional.empty(), hotfix);
+    }
+
+    private CertifiedHistory prove(List<Path> folders, GroupConfig trusted, long first, long last) throws IOException {
+        return CertifiedHistory.prove(
+                        ImmutableList.copyOf(Iterables.concat(predecessors, folders)),
+                        trusted,
+                        first,
+                        last,
+                        new HistoryReplay.Listener() {})
+                .requireReached();
+    }
+
+    private Audit replay(CertifiedHistory history, Optional<BatchExecutor> start, Hotfix hotfix) throws IOException {
+        Iterator<ConsortiumOracle.Outcome> expected = group.oracle
+                .outcomes()
+                .tailMap(start.map(BatchExecutor::sequence).orElse(0L), false)
+                .values()
+                .iterator();
+        HistoryReplay.Result result = HistoryReplay.run(
+                history, start, Factoring.release(Factoring.NEWEST, hotfix), new HistoryReplay.Listener() {
                     @Override
                     public void executed(Execution batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
                         ConsortiumOracle.Outcome next = Iterators.getNext(expected, null);
@@ -294,5 +354,6 @@ final class HistoryChecks {
                                 batch.sequence());
                     }
                 });
+        return new Audit(result.executor(), history.shortfall(), history.notes());
     }
 }

@@ -45,6 +45,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
@@ -62,6 +63,9 @@ final class PartyMachine {
     final Identity key;
     final SimDisk disk;
     final Path historyFolder;
+
+    /** The oldest batch that it keeps from its next start on. */
+    long historyFrom = 1;
 
     private final PartyGroup group;
     private int release;
@@ -219,6 +223,10 @@ final class PartyMachine {
         return response;
     }
 
+    ByteString attest(HeadProto batch) {
+        return run().upkeep.attest(-1, batch, key);
+    }
+
     /** Gives the history's upkeep a turn, and returns whether the folder then claims to hold every batch. */
     boolean keepHistory() throws IOException, InterruptedException {
         run().upkeep.turn();
@@ -342,6 +350,11 @@ final class PartyMachine {
         public void rejoin(ByteString command, long operation) {
             Envelope envelope = group.sign(key, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
             group.queue.after(0, () -> group.submit(List.of(envelope)));
+        }
+
+        @Override
+        public long firstBatch() {
+            return historyFrom;
         }
 
         @Override

@@ -76,6 +76,7 @@ public record KingCobraProperties(
      * @param listen The HOST:PORT to bind. The default is the port of the replica's address in the group.yaml.
      * @param tls The folder of tls.crt and tls.key. The default is a generated certificate.
      * @param history The folder in which the replica keeps every batch for ever. By default it keeps none.
+     * @param historyFrom The oldest batch of the history. Older ones move to the folder cold within it.
      */
     public record ReplicaProperties(
             @Nullable Integer id,
@@ -83,7 +84,8 @@ public record KingCobraProperties(
             @Nullable String data,
             @Nullable String listen,
             @Nullable String tls,
-            @Nullable String history) {}
+            @Nullable String history,
+            @Nullable Long historyFrom) {}
 
     /**
      * The properties under {@code kingcobra.engine}.

@@ -1,6 +1,7 @@
 package org.kingcobra.spring;
 
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
@@ -79,7 +80,8 @@ final class NetworkConfiguration {
         options = Optional.ofNullable(replica.history())
                 .map(Path::of)
                 .map(options::withHistory)
-                .orElse(options);
+                .orElse(options)
+                .withHistoryFrom(Objects.requireNonNullElse(replica.historyFrom(), 1L));
         options = Optional.ofNullable(replica.listen())
                 .map(text -> SetupException.checked("kingcobra.replica.listen", () -> Address.parse(text)))
                 .map(options::withListen)

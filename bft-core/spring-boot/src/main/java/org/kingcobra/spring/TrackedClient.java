@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -64,6 +65,11 @@ final class TrackedClient implements Client, Relay.Source {
     /** The same client, for calls that neither count nor delay the stop. */
     Client untracked() {
         return client;
+    }
+
+    @Override
+    public Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
+        return client.renewReceipt(file);
     }
 
     @Override

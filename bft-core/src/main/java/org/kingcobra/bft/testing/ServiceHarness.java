@@ -45,6 +45,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.history.CertifiedHistory;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -124,11 +125,13 @@ public final class ServiceHarness {
     public static ServiceHarness replay(Path history, GroupConfig group, long lastBatch, Mount... mounts)
             throws IOException {
         checkArgument(lastBatch >= 0, "expected a batch from 0, got %s", lastBatch);
-        HistoryReplay.Result result =
-                HistoryReplay.run(List.of(history), group, List.of(mounts), lastBatch, new HistoryReplay.Listener() {});
-        if (result.shortfall().isPresent()) {
-            throw new IOException(result.shortfall().get());
+        HistoryReplay.Listener nobody = new HistoryReplay.Listener() {};
+        CertifiedHistory certified = CertifiedHistory.prove(List.of(history), group, 1, lastBatch, nobody)
+                .requireReached();
+        if (certified.shortfall().isPresent()) {
+            throw new IOException(certified.shortfall().get());
         }
+        HistoryReplay.Result result = HistoryReplay.run(certified, Optional.empty(), List.of(mounts), nobody);
         return new ServiceHarness(result.group(), List.of(mounts), result.executor());
     }
 

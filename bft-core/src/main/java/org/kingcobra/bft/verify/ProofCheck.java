@@ -123,6 +123,7 @@ final class ProofCheck {
         Optional<RequestedOperation> query = query(asked);
         Proven.Answered claim = unwrapped(new Proven.Answered(
                 envelope.operationId(0),
+                Optional.of(Leaf.parseFrom(entry.leaf()).getReply().getParty()).filter(party -> !party.isEmpty()),
                 query.orElse(asked),
                 query.isPresent(),
                 reply,
@@ -148,6 +149,7 @@ final class ProofCheck {
         }
         return new Proven.Answered(
                 outer.operation(),
+                outer.party(),
                 new RequestedOperation(once.get().service(), once.get().payload()),
                 /* isQuery= */ false,
                 outcome.get().reply(),

@@ -43,6 +43,7 @@ public sealed interface Proven {
      * A quorum has signed that the group executed a request, with this reply. For a command under a request id, the request
      * and the reply are those of the command itself.
      *
+     * @param party the caller's in the signed batch; empty if it had none
      * @param request for a typed service its tag is {@code NamedRequest.TAG}, and {@code NamedRequest.decode} reads it
      * @param isQuery whether the request was a read, which changed nothing
      * @param sequence the batch that the quorum has signed
@@ -51,6 +52,7 @@ public sealed interface Proven {
      */
     record Answered(
             OperationId operation,
+            Optional<String> party,
             RequestedOperation request,
             boolean isQuery,
             Reply reply,

@@ -77,6 +77,7 @@ class ProofFileTest {
         assertEquals(
                 new Proven.Answered(
                         new OperationId(ALICE.id(), 3),
+                        Optional.empty(),
                         new RequestedOperation(2, ByteString.copyFromUtf8("ask 2")),
                         false,
                         Reply.done("answer 2"),

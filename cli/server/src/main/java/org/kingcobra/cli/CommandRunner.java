@@ -40,13 +40,13 @@ import picocli.CommandLine.TypeConversionException;
             "1:the command found a problem, such as a malformed line or a violated invariant",
             "2:an option or a file is invalid; nothing was written to standard output",
             "3:the group could not be started or did not answer, or the output could not be written",
-            "4:an approval was recorded, and other key holders must approve the proposal"
+            "4:an approval was recorded, and other key holders must approve the proposal",
+            "5:a receipt or a history is neither proven nor refuted"
         })
 public final class CommandRunner {
     /** The commands that the server's archive lacks. */
     private static final List<String> CHECKOUT_COMMANDS = List.of(
             "demo",
-            "history",
             "fuse",
             "flow",
             "export",
@@ -69,6 +69,15 @@ public final class CommandRunner {
     public CommandRunner with(CommandGroup... further) {
         return new CommandRunner(
                 Stream.concat(groups.stream(), Stream.of(further)).toList());
+    }
+
+    /** The same commands, with a richer form of one. */
+    public CommandRunner replacing(Class<?> plain, Class<?> rich) {
+        return new CommandRunner(Lists.transform(
+                groups,
+                group -> new CommandGroup(
+                        group.heading(),
+                        Lists.transform(group.commands(), command -> command == plain ? rich : command))));
     }
 
     /** Runs one command line on the standard streams, and ends the process with its exit status. */

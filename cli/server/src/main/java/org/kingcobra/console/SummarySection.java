@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
@@ -37,7 +39,10 @@ final class SummarySection {
     SummarySection(ConsoleSnapshot snapshot, KeyNames names) {
         this.snapshot = snapshot;
         this.names = names;
-        replicas = snapshot.replicas().map(SummarySection::convicted).orElse(List.of());
+        replicas = snapshot.replicas()
+                .filter(record -> splitOf(snapshot).isEmpty())
+                .map(SummarySection::convicted)
+                .orElse(List.of());
         proven = sentenced(EvidenceClass.PROOF);
         alarmed = sentenced(EvidenceClass.STATISTICAL);
         named = snapshot.court().map(this::named).orElse(List.of());
@@ -53,8 +58,15 @@ final class SummarySection {
         return sentences;
     }
 
+    /** Each side of such a split convicts the other, so neither record counts. */
+    private static Optional<Split> splitOf(ConsoleSnapshot snapshot) {
+        return snapshot.status().flatMap(GroupStatus::split).filter(Split::isOfTheService);
+    }
+
     private List<String> sentences() {
-        if (snapshot.readAt().isEmpty()) {
+        if (splitOf(snapshot).isPresent()) {
+            return List.of("A service has split the group, and no party is to blame.", "Run kingcobra status.");
+        } else if (snapshot.readAt().isEmpty()) {
             return List.of("The group has not answered yet.");
         }
         int byProof = replicas.size() + proven.size();

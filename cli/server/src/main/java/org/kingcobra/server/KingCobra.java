@@ -20,6 +20,7 @@ import org.kingcobra.cli.group.ReplicaCommand;
 import org.kingcobra.cli.group.SchemaCommand;
 import org.kingcobra.cli.group.StatusCommand;
 import org.kingcobra.cli.group.TrustCommand;
+import org.kingcobra.cli.history.HistoryCommand;
 
 /** The entry point of the server's archive: the commands that run and operate a group. */
 public final class KingCobra {
@@ -42,6 +43,7 @@ public final class KingCobra {
                     "Find corrupt nodes",
                     ConvictionsCommand.class,
                     VerifyCommand.class,
+                    HistoryCommand.class,
                     AuditCommand.class,
                     ArbiterCommand.class)));
 

@@ -27,6 +27,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -232,7 +233,8 @@ class ConsolePageTest {
                                         2,
                                         new ServiceStatus(2_000, id == 0 ? "invented" : "shop", 1, 1, 1, 1, List.of())),
                                 new TreeMap<>(Map.of("shop", new Usage(id == 0 ? 0 : 2_048, 1 << 20))),
-                                new TreeMap<>())),
+                                new TreeMap<>(),
+                                Split.Trace.NONE)),
                         ""))
                 .toList());
     }

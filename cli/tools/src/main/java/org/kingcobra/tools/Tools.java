@@ -12,23 +12,25 @@ import org.kingcobra.cli.legacy.EventNetCommand;
 import org.kingcobra.cli.legacy.ImportLedgerCommand;
 import org.kingcobra.cli.legacy.ImportQueueCommand;
 import org.kingcobra.cli.merit.MeritCommand;
+import org.kingcobra.cli.parquet.TabledHistoryCommand;
 import org.kingcobra.server.KingCobra;
 
 /** The server's commands, plus the demo and the analysis tools. */
 public final class Tools {
-    public static final CommandRunner COMMANDS = KingCobra.COMMANDS.with(
-            CommandGroup.of("See a group at work", DemoCommand.class),
-            CommandGroup.of(
-                    "Analyse data",
-                    HistoryCommand.class,
-                    FuseCommand.class,
-                    FlowCommand.class,
-                    ExportCommand.class,
-                    MeritCommand.class,
-                    EquilibriumCommand.class,
-                    EventNetCommand.class,
-                    ImportQueueCommand.class,
-                    ImportLedgerCommand.class));
+    public static final CommandRunner COMMANDS = KingCobra.COMMANDS
+            .replacing(HistoryCommand.class, TabledHistoryCommand.class)
+            .with(
+                    CommandGroup.of("See a group at work", DemoCommand.class),
+                    CommandGroup.of(
+                            "Analyse data",
+                            FuseCommand.class,
+                            FlowCommand.class,
+                            ExportCommand.class,
+                            MeritCommand.class,
+                            EquilibriumCommand.class,
+                            EventNetCommand.class,
+                            ImportQueueCommand.class,
+                            ImportLedgerCommand.class));
 
     private Tools() {}
 

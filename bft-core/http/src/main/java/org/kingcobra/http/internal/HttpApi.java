@@ -191,7 +191,11 @@ public final class HttpApi extends GatewayApi {
     @Override
     void handle(HttpRequest request, ByteString body, Exchange exchange) {
         try {
-            route(request, body, exchange);
+            if (isRenewal(request)) {
+                exchange.respond(renew(client, body));
+            } else {
+                route(request, body, exchange);
+            }
         } catch (HttpProblem problem) {
             exchange.respond(problem.response());
         } catch (IllegalArgumentException e) {

@@ -88,7 +88,7 @@ public final class RelayApi extends GatewayApi {
     @Override
     void handle(HttpRequest request, ByteString body, HttpApi.Exchange exchange) {
         try {
-            exchange.respond(route(request, body));
+            exchange.respond(isRenewal(request) ? renew(client, body) : route(request, body));
         } catch (HttpProblem problem) {
             exchange.respond(problem.response());
         } catch (ClientException | UncheckedExecutionException e) {

@@ -18,7 +18,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -28,11 +27,13 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.LogSalvage;
 import org.kingcobra.bft.internal.log.ReadOnlyStorage;
 import org.kingcobra.bft.internal.log.Recovered;
 import org.kingcobra.bft.internal.log.SetAsideFolder;
+import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
@@ -62,9 +63,23 @@ public final class StoredGroup {
      *
      * @param source the backup or folder that it is from
      * @param configuration the oldest one whose keys it rests on: that of its checkpoint
-     * @param differingSequence the first batch after which the mounts gave another chain head than the files name
      */
-    public record Restored(BatchExecutor executor, Path source, long configuration, OptionalLong differingSequence) {}
+    public record Restored(BatchExecutor executor, Path source, long configuration) {}
+
+    /** Follows the batches that are executed after a checkpoint. */
+    @FunctionalInterface
+    public interface Witness {
+        Witness NOBODY = (previousHead, batch, execution, recordedHeads) -> {};
+
+        /** The recorded heads are those that replicas say they had after this batch. Nothing certifies them. */
+        void executed(Digest previousHead, Batch batch, Execution execution, Set<Digest> recordedHeads);
+    }
+
+    private enum Scope {
+        SOME_SERVICES,
+        CHECKPOINT,
+        LAST_BATCH
+    }
 
     private final Path path;
 
@@ -240,7 +255,17 @@ public final class StoredGroup {
      * @throws MalformedStateException if no state is certified, or the mounts do not fit it
      */
     public Restored restore(List<Mount> mounts) throws MalformedStateException {
-        return best(mounts, /* isWhole= */ true);
+        return restore(mounts, Witness.NOBODY);
+    }
+
+    /** As {@link #restore(List)}. The witness may see a batch once for each folder. */
+    public Restored restore(List<Mount> mounts, Witness witness) throws MalformedStateException {
+        return best(mounts, Scope.LAST_BATCH, witness);
+    }
+
+    /** The whole state at the newest checkpoint, which no release can change. */
+    public Restored restoreCertified(List<Mount> mounts) throws MalformedStateException {
+        return best(mounts, Scope.CHECKPOINT, Witness.NOBODY);
     }
 
     /**
@@ -248,20 +273,21 @@ public final class StoredGroup {
      * mounted might change the others in them.
      */
     public Restored restoreCheckpoint(List<Mount> some) throws MalformedStateException {
-        return best(some, /* isWhole= */ false);
+        return best(some, Scope.SOME_SERVICES, Witness.NOBODY);
     }
 
-    private Restored best(List<Mount> mounts, boolean isWhole) throws MalformedStateException {
+    private Restored best(List<Mount> mounts, Scope scope, Witness witness) throws MalformedStateException {
         Optional<Restored> best = Optional.empty();
         Set<String> problems = new LinkedHashSet<>();
         for (StoredHistory candidate : candidates) {
-            long claimed =
-                    isWhole ? candidate.extent().decided() : candidate.extent().checkpoint();
+            long claimed = scope == Scope.LAST_BATCH
+                    ? candidate.extent().decided()
+                    : candidate.extent().checkpoint();
             if (best.isPresent() && best.get().executor().sequence() >= claimed) {
                 continue;
             }
             try {
-                Restored found = restore(candidate, mounts, isWhole);
+                Restored found = restoreFrom(candidate, mounts, scope, witness);
                 best = best.filter(earlier -> earlier.executor().sequence()
                                 >= found.executor().sequence())
                         .or(() -> Optional.of(found));
@@ -279,7 +305,7 @@ public final class StoredGroup {
         return best.get();
     }
 
-    private Restored restore(StoredHistory candidate, List<Mount> mounts, boolean isWhole)
+    private Restored restoreFrom(StoredHistory candidate, List<Mount> mounts, Scope scope, Witness witness)
             throws MalformedStateException {
         Genesis genesis = group.genesis();
         Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(candidate.history());
@@ -297,14 +323,14 @@ public final class StoredGroup {
         if (candidate.extent().checkpoint() > 0) {
             Recovered.Snapshot snapshot =
                     certified(contents.snapshot(), candidate.extent().checkpoint(), signers);
-            if (isWhole) {
+            if (scope != Scope.SOME_SERVICES) {
                 executor.restore(snapshot.state());
             } else {
                 executor.restoreSome(snapshot.state());
             }
             membership = snapshot.checkpoint().slot().membership();
         }
-        OptionalLong differing = OptionalLong.empty();
+        boolean isWhole = scope == Scope.LAST_BATCH;
         for (Message.Decided decided : isWhole ? contents.decisions() : List.<Message.Decided>of()) {
             Certificate certificate = decided.certificate();
             if (certificate.sequence() != executor.sequence() + 1
@@ -315,21 +341,20 @@ public final class StoredGroup {
                             SignedKind.ACCEPT)) {
                 break;
             }
-            executor.apply(new DecidedBatch(
+            Digest before = executor.chainHead();
+            Execution execution = executor.apply(new DecidedBatch(
                     certificate.sequence(),
                     decided.batch().envelopes(),
                     decided.batch().digests()));
-            Set<Digest> heads = contents.heads().get(executor.sequence());
-            if (differing.isEmpty() && !heads.isEmpty() && !heads.contains(executor.chainHead())) {
-                differing = OptionalLong.of(executor.sequence());
-            }
+            witness.executed(
+                    before, decided.batch(), execution, contents.heads().get(executor.sequence()));
         }
         if (isWhole && executor.sequence() < candidate.extent().decided() && !Files.isDirectory(candidate.source())) {
             throw new MalformedStateException(
                     "no quorum has signed batch " + (executor.sequence() + 1) + ", so the backup was altered");
         }
         requireKnownChain(executor.configurations());
-        return new Restored(executor, candidate.source(), Membership.configurationOf(membership), differing);
+        return new Restored(executor, candidate.source(), Membership.configurationOf(membership));
     }
 
     /** An executor at a group's genesis, for a reader. Its pages and archive files go to a temporary file. */

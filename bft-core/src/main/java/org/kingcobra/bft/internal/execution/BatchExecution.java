@@ -73,13 +73,17 @@ final class BatchExecution {
             String party = env.state().parties.partyOf(envelope.client()).orElse("");
             ClientWindow window = windows.open(envelope.sender(), party);
             window.raiseFloor(envelope.floor());
-            execute(envelope, window);
+            execute(envelope, party, window);
             windows.close(window);
         }
     }
 
     private ByteString recalled(ClientInstance sender, long first, int count) {
-        return WindowCodec.answer(sender, first, env.state().clients.recall(sender, first, count));
+        return WindowCodec.answer(
+                sender,
+                env.state().parties.partyOf(sender.client()).orElse(""),
+                first,
+                env.state().clients.recall(sender, first, count));
     }
 
     /** On RECALL: answer the earlier envelope again. Like an event, this leaf follows those of the batch's envelopes. */
@@ -96,7 +100,7 @@ final class BatchExecution {
                 Optional.of(envelope.sender()), Optional.empty(), leaf, request, request.isEmpty() ? 0 : now()));
     }
 
-    private void execute(Envelope envelope, ClientWindow window) {
+    private void execute(Envelope envelope, String party, ClientWindow window) {
         ClientId account = env.state().parties.turnOf(envelope.client());
         WorkShares.Share share = shares.of(account);
         boolean isReplica = env.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
@@ -118,7 +122,7 @@ final class BatchExecution {
         long stepsBefore = share.ownLeft;
         List<Reply> replies =
                 execution.replies(resultBytes -> hasCapacityAfter(resultBytes) && (isReplica || share.left(0) >= 0));
-        ByteString leaf = WindowCodec.answer(envelope, replies);
+        ByteString leaf = WindowCodec.answer(envelope, party, replies);
         share.answered(execution.repeats(), leaf.size());
         boolean isCutShort = execution.resultBytes() < Limits.ENVELOPE_RESULT_BYTES_MAX
                 && replies.get(replies.size() - 1).is(CoreStatus.AHEAD);
@@ -350,7 +354,7 @@ final class BatchExecution {
         env.journal().commit();
         answers.addAll(events);
         MerkleTree tree = Execution.tree(env.state().configurations.chain().groupId(), sequence, answers);
-        Digest chainHead = executed.add(tree.root()).digest();
+        Digest chainHead = executed.add(tree.root()).add(tree.leafCount()).digest();
         return new Execution(
                 sequence,
                 chainHead,

@@ -62,10 +62,20 @@ final class Convictions {
         this.history = configurations.chain().groupId();
     }
 
-    /** A recovery clears nobody's record. The new replicas have new keys, so no sanction follows. */
-    void inherit(Convictions old) {
-        old.list().forEach(each -> byNumber.put(each.number(), each));
-        old.evidence.view().forEach(evidence::put);
+    /**
+     * A recovery keeps the record. The new replicas have new keys, so no sanction follows. But after a split each state refutes the
+     * replies of honest replicas. So a conviction for false results needs a quorum that has confirmed it.
+     */
+    void inherit(Convictions old, List<ClientId> confirmed) {
+        for (Conviction each : old.list()) {
+            if (each.offence() != Kind.CONTRADICTS_ITS_BATCH
+                    || each.lift().isPresent()
+                    || !old.isMember(each.key())
+                    || confirmed.contains(each.key())) {
+                byNumber.put(each.number(), each);
+                evidence.put(each.number(), old.evidence(each.number()));
+            }
+        }
     }
 
     void enter(Digest known) {

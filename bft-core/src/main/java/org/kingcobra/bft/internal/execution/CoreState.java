@@ -116,7 +116,7 @@ final class CoreState {
         orderedBytes.inherit(old.orderedBytes);
         sweeps.inherit(old.sweeps);
         versions.inherit(old.versions);
-        convictions.inherit(old.convictions);
+        convictions.inherit(old.convictions, old.sanctions.sanctioned());
         clients.expireUpTo(lastOperation);
         space.journal().commit();
     }

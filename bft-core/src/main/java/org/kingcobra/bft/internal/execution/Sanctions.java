@@ -62,7 +62,7 @@ final class Sanctions {
         return ByteString.copyFrom(keys.stream().map(ClientId::key).toList());
     }
 
-    private List<ClientId> sanctioned() {
+    List<ClientId> sanctioned() {
         ByteString keys = inForce.get();
         return IntStream.range(0, keys.size() / ClientId.BYTES)
                 .mapToObj(i -> new ClientId(keys.substring(i * ClientId.BYTES, (i + 1) * ClientId.BYTES)))

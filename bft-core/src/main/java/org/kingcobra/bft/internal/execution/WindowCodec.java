@@ -73,15 +73,16 @@ final class WindowCodec {
     }
 
     /** The leaf that answers an envelope. */
-    static ByteString answer(Envelope envelope, List<Reply> replies) {
-        return answer(envelope.sender(), envelope.firstOperation(), replies);
+    static ByteString answer(Envelope envelope, String party, List<Reply> replies) {
+        return answer(envelope.sender(), party, envelope.firstOperation(), replies);
     }
 
-    static ByteString answer(ClientInstance sender, long firstOperation, List<Reply> replies) {
+    static ByteString answer(ClientInstance sender, String party, long firstOperation, List<Reply> replies) {
         EnvelopeReply.Builder answer = EnvelopeReply.newBuilder()
                 .setClient(sender.client().key())
                 .setInstance(sender.id())
-                .setFirstOperation(firstOperation);
+                .setFirstOperation(firstOperation)
+                .setParty(party);
         replies.forEach(reply -> answer.addResults(encode(reply)));
         return Leaf.newBuilder().setReply(answer).build().toByteString();
     }

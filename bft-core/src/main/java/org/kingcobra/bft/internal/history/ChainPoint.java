@@ -22,10 +22,10 @@ public record ChainPoint(long sequence, Digest head) {
     }
 
     /** The point after the next batch, as its execution computes it. */
-    ChainPoint next(Batch batch, Digest root) {
+    ChainPoint next(Batch batch, Digest root, int leafCount) {
         Digest.Hasher hasher = Digest.hasher().add(head).add(sequence + 1);
         batch.digests().forEach(hasher::add);
-        return new ChainPoint(sequence + 1, hasher.add(root).digest());
+        return new ChainPoint(sequence + 1, hasher.add(root).add(leafCount).digest());
     }
 
     HeadProto encode() {

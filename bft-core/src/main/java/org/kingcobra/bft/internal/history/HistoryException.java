@@ -3,7 +3,7 @@ package org.kingcobra.bft.internal.history;
 import java.io.IOException;
 
 /** A history is incomplete or altered, or the services do not reproduce it. The message names the batch, and says what to do. */
-public final class HistoryException extends IOException {
+public class HistoryException extends IOException {
     private static final long serialVersionUID = 1;
 
     HistoryException(String message) {

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -68,6 +69,14 @@ record HistoryFolder(Path path, Digest history) {
         return first.isDamaged() ? readOnce(file) : first;
     }
 
+    /** The batches of a piece; empty if its file has changed since. */
+    static Optional<Stretch> reread(StretchIndex.Piece<Path> piece) {
+        return Optional.of(read(piece.file()))
+                .filter(stretch -> stretch.passes(piece.start()) && stretch.passes(piece.end()))
+                .map(stretch ->
+                        stretch.between(piece.start().sequence(), piece.end().sequence()));
+    }
+
     private static Stretch readOnce(Path file) {
         long after = Long.parseLong(name(file).substring(0, SEQUENCE_DIGITS)) - 1;
         try (InputStream in = Files.newInputStream(file)) {
@@ -90,6 +99,12 @@ record HistoryFolder(Path path, Digest history) {
         } finally {
             Files.deleteIfExists(draft);
         }
+    }
+
+    /** Moves a file into the same subfolder under {@code cold}, which no replica reads. */
+    void moveToCold(Path file) throws IOException {
+        Path cold = Files.createDirectories(path.resolveSibling("cold").resolve(name(path)));
+        Files.move(file, cold.resolve(name(file)), StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Syncs a file, or the names in a folder. Windows can do neither without the right to write. */

@@ -14,9 +14,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 
 /** The threads of a {@link HistoryUpkeep}. One takes its turns, and another serves the peers. */
 public final class HistoryKeeper implements AutoCloseable {
@@ -60,11 +63,19 @@ public final class HistoryKeeper implements AutoCloseable {
 
     /** As {@link HistoryUpkeep#answer}. The response is also empty while the asker has another request open. */
     public CompletableFuture<ByteString> answer(int asker, HistoryRequestProto request) {
+        return serve(asker, () -> upkeep.answer(asker, request));
+    }
+
+    /** As {@link HistoryUpkeep#attest}, with the same limit. */
+    public CompletableFuture<ByteString> attest(int asker, HeadProto batch, Identity key) {
+        return serve(asker, () -> upkeep.attest(asker, batch, key));
+    }
+
+    private CompletableFuture<ByteString> serve(int asker, Supplier<ByteString> work) {
         if (serving.isShutdown() || !askers.add(asker)) {
             return CompletableFuture.completedFuture(ByteString.EMPTY);
         }
-        return CompletableFuture.supplyAsync(() -> upkeep.answer(asker, request), serving)
-                .whenComplete((response, failure) -> askers.remove(asker));
+        return CompletableFuture.supplyAsync(work, serving).whenComplete((response, failure) -> askers.remove(asker));
     }
 
     /** The replica's thread must have ended. */

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.history;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -40,12 +42,18 @@ final class HistoryProof {
      *
      * @param checkpoint the one that covers them, but for the last
      * @param stored the last batch in the files, proven or not
+     * @param configuration the newest one that these batches show
      */
     record Span(
-            GroupConfig group, Digest history, List<Piece<Path>> pieces, Optional<SignedHead> checkpoint, long stored) {
+            GroupConfig group,
+            Digest history,
+            List<Piece<Path>> pieces,
+            Optional<SignedHead> checkpoint,
+            long stored,
+            long configuration) {
         ChainPoint end() {
             return pieces.isEmpty()
-                    ? ChainPoint.startOf(group)
+                    ? checkpoint.map(SignedHead::point).orElse(ChainPoint.startOf(group))
                     : pieces.get(pieces.size() - 1).end();
         }
     }
@@ -60,6 +68,7 @@ final class HistoryProof {
 
     private final GroupConfig group;
     private final ChainPoint start;
+    private final long after;
     private final Digest history;
     private final StretchIndex<Path> index = new StretchIndex<>(HistoryFolder::read);
     private final List<SignedHead> checkpoints = new ArrayList<>();
@@ -69,10 +78,12 @@ final class HistoryProof {
 
     private ConfigurationChain chain;
 
-    /** Reads all files of the group once. */
-    HistoryProof(List<Path> parents, GroupConfig group, HistoryReplay.Listener listener) throws IOException {
+    /** Reads all files of the group once. It needs none that ends before the batch {@code first}, if a checkpoint follows. */
+    HistoryProof(List<Path> parents, GroupConfig group, long first, HistoryReplay.Listener listener)
+            throws IOException {
         this.group = group;
         start = ChainPoint.startOf(group);
+        after = Math.max(start.sequence(), first - 1);
         chain = group.chain();
         List<HistoryFolder> folders = foldersOf(parents, group);
         history = group.history().orElseGet(() -> folders.get(0).history());
@@ -101,8 +112,9 @@ final class HistoryProof {
         List<Digest> histories =
                 folders.stream().map(HistoryFolder::history).distinct().toList();
         if (histories.isEmpty() && group.succession().isEmpty()) {
-            throw new HistoryException("the history of group " + id.abbreviated()
-                    + " is missing, from batch 1 on: name the folder that one of its replicas got with --history");
+            throw new HistoryException(
+                    "the history of group " + id.abbreviated()
+                            + " is missing, from batch 1 on: name the folder that one of its replicas got with --history, or begin with a later batch");
         } else if (histories.size() > 1) {
             throw new HistoryException("the folders hold several histories of the group, " + histories
                     + ": add the line 'history: ID' of the true one to the group.yaml");
@@ -128,7 +140,8 @@ final class HistoryProof {
                 history,
                 route(new ChainPoint(succession.sequence(), succession.chainHead())),
                 Optional.empty(),
-                index.last());
+                index.last(),
+                group.chain().newest().number());
     }
 
     /** The batches of the trusted group itself. It looks no further than the proof of the batch {@code last} needs. */
@@ -152,11 +165,27 @@ final class HistoryProof {
             pieces.add(next.get());
             end = next.get().end();
         }
-        return new Span(group, history, pieces, checkpoint, index.last());
+        Stream<Certificate> newest = Stream.concat(
+                checkpoint.map(SignedHead::certificate).stream(),
+                Streams.findLast(pieces.stream())
+                        .flatMap(HistoryFolder::reread)
+                        .flatMap(stretch ->
+                                stretch.step(stretch.end().sequence()).decision())
+                        .filter(decision -> counts(decision, SignedKind.ACCEPT))
+                        .stream());
+        return new Span(
+                group,
+                history,
+                pieces,
+                checkpoint,
+                index.last(),
+                newest.mapToLong(each -> Membership.configurationOf(each.slot().membership()))
+                        .max()
+                        .orElse(0));
     }
 
     private List<Piece<Path>> route(ChainPoint trusted) throws HistoryException {
-        StretchIndex.Route<Path> route = index.route(start.sequence(), trusted);
+        StretchIndex.Route<Path> route = index.route(after, trusted);
         if (route.hole().isEmpty()) {
             return route.pieces();
         }
@@ -164,7 +193,8 @@ final class HistoryProof {
         List<Piece<Path>> claims = index.holding(hole.end().sequence());
         if (claims.isEmpty()) {
             requireUndamaged(hole.after() + 1);
-            throw new HistoryException("the history lacks " + hole + USE_ANOTHER);
+            throw new HistoryException("the history lacks " + hole + USE_ANOTHER
+                    + " or the cold one, or begin with batch " + (hole.end().sequence() + 1));
         }
         Piece<Path> claim = claims.get(0);
         Stretch stretch = HistoryFolder.read(claim.file());
@@ -173,11 +203,11 @@ final class HistoryProof {
                 .map(step -> step.after().sequence())
                 .findFirst()
                 .or(() -> HistoryReplay.firstForged(stretch, group));
-        throw altered(
-                altered.map(sequence -> "batch " + sequence)
-                        .orElse("one of the batches " + (claim.start().sequence() + 1) + " to "
-                                + hole.end().sequence() + ", or an earlier one,"),
-                claim.file());
+        throw altered.map(sequence -> altered("batch " + sequence, claim.file()))
+                .orElseGet(() -> new HistoryException("one of the batches "
+                        + (claim.start().sequence() + 1) + " to " + hole.end().sequence()
+                        + ", or an earlier one, differs from the group's in " + claim.file()
+                        + ". Its replica has computed other answers, or the file was changed" + USE_ANOTHER));
     }
 
     private static HistoryException altered(String which, Path file) {
@@ -187,8 +217,8 @@ final class HistoryProof {
 
     private void requireUndamaged(long sequence) throws HistoryException {
         if (damaged.containsKey(sequence)) {
-            throw new HistoryException("batch " + sequence + " is altered, cut off or unreadable in "
-                    + damaged.get(sequence) + USE_ANOTHER);
+            throw new HistoryException(
+                    "batch " + sequence + " is damaged or cut off in " + damaged.get(sequence) + USE_ANOTHER);
         }
     }
 
@@ -222,9 +252,7 @@ final class HistoryProof {
         long next = end.sequence() + 1;
         for (Piece<Path> piece : index.holding(next)) {
             Stretch stretch = HistoryFolder.read(piece.file());
-            if (!stretch.passes(end)) {
-                throw altered("batch " + end.sequence() + ", or an earlier one,", piece.file());
-            } else if (stretch.steps().stream().anyMatch(step -> step.after().sequence() == next && isAltered(step))) {
+            if (stretch.steps().stream().anyMatch(step -> step.after().sequence() == next && isAltered(step))) {
                 throw altered("batch " + next, piece.file());
             }
         }

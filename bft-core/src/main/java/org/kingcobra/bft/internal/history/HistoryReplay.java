@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.history;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
@@ -33,12 +35,13 @@ import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.StretchIndex.Piece;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 
 /**
- * Executes a group's history again, from the founding of its first predecessor on. It executes only batches that
- * {@link HistoryProof} has proven. It holds two files at a time: other threads verify the callers' signatures in the next one.
+ * The second verdict of an audit: what a release makes of a {@link CertifiedHistory}, from the founding or from a backup on.
+ * It holds two files at a time: other threads verify the callers' signatures in the next one.
  */
 public final class HistoryReplay {
     /** Stands for the last batch that the files prove. */
@@ -47,7 +50,8 @@ public final class HistoryReplay {
     /** As much as a replica gives to the largest envelope. Only the used part takes memory. */
     private static final long STACK_BYTES = 256L * Limits.ENVELOPE_BYTES_MAX;
 
-    private static final String USE_THE_RELEASE = ": give a release that runs every version as the group did";
+    private static final String USE_THE_RELEASE =
+            ": give a release that runs every version as the group did, or begin at a later backup";
 
     /** One executed operation, with the party that its caller had then. */
     public record Call(
@@ -64,76 +68,98 @@ public final class HistoryReplay {
     /**
      * The end of a replay.
      *
-     * @param executor verifies no signatures of envelopes
+     * @param executor may verify no signatures of envelopes
      * @param group the trusted one, or the predecessor in which the replay has ended
-     * @param shortfall why the history must be longer than what the files prove
-     * @param notes about each recovery on the way, or a history that only the folder names
      */
-    public record Result(BatchExecutor executor, GroupConfig group, Optional<String> shortfall, List<String> notes) {}
+    public record Result(BatchExecutor executor, GroupConfig group) {}
+
+    /** The history is sound, but the given services do not reproduce it. */
+    public static final class DiffersException extends HistoryException {
+        private final transient List<Call> calls;
+
+        private final long batch;
+
+        DiffersException(String message) {
+            this(message, 0, List.of());
+        }
+
+        DiffersException(String message, long batch, List<Call> calls) {
+            super(message);
+            this.batch = batch;
+            this.calls = calls;
+        }
+
+        /** The batch of the {@link #calls}, if there are any. */
+        public long batch() {
+            return batch;
+        }
+
+        /** The calls of the first batch that differs, as the given services answer them. A history has only the root of their answers. */
+        public List<Call> calls() {
+            return calls;
+        }
+    }
 
     private record Checked(Stretch stretch, Optional<Long> forged) {}
 
+    private final CertifiedHistory history;
     private final List<Mount> mounts;
-    private final long last;
     private final Listener listener;
+
+    /** A recovery may answer the batches after the last checkpoint anew. */
+    private final Optional<RebuiltBatches> rebuilt;
 
     /** Unlike the common pool, it has a thread for each core. Signatures take most of the time. */
     private final ForkJoinPool verifiers = new ForkJoinPool();
 
-    private HistoryReplay(List<Mount> mounts, long last, Listener listener) {
+    private HistoryReplay(
+            CertifiedHistory history, List<Mount> mounts, Listener listener, Optional<RebuiltBatches> rebuilt) {
+        this.history = history;
         this.mounts = mounts;
-        this.last = last;
         this.listener = listener;
+        this.rebuilt = rebuilt;
     }
 
     /**
-     * Checks the folders, which may complete each other, and executes their batches up to one.
+     * Executes a history.
      *
-     * @throws HistoryException if a batch is missing or altered, or the services give other results
-     * @throws IOException if a folder cannot be read
+     * @param start the state before its first batch; empty for the founding
+     * @throws DiffersException if the services give other results
+     * @throws HistoryException if a caller has not signed its command
      */
-    public static Result run(List<Path> folders, GroupConfig trusted, List<Mount> mounts, long last, Listener listener)
+    public static Result run(
+            CertifiedHistory history, Optional<BatchExecutor> start, List<Mount> mounts, Listener listener)
             throws IOException {
-        ArrayDeque<HistoryProof.Span> spans = new ArrayDeque<>();
-        Optional<Succession> next = Optional.empty();
-        for (GroupConfig group : lineage(trusted)) {
-            if (ChainPoint.startOf(group).sequence() <= last) {
-                HistoryProof proof = new HistoryProof(folders, group, listener);
-                spans.addFirst(next.isPresent() ? proof.upTo(next.get()) : proof.upTo(last));
-            }
-            next = group.succession();
-        }
-        long proven = spans.getLast().end().sequence();
-        if (last != TO_THE_END && proven < last) {
-            throw new HistoryException("the history is proven only up to batch " + proven + ", and not up to batch "
-                    + last + ": add a newer history folder, or name an earlier batch");
-        }
-        HistoryReplay replay = new HistoryReplay(mounts, Math.min(last, proven), listener);
-        FutureTask<Result> task = new FutureTask<>(() -> replay.executeAll(List.copyOf(spans), last == TO_THE_END));
+        return new HistoryReplay(history, mounts, listener, Optional.empty()).runFrom(start);
+    }
+
+    /** For a recovery: brings a state to the end of the folders, and returns why that may not be the group's end. */
+    public static Optional<String> catchUp(
+            BatchExecutor state, List<Path> folders, GroupConfig group, RebuiltBatches rebuilt) throws IOException {
+        Listener nobody = new Listener() {};
+        CertifiedHistory later = CertifiedHistory.prove(folders, group, state.sequence() + 1, TO_THE_END, nobody);
+        new HistoryReplay(later, List.of(), nobody, Optional.of(rebuilt)).runFrom(Optional.of(state));
+        return later.shortfall();
+    }
+
+    private Result runFrom(Optional<BatchExecutor> start) throws IOException {
+        FutureTask<Result> task = new FutureTask<>(() -> executeAll(start));
         new Thread(null, task, "kingcobra-replay", STACK_BYTES).start();
         try {
             return requireNonNull(Uninterruptibles.getUninterruptibly(task));
         } catch (ExecutionException e) {
             Throwable cause = requireNonNull(e.getCause());
             if (cause instanceof UnfitServicesException || cause instanceof MalformedStateException) {
-                throw new HistoryException(
+                throw new DiffersException(
                         "the given services do not fit the history. A replica with them would report: "
-                                + cause.getMessage(),
-                        e);
+                                + cause.getMessage());
             }
             Throwables.throwIfInstanceOf(cause, IOException.class);
             Throwables.throwIfUnchecked(cause);
             throw new IllegalStateException(e);
         } finally {
-            replay.verifiers.shutdownNow();
+            verifiers.shutdownNow();
         }
-    }
-
-    /** A group and its predecessors, newest first. */
-    public static List<GroupConfig> lineage(GroupConfig group) {
-        List<GroupConfig> all = new ArrayList<>(List.of(group));
-        group.succession().ifPresent(from -> all.addAll(lineage(from.predecessor())));
-        return all;
     }
 
     /** An executor at a group's genesis that takes each envelope as signed. */
@@ -159,57 +185,24 @@ public final class HistoryReplay {
                 .map(step -> step.after().sequence());
     }
 
-    private Result executeAll(List<HistoryProof.Span> spans, boolean isWhole)
-            throws HistoryException, MalformedStateException {
-        HistoryProof.Span span = spans.get(0);
-        BatchExecutor executor = executorOf(span.group().withHistory(span.history()), mounts);
-        executeSpan(span, executor);
-        List<String> notes = new ArrayList<>();
-        if (spans.size() == 1 && span.group().history().isEmpty()) {
-            notes.add(
-                    "The group.yaml names no history, so these files may be of another first start with the same keys: check that kingcobra status prints 'history: "
-                            + span.history() + "', and add that line.");
-        }
-        for (HistoryProof.Span next : spans.subList(1, spans.size())) {
-            notes.add("Group " + next.group().genesis().groupId().abbreviated() + " was recovered from batch "
-                    + executor.sequence()
-                    + " of group " + span.group().genesis().groupId().abbreviated() + "."
-                    + (span.stored() > executor.sequence()
-                            ? " The recovery has dropped the later batches, up to " + span.stored() + "."
-                            : ""));
+    private Result executeAll(Optional<BatchExecutor> start) throws HistoryException, MalformedStateException {
+        HistoryProof.Span oldest = history.spans.get(0);
+        BatchExecutor executor =
+                start.orElseGet(() -> executorOf(oldest.group().withHistory(oldest.history()), mounts));
+        executeSpan(oldest, executor);
+        for (HistoryProof.Span next : Iterables.skip(history.spans, 1)) {
             executor = recovered(executor, next.group());
-            span = next;
-            executeSpan(span, executor);
+            executeSpan(next, executor);
         }
         return new Result(
-                executor,
-                span.group().withHistory(span.history()),
-                isWhole ? shortfall(span, executor) : Optional.empty(),
-                notes);
-    }
-
-    private static Optional<String> shortfall(HistoryProof.Span span, BatchExecutor executor) {
-        long known = span.group().chain().newest().number();
-        if (span.stored() > executor.sequence()) {
-            return Optional.of(
-                    "no quorum of current keys covers batches " + (executor.sequence() + 1) + " to " + span.stored()
-                            + ", so they are left out: use the newest group.yaml, and copy the folder again after the group's next checkpoint");
-        } else if (span.pieces().isEmpty()) {
-            return Optional.of("the folders hold no batch of group "
-                    + span.group().genesis().groupId().abbreviated()
-                    + ": add the history folder of one of its replicas");
-        }
-        return executor.configurations().newest().number() < known
-                ? Optional.of("the history ends before configuration " + known
-                        + ", which group.yaml knows: add a newer history folder")
-                : Optional.empty();
+                executor, history.newest().group().withHistory(history.newest().history()));
     }
 
     private BatchExecutor recovered(BatchExecutor old, GroupConfig group)
             throws HistoryException, MalformedStateException {
         Succession from = group.succession().orElseThrow();
         if (!Successor.stateOf(old).equals(from.state())) {
-            throw new HistoryException("after batch " + old.sequence()
+            throw new DiffersException("after batch " + old.sequence()
                     + " the given services hold another state than the recovery began with" + USE_THE_RELEASE);
         }
         BatchExecutor next = executorOf(group, mounts);
@@ -219,9 +212,7 @@ public final class HistoryReplay {
     }
 
     private void executeSpan(HistoryProof.Span span, BatchExecutor executor) throws HistoryException {
-        List<Piece<Path>> pieces = span.pieces().stream()
-                .filter(piece -> piece.start().sequence() < last)
-                .toList();
+        List<Piece<Path>> pieces = history.piecesOf(span);
         ArrayDeque<ForkJoinTask<Optional<Checked>>> ahead = new ArrayDeque<>();
         Iterator<Piece<Path>> unread = pieces.iterator();
         for (Piece<Path> piece : pieces) {
@@ -245,40 +236,51 @@ public final class HistoryReplay {
     }
 
     private Optional<Checked> read(Piece<Path> piece, GroupConfig group) {
-        return Optional.of(HistoryFolder.read(piece.file()))
-                .filter(stretch -> stretch.passes(piece.start()) && stretch.passes(piece.end()))
-                .map(stretch -> stretch.between(
-                        piece.start().sequence(), Math.min(last, piece.end().sequence())))
-                .map(stretch -> new Checked(stretch, firstForged(stretch, group)));
+        try {
+            Stretch stretch = history.read(piece);
+            return Optional.of(new Checked(stretch, firstForged(stretch, group)));
+        } catch (HistoryException e) {
+            return Optional.empty();
+        }
     }
 
     private void executeBatch(Stretch.Step step, BatchExecutor executor, Optional<SignedHead> checkpoint)
             throws HistoryException {
         long sequence = step.after().sequence();
         List<Call> calls = new ArrayList<>();
+        Digest before = executor.chainHead();
         Execution execution = executor.apply(
                 new DecidedBatch(
                         sequence, step.batch().envelopes(), step.batch().digests()),
                 (id, request, reply) -> calls.add(
                         new Call(id, executor.requester(id.client()), executor.agreedTimeMicros(), request, reply)));
-        if (!execution.chainHead().equals(step.after().head())) {
-            throw new HistoryException(
+        if (rebuilt.isPresent() && !history.hasSignedAnswers(sequence)) {
+            rebuilt.get()
+                    .executed(
+                            before, step.batch(), execution, Set.of(step.after().head()));
+        } else if (!execution.chainHead().equals(step.after().head())) {
+            throw new DiffersException(
                     "in batch " + sequence + " the given services answer differently than the history records"
                             + execution.failures().stream()
                                     .findFirst()
                                     .map(failure -> " (" + failure.service() + " threw " + failure.thrown() + ")")
                                     .orElse("")
-                            + USE_THE_RELEASE + ". If you did, use another replica's folder");
+                            + USE_THE_RELEASE
+                            + (history.hasSignedAnswers(sequence)
+                                    ? ""
+                                    : ". No quorum has signed these answers yet, so also try another replica's folder"),
+                    sequence,
+                    calls);
         }
         if (checkpoint
                 .filter(signed -> signed.point().sequence() == sequence
                         && !signed.roots().isEmpty()
                         && !signed.roots().equals(executor.stateRoots()))
                 .isPresent()) {
-            throw new HistoryException("after batch " + sequence
+            throw new DiffersException("after batch " + sequence
                     + " the given services hold another state than the group has signed" + USE_THE_RELEASE);
         }
         listener.executed(execution, calls, executor.agreedTimeMicros());
-        listener.progress("batch", sequence, last);
+        listener.progress("batch", sequence, history.lastBatch());
     }
 }

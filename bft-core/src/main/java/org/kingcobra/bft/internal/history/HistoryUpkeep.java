@@ -20,12 +20,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.internal.util.FolderLock;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +48,9 @@ public final class HistoryUpkeep implements AutoCloseable {
     public interface Host {
         int replicaId();
 
+        /** The oldest batch that the replica keeps. */
+        long firstBatch();
+
         ConfigurationChain configurations();
 
         /** Asks a peer's {@link HistoryUpkeep#answer}, and opens links if there are none. */
@@ -60,6 +66,7 @@ public final class HistoryUpkeep implements AutoCloseable {
     }
 
     private final HistoryFolder folder;
+    private final Digest groupId;
     private final long start;
     private final Host host;
     private final FolderLock lock;
@@ -69,6 +76,9 @@ public final class HistoryUpkeep implements AutoCloseable {
     private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
     private final Ticker ticker;
     private volatile boolean isStopping;
+
+    /** The closed files that lead to the replica's own chain head. */
+    private volatile List<StretchIndex.Piece<Path>> proven = List.of();
 
     /** The last batch of each intact file that still holds decisions. */
     private final Map<Path, Long> uncompacted = new TreeMap<>();
@@ -87,10 +97,11 @@ public final class HistoryUpkeep implements AutoCloseable {
         filling = new HoleFilling(
                 () -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(history));
         folder = HistoryFolder.in(parent, group.genesis().groupId(), history);
-        start = ChainPoint.startOf(group).sequence();
+        start = Math.max(ChainPoint.startOf(group).sequence(), host.firstBatch() - 1);
+        groupId = group.genesis().groupId();
         Files.createDirectories(folder.path());
         HistoryFolder.sync(parent);
-        writer = new HistoryWriter(folder, host.replicaId(), group.rules().pageBytes(), ticker);
+        writer = new HistoryWriter(folder, host.replicaId(), group.rules().pageBytes(), start + 1, ticker);
         lock = FolderLock.take(folder.path(), "lock", "replica");
     }
 
@@ -112,7 +123,36 @@ public final class HistoryUpkeep implements AutoCloseable {
         }
     }
 
+    /** The later batches of a file get a new one first. A failure leaves the file in use. */
+    private boolean movesToCold(Path file, Stretch stretch) {
+        try {
+            if (stretch.end().sequence() > start) {
+                Stretch kept = stretch.between(start, stretch.end().sequence());
+                Path rest = folder.newFile(kept.start());
+                folder.write(
+                        rest,
+                        StretchCodec.encode(kept)
+                                .concat(stretch.checkpoint()
+                                        .map(StretchCodec::entry)
+                                        .orElse(ByteString.EMPTY)));
+                add(rest, kept);
+            }
+            folder.moveToCold(file);
+            return true;
+        } catch (IOException e) {
+            LOG.error(
+                    "replica {} cannot move {} to cold storage ({}): check the disk, and restart it",
+                    host.replicaId(),
+                    file,
+                    e.toString());
+            return false;
+        }
+    }
+
     private void add(Path file, Stretch stretch) {
+        if (stretch.start().sequence() < start && !isStopping && movesToCold(file, stretch)) {
+            return;
+        }
         index.add(file, stretch.start(), stretch.end());
         if (stretch.isDamaged() && !isStopping) {
             LOG.warn(
@@ -129,13 +169,14 @@ public final class HistoryUpkeep implements AutoCloseable {
         if (reach.equals(completeTo)) {
             return Optional.empty();
         }
-        Optional<StretchIndex.Hole> hole =
-                index.route(start, reach.orElseThrow()).hole();
+        StretchIndex.Route<Path> route = index.route(start, reach.orElseThrow());
+        proven = route.pieces();
+        Optional<StretchIndex.Hole> hole = route.hole();
         host.lacks(hole.map(found -> found.end().sequence() - found.after()).orElse(0L));
         if (hole.isPresent()) {
             warn(
                     "lacks " + hole.get()
-                            + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder, and restart it");
+                            + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder and restart it, or give it a later --history-from");
         } else {
             if (completeTo.isEmpty() || warnedAtMicros.isPresent()) {
                 LOG.info("replica {} has a complete history in {}", host.replicaId(), folder.path());
@@ -198,6 +239,26 @@ public final class HistoryUpkeep implements AutoCloseable {
         return responses.take(asker, 1, nowMicros()) ? find(request) : ByteString.EMPTY;
     }
 
+    /**
+     * Signs the batch with this chain head again, as for a receipt. It is empty unless the files lead from that head to the replica's
+     * own. So neither a peer nor a changed file can make the replica sign a batch that its state does not rest on.
+     */
+    public ByteString attest(int asker, HeadProto batch, Identity key) {
+        long sequence = batch.getSequence();
+        if (!responses.take(asker, 1, nowMicros())) {
+            return ByteString.EMPTY;
+        }
+        return Stream.concat(proven.stream(), writer.openFile().stream())
+                .filter(piece -> piece.start().sequence() < sequence
+                        && sequence <= piece.end().sequence())
+                .findFirst()
+                .flatMap(HistoryFolder::reread)
+                .map(stretch -> stretch.step(sequence))
+                .filter(step -> step.after().head().bytes().equals(batch.getChainHead()))
+                .map(step -> key.sign(CoseReceipt.signedBytes(key.id(), step.attestation(groupId, folder.history()))))
+                .orElse(ByteString.EMPTY);
+    }
+
     private ByteString find(HistoryRequestProto request) {
         ChainPoint end;
         try {
@@ -205,9 +266,8 @@ public final class HistoryUpkeep implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             return ByteString.EMPTY;
         }
-        return Stream.concat(
-                        index.holding(end.sequence()).stream().map(StretchIndex.Piece::file),
-                        writer.openFile().stream())
+        return Stream.concat(index.holding(end.sequence()).stream(), writer.openFile().stream())
+                .map(StretchIndex.Piece::file)
                 .map(HistoryFolder::read)
                 .filter(stretch -> stretch.passes(end) && !stretch.start().equals(end))
                 .findFirst()

@@ -54,6 +54,7 @@ public final class HistoryWriter {
     private final HistoryFolder folder;
     private final int replicaId;
     private final int fileBytes;
+    private final long firstBatch;
     private final Ticker ticker;
     private final Set<Digest> recentHeads = new HashSet<>();
     private final List<Path> closed;
@@ -64,7 +65,9 @@ public final class HistoryWriter {
     private Optional<HistoryCheckpointProto> unwritten = Optional.empty();
     private OptionalLong failedAtNanos = OptionalLong.empty();
 
-    HistoryWriter(HistoryFolder folder, int replicaId, int pageBytes, Ticker ticker) throws IOException {
+    HistoryWriter(HistoryFolder folder, int replicaId, int pageBytes, long firstBatch, Ticker ticker)
+            throws IOException {
+        this.firstBatch = firstBatch;
         this.fileBytes = FILE_PAGES * pageBytes;
         this.ticker = ticker;
         this.folder = folder;
@@ -87,11 +90,11 @@ public final class HistoryWriter {
             closeFile();
         }
         executed = Optional.of(after);
-        if (!isStored) {
+        if (!isStored && after.sequence() >= firstBatch) {
             write(
                     before,
-                    StretchCodec.entry(new Stretch.Step(
-                            decided.batch(), execution.tree().root(), Optional.of(decided.certificate()), after)));
+                    StretchCodec.entry(
+                            Stretch.Step.of(decided.batch(), execution, Optional.of(decided.certificate()))));
             writeCheckpoint();
         }
     }
@@ -179,8 +182,9 @@ public final class HistoryWriter {
         }
     }
 
-    synchronized Optional<Path> openFile() {
-        return Optional.ofNullable(open).map(OpenFile::path);
+    synchronized Optional<StretchIndex.Piece<Path>> openFile() {
+        return Optional.ofNullable(open)
+                .map(file -> new StretchIndex.Piece<>(file.path(), file.start(), executed.orElseThrow()));
     }
 
     synchronized Progress takeProgress() {

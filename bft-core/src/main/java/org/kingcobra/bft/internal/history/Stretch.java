@@ -1,11 +1,14 @@
 package org.kingcobra.bft.internal.history;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.model.Digest;
 
@@ -22,7 +25,28 @@ record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointPro
      *
      * @param root of its answers and events
      */
-    record Step(Batch batch, Digest root, Optional<Certificate> decision, ChainPoint after) {
+    record Step(Batch batch, Digest root, int leafCount, Optional<Certificate> decision, ChainPoint after) {
+        static Step of(Batch batch, Execution execution, Optional<Certificate> decision) {
+            return new Step(
+                    batch,
+                    execution.tree().root(),
+                    execution.tree().leafCount(),
+                    decision,
+                    new ChainPoint(execution.sequence(), execution.chainHead()));
+        }
+
+        /** The fields that each signer of a receipt signs. */
+        Attestation attestation(Digest group, Digest history) {
+            return Attestation.newBuilder()
+                    .setGroup(group.bytes())
+                    .setHistory(history.equals(group) ? ByteString.EMPTY : history.bytes())
+                    .setSequence(after.sequence())
+                    .setChainHead(after.head().bytes())
+                    .setRoot(root.bytes())
+                    .setLeafCount(leafCount)
+                    .build();
+        }
+
         boolean isSubjectOf(Certificate certificate) {
             return certificate.sequence() == after.sequence()
                     && certificate.digest().equals(batch.digest());
@@ -54,9 +78,7 @@ record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointPro
     }
 
     private ChainPoint at(long sequence) {
-        return sequence == start.sequence()
-                ? start
-                : steps.get((int) (sequence - start.sequence() - 1)).after();
+        return sequence == start.sequence() ? start : step(sequence).after();
     }
 
     /** The batches after one sequence and up to another, which this stretch must pass. It has no checkpoint. */
@@ -67,6 +89,11 @@ record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointPro
                 steps.subList((int) (from - start.sequence()), (int) (last - start.sequence())),
                 Optional.empty(),
                 false);
+    }
+
+    /** The batch with this sequence, which this stretch must hold. */
+    Step step(long sequence) {
+        return steps.get((int) (sequence - start.sequence() - 1));
     }
 
     boolean hasDecisions() {

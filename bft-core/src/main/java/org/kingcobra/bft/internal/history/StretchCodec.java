@@ -110,7 +110,8 @@ final class StretchCodec {
     private static HistoryBatchProto.Builder withoutDecision(Stretch.Step step) {
         return HistoryBatchProto.newBuilder()
                 .addAllEnvelopes(step.batch().envelopes())
-                .setRoot(step.root().bytes());
+                .setRoot(step.root().bytes())
+                .setLeafCount(step.leafCount());
     }
 
     private static ByteString deflated(HistoryBatchesProto batches) {
@@ -195,10 +196,11 @@ final class StretchCodec {
         checkArgument(envelopes <= ENVELOPES_MAX, "expected fewer envelopes");
         Batch batch = Batch.of(encoded.getEnvelopesList());
         Digest root = new Digest(encoded.getRoot());
-        end = end.next(batch, root);
+        end = end.next(batch, root, encoded.getLeafCount());
         steps.add(new Stretch.Step(
                 batch,
                 root,
+                encoded.getLeafCount(),
                 encoded.hasDecision() ? MessageCodec.decodeCertificate(encoded.getDecision()) : Optional.empty(),
                 end));
     }

@@ -180,7 +180,7 @@ public final class Connection {
     }
 
     /** Whether a key that is no operator's has dialed in to ask for the status. Anybody may, under any client policy. */
-    boolean isMonitor() {
+    public boolean isMonitor() {
         return isMonitor;
     }
 

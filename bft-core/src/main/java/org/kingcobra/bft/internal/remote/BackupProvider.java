@@ -89,7 +89,7 @@ public final class BackupProvider implements Backups.Provider {
                 "expected options without a genesis and an authority: a recovered group gets a new genesis");
         Path folder = options.folder().get().path();
         requireNew(folder, from);
-        LostGroup lost = new LostGroup(from, Optional.empty(), mounts);
+        LostGroup lost = new LostGroup(from, Backups.OldGroup.EMBEDDED, mounts);
         if (lost.chain().newest().authority().isPresent()) {
             throw new IOException(
                     "the group in " + from
@@ -98,7 +98,7 @@ public final class BackupProvider implements Backups.Provider {
         List<Identity> keys = keys(n);
         Genesis genesis = new Genesis(Identities.nonce(), Lists.transform(keys, Identity::id));
         GroupConfig.Rules rules = lost.rules(Optional.of(ReplicaSetup.rulesForThisHeap(options, n)));
-        seed(lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
+        seed(lost, lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);
         return lost.report(genesis);
     }
@@ -107,7 +107,7 @@ public final class BackupProvider implements Backups.Provider {
     public Backups.Recovery recover(Path from, Backups.OldGroup known, Backups.NewGroup target, List<Mount> mounts)
             throws IOException {
         requireNew(target.folder(), from);
-        LostGroup lost = new LostGroup(from, known.config(), mounts);
+        LostGroup lost = new LostGroup(from, known, mounts);
         Configuration last = lost.chain().newest();
         requireOwner(last, known.authority());
         Optional<Identity> made = last.authority().isPresent() ? Optional.empty() : Optional.of(Identities.generate());
@@ -149,6 +149,7 @@ public final class BackupProvider implements Backups.Provider {
                 Optional.of(genesis.groupId()),
                 succession.map(unsigned -> unsigned.with(consents)));
         seed(
+                lost,
                 lost.successor(genesis, rules, config.services(), clockMicros),
                 keys.subList(0, voters),
                 keys.size(),
@@ -163,9 +164,9 @@ public final class BackupProvider implements Backups.Provider {
 
     @Override
     public Backups.Rebuilt rebuild(
-            Path from, GroupConfig old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
+            Path from, Backups.OldGroup old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
             throws IOException {
-        return new PartyRecovery(new LostGroup(from, Optional.of(old), mounts), old, parties, rules);
+        return new PartyRecovery(new LostGroup(from, old, mounts), old.config().orElseThrow(), parties, rules);
     }
 
     private static long nowMicros() {
@@ -222,12 +223,13 @@ public final class BackupProvider implements Backups.Provider {
                 .toList();
     }
 
-    private static void seed(Successor successor, List<Identity> voters, int replicas, Path folder) throws IOException {
+    private static void seed(LostGroup lost, Successor successor, List<Identity> voters, int replicas, Path folder)
+            throws IOException {
         SortedMap<Integer, ByteString> votes = new TreeMap<>();
         voters.forEach(key -> votes.put(votes.size(), successor.vote(votes.size(), key)));
         try {
             for (int id = 0; id < replicas; id++) {
-                LostGroup.seed(successor, id, votes, GroupFolder.replica(folder, id));
+                lost.seed(successor, id, votes, GroupFolder.replica(folder, id));
             }
         } catch (IOException e) {
             throw new IOException(e.getMessage() + ". Delete " + folder + " before you try again", e);

@@ -30,6 +30,7 @@ import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.client.FirstOperationPoll;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.net.TlsContexts;
@@ -40,6 +41,7 @@ import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.FrameKind;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.Lane;
 import org.kingcobra.bft.internal.wire.LinkHello;
 import org.kingcobra.bft.internal.wire.LinkReport;
@@ -68,6 +70,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private final Lane lane;
     private final Duration timeout;
     private final AtomicLong lastProbe = new AtomicLong();
+    private final AtomicLong lastQuestion = new AtomicLong();
     private final Map<Integer, LinkReport> reports = new ConcurrentHashMap<>();
     private final Object progress = new Object();
 
@@ -88,6 +91,10 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private final Map<Integer, BackupCall> backupCalls = new ConcurrentHashMap<>();
 
     private record BackupCall(long number, CompletableFuture<BackupResponse> response) {}
+
+    private record Question(int replica, long number) {}
+
+    private final Map<Question, CompletableFuture<ByteString>> attestations = new ConcurrentHashMap<>();
 
     /**
      * The history of the group.yaml, or else of the first quorum that answered. A client never follows another history.
@@ -251,7 +258,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     /** The response is empty if the replica has no link. */
     CompletableFuture<BackupResponse> askForBackup(int replica, BackupRequest.Builder request) {
-        BackupCall call = new BackupCall(lastProbe.incrementAndGet(), new CompletableFuture<>());
+        BackupCall call = new BackupCall(lastQuestion.incrementAndGet(), new CompletableFuture<>());
         backupCalls.put(replica, call);
         transport
                 .connection(replica, lane)
@@ -261,6 +268,26 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                                 request.setNumber(call.number).build().toByteString()),
                         () -> call.response.complete(BackupResponse.getDefaultInstance()));
         return call.response;
+    }
+
+    @Override
+    public CompletableFuture<ByteString> attest(int replica, HeadProto batch) {
+        if (!isLinked(replica)) {
+            return CompletableFuture.completedFuture(ByteString.EMPTY);
+        }
+        Question question = new Question(replica, lastQuestion.incrementAndGet());
+        CompletableFuture<ByteString> signature = new CompletableFuture<>();
+        attestations.put(question, signature);
+        var unused = signature.thenRun(() -> attestations.keySet().remove(question));
+        send(
+                replica,
+                FrameKind.BACKUP,
+                BackupRequest.newBuilder()
+                        .setNumber(question.number())
+                        .setAttest(batch)
+                        .build()
+                        .toByteString());
+        return signature;
     }
 
     private GroupStatus pollStatus() {
@@ -329,7 +356,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 report.getEnvelopes(),
                 report.getServicesList().stream().map(LinkCodec::service).toList(),
                 LinkCodec.storage(report),
-                LinkCodec.roundTrips(report));
+                LinkCodec.roundTrips(report),
+                new Split.Trace(LinkCodec.prefixes(report.getHeads()), LinkCodec.prefixes(report.getStates())));
         return new MemberStatus(
                 replicaId,
                 holder.key(),
@@ -455,6 +483,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 Optional.ofNullable(backupCalls.get(replicaId))
                         .filter(call -> call.number == response.getNumber())
                         .ifPresent(call -> call.response.complete(response));
+                Optional.ofNullable(attestations.get(new Question(replicaId, response.getNumber())))
+                        .ifPresent(open -> open.complete(response.getSignature()));
             }
             case REPORT -> onReport(replicaId, LinkCodec.report(payload));
             default -> receive(replicaId, kind, payload);

@@ -13,11 +13,18 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 /** Joins a {@link HistoryUpkeep} to its replica. It fetches batches as a backup does, on links that exist only while there is a hole. */
 final class HistoryLinks implements HistoryUpkeep.Host {
     private final ReplicaEndpoint endpoint;
+    private final long firstBatch;
     private @Nullable ClientEndpoint links;
     private long configuration;
 
-    HistoryLinks(ReplicaEndpoint endpoint) {
+    HistoryLinks(ReplicaEndpoint endpoint, long firstBatch) {
         this.endpoint = endpoint;
+        this.firstBatch = firstBatch;
+    }
+
+    @Override
+    public long firstBatch() {
+        return firstBatch;
     }
 
     @Override

@@ -3,9 +3,11 @@ package org.kingcobra.bft.internal.remote;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -226,5 +228,21 @@ public final class LinkCodec {
         report.getRoundTripsList()
                 .forEach(each -> byPeer.put(each.getPeer(), Duration.of(each.getMicros(), ChronoUnit.MICROS)));
         return byPeer;
+    }
+
+    /** One part of a {@link Split.Trace}. */
+    static ByteString ofPrefixes(Map<Long, Long> prefixes) {
+        ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES * prefixes.size());
+        prefixes.forEach((batch, prefix) -> bytes.putLong(batch).putLong(prefix));
+        return ByteString.copyFrom(bytes.array());
+    }
+
+    static Map<Long, Long> prefixes(ByteString encoded) {
+        Map<Long, Long> prefixes = new TreeMap<>();
+        ByteBuffer rest = encoded.asReadOnlyByteBuffer();
+        while (rest.remaining() >= 2 * Long.BYTES && prefixes.size() < ReplicaMonitor.HEADS_KEPT) {
+            prefixes.put(rest.getLong(), rest.getLong());
+        }
+        return prefixes;
     }
 }

@@ -18,12 +18,15 @@ import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.backup.Successor;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.history.RebuiltBatches;
 import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
@@ -36,19 +39,28 @@ final class LostGroup {
     private final StoredGroup stored;
     private final StoredGroup.Restored old;
     private final List<Mount> mounts;
+    private final RebuiltBatches rebuilt = new RebuiltBatches();
+    private final Optional<String> shortfall;
 
-    /** @param known its {@code group.yaml}; empty for an embedded group */
-    LostGroup(Path from, Optional<GroupConfig> known, List<Mount> given) throws IOException {
+    LostGroup(Path from, Backups.OldGroup group, List<Mount> given) throws IOException {
+        Optional<GroupConfig> known = group.config();
         stored = new StoredGroup(
                 from,
                 known.map(GroupRecord::of).or(() -> GroupFolder.enclosingRecord(from)),
                 known.flatMap(GroupConfig::history));
         mounts = withRequestIds(given, stored.group());
         try {
-            old = stored.restore(mounts);
+            old = stored.restore(mounts, rebuilt);
         } catch (MalformedStateException e) {
             throw new IOException(e.getMessage(), e);
         }
+        shortfall = group.histories().isEmpty()
+                ? Optional.empty()
+                : HistoryReplay.catchUp(
+                        old.executor(),
+                        group.histories(),
+                        known.orElseThrow().withChain(chain()).withHistory(stored.history()),
+                        rebuilt);
         if (!old.executor().hasServices()) {
             throw new IOException(old.source()
                     + " holds no certified batch with a state of the services: use another folder or backup");
@@ -109,12 +121,12 @@ final class LostGroup {
     }
 
     /** The file that makes the folder a group comes later, so an interrupted recovery leaves nothing that starts. */
-    static void seed(Successor successor, int id, SortedMap<Integer, ByteString> votes, Path replica)
-            throws IOException {
+    void seed(Successor successor, int id, SortedMap<Integer, ByteString> votes, Path replica) throws IOException {
         try (FileStorage files = FileStorage.open(replica)) {
             successor.seed(id, votes, files);
             GroupFolder.write(replica, files, () -> Storage.Outcome.WRITTEN);
         }
+        rebuilt.leaveIn(replica, stored.group().genesis().groupId(), stored.history());
     }
 
     Backups.Recovery report(Genesis genesis) {
@@ -125,10 +137,14 @@ final class LostGroup {
                     + ", but no certified decisions lead there. Clients may have been"
                     + " told that those batches were executed. Another replica's folder may reach further.");
         }
-        old.differingSequence()
-                .ifPresent(batch -> warnings.add("By batch " + batch
-                        + " the given services have answered differently than the old group's replicas say they did. Do not use the new group:"
-                        + " recover again with the old group's release, or from another folder."));
+        shortfall.ifPresent(reason -> warnings.add("The history may be longer: " + reason + "."));
+        rebuilt.firstDifference()
+                .ifPresent(
+                        batch -> warnings.add(
+                                "By batch " + batch
+                                        + " the given services have answered differently than the old replicas say they did. After a split, that is expected: see "
+                                        + Split.PAGE
+                                        + ". Without one, this release is the wrong one: do not use the new group, and recover again."));
         long newest = stored.group().chain().newest().number();
         if (old.configuration() < newest) {
             warnings.add("The keys of configuration " + old.configuration()

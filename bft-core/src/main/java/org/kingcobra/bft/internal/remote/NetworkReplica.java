@@ -42,6 +42,7 @@ import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.history.HistoryKeeper;
+import org.kingcobra.bft.internal.history.RebuiltBatches;
 import org.kingcobra.bft.internal.log.FileDescriptors;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -103,6 +104,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     private final ReplicaDisk disk;
     private final Optional<Path> historyFolder;
+    private final long historyFrom;
     private final UnaryOperator<Links> wrapper;
     private final ReplicaClocks clock;
     private final NetworkThreads threads =
@@ -142,6 +144,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             UnaryOperator<Links> wrapper,
             ReplicaOptions options) {
         this.historyFolder = options.history();
+        this.historyFrom = options.historyFrom();
         this.wrapper = wrapper;
         Transport.Settings settings = new Transport.Settings(
                 "replica " + member.replicaId(),
@@ -174,6 +177,10 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         ReplicaSetup setup = ReplicaSetup.networked(config, options, data, mounts);
         TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity(), options.tls());
         try {
+            if (options.history().isPresent() && config.succession().isPresent()) {
+                RebuiltBatches.adopt(
+                        data, options.history().get(), config.succession().get().predecessor());
+            }
             NetworkReplica server = new NetworkReplica(
                     config,
                     member,
@@ -301,7 +308,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
 
     private void keepHistory(Path folder, Digest history) {
         try {
-            replica.keepHistory(new HistoryKeeper(folder, endpoint.config, history, new HistoryLinks(endpoint)));
+            replica.keepHistory(
+                    new HistoryKeeper(folder, endpoint.config, history, new HistoryLinks(endpoint, historyFrom)));
         } catch (IOException e) {
             throw new GroupStartException(
                     "replica " + id() + " cannot keep its history in " + folder + " (" + e

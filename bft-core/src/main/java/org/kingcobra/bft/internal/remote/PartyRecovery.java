@@ -39,6 +39,7 @@ final class PartyRecovery implements Backups.Rebuilt {
     /** New ids continue from the time of the newest card, so no card may come from far in the future. */
     private static final Duration CLOCK_ERROR_MAX = Duration.ofDays(1);
 
+    private final LostGroup lost;
     private final List<PartyCard> cards;
     private final Succession succession;
     private final GroupConfig terms;
@@ -47,6 +48,7 @@ final class PartyRecovery implements Backups.Rebuilt {
     private final Backups.Recovery recovery;
 
     PartyRecovery(LostGroup lost, GroupConfig old, Consortium parties, GroupConfig.Rules rules) throws IOException {
+        this.lost = lost;
         cards = parties.cards();
         Instant newest = Instant.EPOCH;
         for (PartyCard card : cards) {
@@ -152,7 +154,7 @@ final class PartyRecovery implements Backups.Rebuilt {
                 throw new IOException(
                         data + " exists: if an interrupted recovery has left it, delete the replicas' folders there");
             }
-            LostGroup.seed(successor, id, votes, data);
+            lost.seed(successor, id, votes, data);
         }
         config.save(file);
         return config;

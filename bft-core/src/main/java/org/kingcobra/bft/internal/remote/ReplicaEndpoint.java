@@ -15,6 +15,7 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.message.MessageCodec;
@@ -357,12 +358,25 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         }
     }
 
-    /** A backup holds all data of the services, so only the authority and the replicas get one. */
+    /** A backup holds all data of the services, so only the authority and the replicas get one. Any client gets a signature. */
     private void serveBackup(Connection connection, BackupRequest request) {
         Configuration newest = configurations().newest();
         BackupResponse.Builder nothing = BackupResponse.newBuilder().setNumber(request.getNumber());
         int replicaId = newest.replicaIdOf(connection.key());
-        if (replicaId < 0 && !newest.isAuthorityKey(connection.key())) {
+        if (request.hasAttest()
+                && !connection.isMonitor()
+                && replica.historyKeeper().isPresent()) {
+            var unused = replica.historyKeeper()
+                    .get()
+                    .attest(
+                            sessions.queueOf(connection),
+                            request.getAttest(),
+                            replica.replies().identity())
+                    .thenAccept(signature -> connection.send(
+                            FrameKind.BACKUP,
+                            nothing.setSignature(signature).build().toByteString()));
+            return;
+        } else if (replicaId < 0 && !newest.isAuthorityKey(connection.key())) {
             nothing.setRefusal("key " + connection.key().abbreviated()
                     + " belongs neither to the authority nor to a replica: use one that does");
         } else if (owner.isCleared()) {
@@ -392,6 +406,8 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         ClientId asker = connection.key();
         boolean isMonitor = connection.hello().getLane() == Lane.MONITOR_LANE;
         if (isMonitor) {
+            Split.Trace trace = replica.monitor().trace();
+            report.setHeads(LinkCodec.ofPrefixes(trace.heads())).setStates(LinkCodec.ofPrefixes(trace.states()));
             replica.monitor()
                     .storage()
                     .forEach((name, usage) -> report.addStoresBuilder()

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.replica;
 
 import java.util.List;
 import java.util.TreeMap;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.log.WriteBarrier;
@@ -57,8 +58,8 @@ final class AnswerLog {
             throw new UnfitServicesException(
                     "its services answer batch " + sequence
                             + " differently than this replica did before: they have changed without a new version, or are not"
-                            + " deterministic. Its files are kept: start the release that gave those answers. If that release was"
-                            + " wrong at this replica alone, move its folder away, so that it fetches the group's state",
+                            + " deterministic. Its files are kept: start the release that gave those answers. If there is none, or that release was wrong, follow "
+                            + Split.PAGE,
                     /* lacksVersion= */ false);
         } else if (before.steps() != steps) {
             throw new UnfitServicesException(

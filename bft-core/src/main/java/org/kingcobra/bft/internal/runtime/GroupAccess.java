@@ -3,11 +3,13 @@ package org.kingcobra.bft.internal.runtime;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -75,6 +77,11 @@ public interface GroupAccess {
     }
 
     SignatureCheck signatures();
+
+    /** Asks a replica's history to sign a batch again. The answer is empty if it does not. The caller must end its wait by completing the future. */
+    default CompletableFuture<ByteString> attest(int replica, HeadProto batch) {
+        return CompletableFuture.completedFuture(ByteString.EMPTY);
+    }
 
     /** The executor on which clients process the replicas' messages. */
     Executor workers();

@@ -592,6 +592,12 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
     }
 
     @Override
+    public Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
+        awaitConnected();
+        return ReceiptRenewal.renew(file, group, options.timeoutMillis());
+    }
+
+    @Override
     public Relay relay() {
         return relay;
     }

@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.runtime;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import java.util.Arrays;
@@ -11,16 +13,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import java.util.logging.Level;
+import java.util.stream.Stream;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Message;
@@ -53,7 +58,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private static final int TIMED_BATCHES = 64;
 
     /** A peer's chain head is compared if it is of one of this many newest batches. */
-    private static final int HEADS_KEPT = 1_024;
+    public static final int HEADS_KEPT = 1_024;
+
+    private static final int STATES_KEPT = 3;
 
     /** The digest over all batches up to a sequence, and over their results. */
     public record ChainHead(long sequence, Digest head) {
@@ -85,6 +92,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             Collections.nCopies(HEADS_KEPT, ChainHead.NONE).toArray(ChainHead[]::new);
     private volatile ChainHead lastHead = ChainHead.NONE;
     private boolean isSplit;
+    private long differingPeers;
+    private volatile Split.Trace trace = Split.Trace.NONE;
     private List<Integer> convictedVoters = List.of();
     private Optional<String> advice = Optional.empty();
     private long executionMicros = NEVER;
@@ -246,7 +255,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     void diverged(long sequence) {
         add(Count.DIVERGENCES, 1);
         LOG.error(
-                "replica {} has diverged from its peers after batch {}, and fetches their state: a service is not deterministic",
+                "replica {} has diverged from its peers after batch {}, and fetches their state: a service is not deterministic. See "
+                        + Split.PAGE,
                 replicaId,
                 sequence);
     }
@@ -269,6 +279,15 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         if (message instanceof Message.VoteMessage sent && sent.vote().kind() == SignedKind.ACCEPT) {
             proposed.stop(sent.vote().slot().sequence(), Phase.WRITE);
             accepted.start(sent.vote().slot().sequence());
+        } else if (message instanceof Message.Checkpoint own) {
+            TreeMap<Long, Long> states = new TreeMap<>(trace.states());
+            states.put(
+                    own.vote().slot().sequence(),
+                    Split.Trace.prefixOf(own.vote().digest()));
+            trace = new Split.Trace(
+                    trace.heads(),
+                    ImmutableSortedMap.copyOf(
+                            Iterables.limit(states.descendingMap().entrySet(), STATES_KEPT)));
         } else {
             timeProposal(message);
         }
@@ -293,6 +312,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     private void forgetHeads() {
         Arrays.fill(heads, ChainHead.NONE);
+        trace = Split.Trace.NONE;
+        differingPeers = 0;
         lastHead = ChainHead.NONE;
         progressByReplica.values().forEach(progress -> progress.differs = false);
     }
@@ -300,6 +321,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     /** The chain head of the last batch since the replica's start. Any thread may call this. */
     public ChainHead lastHead() {
         return lastHead;
+    }
+
+    /** Any thread may call this. */
+    public Split.Trace trace() {
+        return trace;
     }
 
     /** Records the chain head that a peer claims. Any thread may call this. */
@@ -322,10 +348,24 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             }
         }
         boolean wasSplit = isSplit;
-        isSplit = voters.stream().filter(voter -> voter.differs).count() > size.f();
+        long differing = voters.stream().filter(voter -> voter.differs).count();
+        if (differing > differingPeers) {
+            // Later batches would overwrite the heads before an operator asks.
+            trace = new Split.Trace(
+                    Stream.of(heads)
+                            .distinct()
+                            .collect(ImmutableMap.toImmutableMap(
+                                    ChainHead::sequence, each -> Split.Trace.prefixOf(each.head()))),
+                    trace.states());
+        } else if (differing == 0) {
+            trace = new Split.Trace(Map.of(), trace.states());
+        }
+        differingPeers = differing;
+        isSplit = differing > size.f();
         if (isSplit && !wasSplit) {
             LOG.error(
-                    "replica {} has other results than more than {} of its peers, up to batch {}: a service is not deterministic, or its code differs. Run 'kingcobra status'",
+                    "replica {} has other results than more than {} of its peers, up to batch {}: a service is not deterministic, or its code differs. Leave it running, and follow "
+                            + Split.PAGE,
                     replicaId,
                     size.f(),
                     lastHead.sequence());
@@ -414,7 +454,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             if (conviction.number() > level(Level.CONVICTIONS)) {
                 set(Level.CONVICTIONS, conviction.number());
                 LOG.warn(
-                        "replica {} records that replica {} {}. Run 'kingcobra faults'",
+                        "replica {} records that replica {} {}. Run 'kingcobra status': if that shows a split, the service may be to blame",
                         replicaId,
                         conviction.replica(),
                         conviction.describeOffence());

@@ -42,7 +42,7 @@ class HistoryProofTest {
         for (ByteString file : files) {
             Files.write(folder.newFile(StretchCodec.decode(file, 0).start()), file.toByteArray());
         }
-        return new HistoryProof(List.of(parent), trusted, new HistoryReplay.Listener() {});
+        return new HistoryProof(List.of(parent), trusted, 1, new HistoryReplay.Listener() {});
     }
 
     private ChainPoint proven(ByteString... files) throws IOException {
@@ -68,6 +68,7 @@ class HistoryProofTest {
                                 Batch.of(List.of(
                                         replaced(step.batch().envelopes().get(0), from, to))),
                                 step.root(),
+                                step.leafCount(),
                                 step.decision(),
                                 step.after()))
                         .toList(),
@@ -119,8 +120,9 @@ class HistoryProofTest {
         Stretch.Step step = new Stretch.Step(
                 tokens,
                 Digest.ZERO,
+                0,
                 Optional.of(MadeHistory.certificate(Membership.FOUNDING, SignedKind.ACCEPT, 1, tokens.digest())),
-                TRUE.start().next(tokens, Digest.ZERO));
+                TRUE.start().next(tokens, Digest.ZERO, 0));
         HistoryFolder folder = HistoryFolder.in(temporary, MadeHistory.ID, Membership.FOUNDING);
         Files.createDirectory(folder.path());
         folder.write(
@@ -128,13 +130,13 @@ class HistoryProofTest {
                 withDecisions(new Stretch(TRUE.start(), List.of(step), Optional.empty(), false)));
         assertThrows(
                 HistoryException.class,
-                () -> new HistoryProof(List.of(temporary), MadeHistory.FOUNDED, new HistoryReplay.Listener() {})
+                () -> new HistoryProof(List.of(temporary), MadeHistory.FOUNDED, 1, new HistoryReplay.Listener() {})
                         .upTo(1));
     }
 
     @Test
     void anAlteredBatchIsNamed() {
-        assertRefused("batch 5 is altered", replaced(FIRST, "bank C", "bank D"), SECOND, OPEN);
+        assertRefused("batch 5 is damaged", replaced(FIRST, "bank C", "bank D"), SECOND, OPEN);
         assertRefused(
                 "batch 5 was altered",
                 StretchCodec.compact(edited(TRUE.between(0, 10), "bank C", "bank D")),
@@ -152,7 +154,7 @@ class HistoryProofTest {
         assertRefused("the history lacks batches 1 to 10:", SECOND, OPEN);
         assertRefused("the history lacks batches 11 to 20:", FIRST, OPEN);
         assertRefused("the history lacks batch 21:", FIRST, SECOND, withDecisions(TRUE.between(21, 30)));
-        assertRefused("batch 30 is altered, cut off", FIRST, SECOND, OPEN.substring(0, OPEN.size() - 1));
+        assertRefused("batch 30 is damaged or cut off", FIRST, SECOND, OPEN.substring(0, OPEN.size() - 1));
     }
 
     @Test

@@ -101,9 +101,9 @@ final class MadeHistory {
                     : new RequestedOperation(1, ByteString.copyFromUtf8(i == 5 ? fifth : "command " + i));
             Batch batch = Batch.of(
                     List.of(new EnvelopeSigner(ID, Identities.wellKnown("alice")).sign(i, i, List.of(request))));
-            point = point.next(batch, Digest.ZERO);
+            point = point.next(batch, Digest.ZERO, 1);
             steps.add(new Stretch.Step(
-                    batch, Digest.ZERO, Optional.of(certificate(SignedKind.ACCEPT, i, batch.digest())), point));
+                    batch, Digest.ZERO, 1, Optional.of(certificate(SignedKind.ACCEPT, i, batch.digest())), point));
         }
         return new Stretch(ChainPoint.startOf(FOUNDED), steps, Optional.empty(), false);
     }

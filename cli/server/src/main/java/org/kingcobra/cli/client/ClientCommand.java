@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -93,6 +94,9 @@ public final class ClientCommand implements Callable<Integer> {
             return key();
         }
         connection.preferPartyKey();
+        if (words.get(0).equals("renew")) {
+            return connection.connected(Set.of(), client -> renew(client.client()));
+        }
         if (words.get(0).equals("watch") || words.equals(List.of("schema"))) {
             return connection.connected(Set.of(), this::watchOrPrintSchema);
         }
@@ -136,6 +140,28 @@ public final class ClientCommand implements Callable<Integer> {
         }
         err.println("kingcobra: no receipt was saved: " + SafeText.line(obstacle));
         return status == ExitCode.OK ? ExitCode.GROUP_FAILED : status;
+    }
+
+    private int renew(Client client) throws UsageException {
+        try {
+            checkArgument(
+                    words.size() == 3 && !Files.exists(Path.of(words.get(2))),
+                    "wrong arguments: expected renew RECEIPT NEW, where NEW does not exist");
+            Optional<ByteString> renewed = client.renewReceipt(VerifyCommand.read(Path.of(words.get(1))));
+            if (renewed.isPresent()) {
+                OutputFile.write(Path.of(words.get(2)), renewed.get().toByteArray());
+                return ExitCode.OK;
+            }
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        spec.commandLine()
+                .getErr()
+                .println(
+                        "kingcobra: too few replicas have signed it. They are busy, or their histories lack its batch, or it is forged: check it with kingcobra history --receipt");
+        return ExitCode.UNPROVEN;
     }
 
     private int watchOrPrintSchema(TextClient client) throws UsageException {
@@ -334,6 +360,7 @@ public final class ClientCommand implements Callable<Integer> {
                     Strings.padEnd("  await CASE", 35, ' ')
                             + "take your turns in a case, appeal, and print its verdict",
                     Strings.padEnd("  watch EVENT [SUBJECT]", 35, ' ') + "print a typed service's events as JSON",
+                    Strings.padEnd("  renew RECEIPT NEW", 35, ' ') + "have an old receipt signed by today's keys",
                     Strings.padEnd("  schema", 35, ' ') + "print the typed services' .proto file",
                     Strings.padEnd("  key NAME [PARTY]", 35, ' ')
                             + "create or print a key, with its consent to a party");

@@ -72,7 +72,10 @@ final class ProofReport {
     private void explain(Proven.Answered call, CallText text) {
         List<String> meaning = text.meaning();
         String what = call.isQuery() ? "query" : "command";
-        proves.add("The key " + names.name(call.operation().client()) + " sent "
+        proves.add("The key " + names.name(call.operation().client())
+                + call.party()
+                        .map(party -> " of the party " + SafeText.line(party))
+                        .orElse("") + " sent "
                 + text.name()
                         .map(name ->
                                 "the " + what + " " + (text.requestRecord().isPresent() ? name : SafeText.of(name)))
@@ -201,7 +204,7 @@ final class ProofReport {
         String verdict = isProven
                 ? "VALID: " + file + ".\n\nIt proves:\n"
                 : "UNPROVEN: " + file + ", but " + TOO_FEW_VOTERS
-                        + ".\nAsk the group for a new receipt.\n\nIt only claims:\n";
+                        + ".\nHave it signed again with 'kingcobra client renew'.\n\nIt only claims:\n";
         return verdict + indented(proves) + "\nIts limits:\n" + indented(limits);
     }
 
@@ -231,6 +234,7 @@ final class ProofReport {
             Instant agreedTime,
             @Nullable IdJson requestId,
             ClientId client,
+            @Nullable String party,
             boolean isQuery,
             @Nullable String name,
             @Nullable Integer service,
@@ -266,6 +270,7 @@ final class ProofReport {
                         .map(id -> new IdJson(id.id(), id.firstSequence(), id.isFinal(), id.note()))
                         .orElse(null),
                 call.operation().client(),
+                call.party().orElse(null),
                 call.isQuery(),
                 text.name().orElse(null),
                 text.name().isPresent() ? null : call.request().service(),

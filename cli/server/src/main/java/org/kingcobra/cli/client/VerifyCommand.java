@@ -116,19 +116,20 @@ public final class VerifyCommand implements Callable<Integer> {
         }
     }
 
-    private Decoded<Proven> check(GroupConfig config) throws UsageException {
-        Decoded<Proven> checked;
+    /** Reads a receipt or a proof, and one byte more than the largest has. A pipe reports no size. */
+    public static ByteString read(Path file) throws UsageException {
         try (InputStream in = Files.newInputStream(file)) {
-            if (Files.size(file) > ProofFile.BYTES_MAX) {
-                return Decoded.invalid(
-                        "it has more than " + ProofFile.BYTES_MAX + " bytes, which no receipt or proof has");
-            }
-            // A pipe reports no size.
-            checked = ProofFile.verify(
-                    ByteString.readFrom(ByteStreams.limit(in, ProofFile.BYTES_MAX + 1L)), config.chain());
+            return ByteString.readFrom(ByteStreams.limit(in, ProofFile.BYTES_MAX + 1L));
         } catch (IOException e) {
             throw new UsageException("cannot read " + SafeText.of(file.toString()));
         }
+    }
+
+    private Decoded<Proven> check(GroupConfig config) throws UsageException {
+        if (file.toFile().length() > ProofFile.BYTES_MAX) {
+            return Decoded.invalid("it has more than " + ProofFile.BYTES_MAX + " bytes, which no receipt or proof has");
+        }
+        Decoded<Proven> checked = ProofFile.verify(read(file), config.chain());
         Proven proven = checked.toOptional().orElse(null);
         if ((proven instanceof Proven.NeedsRetiredKeys unproven ? unproven.claim() : proven)
                         instanceof Proven.Answered call

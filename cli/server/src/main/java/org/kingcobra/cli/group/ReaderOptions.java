@@ -21,6 +21,13 @@ final class ReaderOptions {
                     "read with the key NAME.p12; required if the group serves only listed clients (default for a party: authority)")
     private Optional<String> name = Optional.empty();
 
+    /** The named key, or else the authority's if it is here. */
+    Optional<Identity> operator(GroupConfig config) throws UsageException {
+        return GroupFileOptions.checked(
+                () -> name.or(() -> Optional.of(GroupConfig.AUTHORITY).filter(config.keys()::has))
+                        .map(config::identity));
+    }
+
     /** Throws a {@link ClientException} if no quorum answers in time, or the group does not serve the key. */
     Client connect(GroupConfig config, Duration timeout) throws UsageException {
         Identity identity = GroupFileOptions.checked(

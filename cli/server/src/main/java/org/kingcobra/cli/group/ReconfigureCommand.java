@@ -2,6 +2,7 @@ package org.kingcobra.cli.group;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -26,6 +27,8 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Clients;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStatus;
@@ -260,12 +263,18 @@ public final class ReconfigureCommand implements Callable<Integer> {
     @Command(name = "lift", description = "Lifts the conviction of a replica, and records the reason.")
     int lift(@Parameters(paramLabel = "ID") int id, @Parameters(paramLabel = "REASON") String reason)
             throws UsageException {
-        return perform(authority -> authority.lift(
-                authority
-                        .configuration()
-                        .key(id)
-                        .orElseThrow(() -> new IllegalArgumentException("the group has no replica " + id)),
-                reason));
+        return connected((client, authority) -> {
+            // The convicted key may have been replaced since, or may be that of a recovered group.
+            authority.lift(
+                    Lists.reverse(FaultRecord.read(client).convictions()).stream()
+                            .filter(each -> each.replica() == id && each.lift().isEmpty())
+                            .map(Conviction::key)
+                            .findFirst()
+                            .or(() -> authority.configuration().key(id))
+                            .orElseThrow(() -> new IllegalArgumentException("the group has no replica " + id)),
+                    reason);
+            return "done";
+        });
     }
 
     @Command(name = "resume", description = "Lets standbys replace f further convicted voters.")

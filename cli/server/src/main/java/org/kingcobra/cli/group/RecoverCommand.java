@@ -69,6 +69,12 @@ public final class RecoverCommand implements Callable<Integer> {
     private Path from;
 
     @Option(
+            names = "--history",
+            paramLabel = "FOLDER",
+            description = "also execute the later batches of this history folder. Repeatable")
+    private List<Path> histories = new ArrayList<>();
+
+    @Option(
             names = "--config",
             paramLabel = "FILE",
             description = "the old group.yaml; only an embedded group has none")
@@ -142,7 +148,7 @@ public final class RecoverCommand implements Callable<Integer> {
         Identity replica = own.identity(KeyFolder.REPLICA);
         Backups.Rebuilt rebuilt = Backups.rebuild(
                 from,
-                old,
+                Backups.OldGroup.of(old).withHistories(histories),
                 parties,
                 target.rules().orElse(old.rules()),
                 mounts(Optional.of(old)).toArray(Mount[]::new));
@@ -269,7 +275,7 @@ public final class RecoverCommand implements Callable<Integer> {
         List<Address> addresses = old.isPresent() && !target.namesReplicas() ? List.of() : target.addresses();
         Backups.Recovery recovery = Backups.recover(
                 from,
-                new Backups.OldGroup(old, authority),
+                new Backups.OldGroup(old, authority, histories),
                 new Backups.NewGroup(target.folder, addresses, target.rules()),
                 mounts(old).toArray(Mount[]::new));
         GroupConfig config = GroupConfig.load(target.folder.resolve(GroupConfig.FILE_NAME));

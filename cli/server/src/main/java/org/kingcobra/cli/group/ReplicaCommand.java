@@ -65,6 +65,13 @@ public final class ReplicaCommand implements Callable<Integer> {
     private Optional<Path> history = Optional.empty();
 
     @Option(
+            names = "--history-from",
+            paramLabel = "BATCH",
+            description =
+                    "move older batches to the folder cold within --history, and do not fetch them again (default: 1)")
+    private long historyFrom = 1;
+
+    @Option(
             names = "--key",
             paramLabel = "NAME",
             description = "its voting key, NAME.p12 (default: replica-N, or replica)")
@@ -171,7 +178,7 @@ public final class ReplicaCommand implements Callable<Integer> {
         options = listen.map(Address::parse).map(options::withListen).orElse(options);
         options = data.map(options::withData).orElse(options);
         options = tls.map(options::withTls).orElse(options);
-        options = history.map(options::withHistory).orElse(options);
+        options = history.map(options::withHistory).orElse(options).withHistoryFrom(historyFrom);
         return options.withDurability(durability);
     }
 

@@ -14,6 +14,7 @@ import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.GroupStatus.MemberStatus;
 import org.kingcobra.bft.GroupStatus.SelfReport;
 import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.model.Digest;
 
 /** The last lines of {@code status}: the problems that its table shows, and advice for the operator. */
@@ -28,7 +29,7 @@ final class StatusAdvice {
         this.status = status;
         lostVotes();
         compareHistories(history);
-        compareHeads();
+        status.split().map(Split::describe).ifPresent(findings::add);
         for (Health health : Health.values()) {
             List<Integer> ids = ids(replicaId -> replicaId.health().equals(Optional.of(health)));
             if (!ids.isEmpty()) {
@@ -137,31 +138,6 @@ final class StatusAdvice {
         }
     }
 
-    private void compareHeads() {
-        for (MemberStatus replicaId : status.replicas()) {
-            List<Integer> others = replicaId
-                    .report()
-                    .map(own -> ids(other -> other.report()
-                            .filter(report -> contradict(own, report))
-                            .isPresent()))
-                    .orElse(List.of());
-            if (!others.isEmpty()) {
-                findings.add("The chain heads differ at batch "
-                        + replicaId.report().orElseThrow().sequence() + ": replica " + replicaId.id()
-                        + " has other results than "
-                        + name(others) + ". Compare their releases and their services' code.");
-                return;
-            }
-        }
-    }
-
-    private static boolean contradict(SelfReport one, SelfReport other) {
-        return one.history().equals(other.history())
-                && one.sequence() == other.sequence()
-                && one.sequence() > 0
-                && !one.chainHead().equals(other.chainHead());
-    }
-
     /** Empty if nothing is to be done, or another line says it. */
     private Optional<String> remedy(Health health) {
         return Optional.ofNullable(
@@ -174,9 +150,11 @@ final class StatusAdvice {
                     case BUSY -> "its event loop has stalled for five seconds. Look for a slow service or a full heap.";
                     case DISK_FULL -> "the disk is full. Free some space; voting then resumes automatically.";
                     case DIVERGED ->
-                        "the state differs from a quorum's, and is being replaced. Look for a service that is not deterministic.";
+                        "the state differs from a quorum's, and is being replaced. See " + Split.PAGE + ".";
                     case SPLIT ->
-                        "the results differ from those of more than f peers. Run the same release everywhere, and look for a service that is not deterministic.";
+                        status.split().isPresent()
+                                ? null
+                                : "the results differ from those of more than f peers. Follow " + Split.PAGE + ".";
                     case CLOCK_AHEAD ->
                         "the clock is far ahead of agreed time. Correct it, or start with --confirm-date if the group was stopped that long.";
                     case NO_QUORUM -> "no quorum was heard for five seconds. Start the others, or repair the network.";

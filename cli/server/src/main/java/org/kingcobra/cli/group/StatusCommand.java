@@ -22,13 +22,18 @@ import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.remote.DecidedBatches;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.history.OrderedRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -110,10 +115,14 @@ public final class StatusCommand implements Callable<Integer> {
         GroupConfig config = group.load();
         GroupStatus status = poll(config);
         List<String> notes = new ArrayList<>(StorageLines.of(status));
-        Optional<FaultRecord> record = status.faultsStillTolerated() < 0 ? Optional.empty() : readRecord(config, notes);
+        Optional<FaultRecord> record = status.faultsStillTolerated() < 0
+                        || status.split().filter(Split::isOfTheService).isPresent()
+                ? Optional.empty()
+                : readRecord(config, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
         StatusAdvice advice = new StatusAdvice(status, config.history());
         notes.addAll(advice.lines());
+        notes.addAll(commandsOfSplit(config, status));
         long ready = status.replicas().stream()
                 .filter(GroupStatus.MemberStatus::isReady)
                 .count();
@@ -203,6 +212,26 @@ public final class StatusCommand implements Callable<Integer> {
                         + each.availability().intervals()
                         + " intervals of " + FaultRecord.Availability.INTERVAL_MINUTES + " minutes.")
                 .toList();
+    }
+
+    private List<String> commandsOfSplit(GroupConfig config, GroupStatus status)
+            throws UsageException, InterruptedException {
+        Optional<Long> sequence = status.split().filter(Split::isExact).map(Split::batch);
+        if (sequence.isEmpty() || status.history().isEmpty()) {
+            return List.of();
+        }
+        Optional<Identity> key = reader.operator(config);
+        Optional<Batch> batch = key.isEmpty()
+                ? Optional.empty()
+                : DecidedBatches.fetch(
+                        config.withHistory(status.history().get()),
+                        key.get(),
+                        sequence.get(),
+                        Duration.ofMillis(timeoutMillis));
+        return List.of(
+                batch.map(found -> "Batch " + sequence.get() + " holds " + OrderedRequest.summaryOf(found) + ".")
+                        .orElse(
+                                "The commands of that batch are shown only to a key of the authority, and while the logs have it: use --as, or kingcobra history."));
     }
 
     private static void printTable(PrintWriter out, GroupStatus status, List<Integer> convicted) {

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.Split;
 import org.kingcobra.bft.model.Digest;
 
 class StatusAdviceTest {
@@ -39,7 +40,8 @@ class StatusAdviceTest {
                             0,
                             List.of(),
                             new TreeMap<>(),
-                            new TreeMap<>())));
+                            new TreeMap<>(),
+                            Split.Trace.NONE)));
         }
     }
 
@@ -70,7 +72,7 @@ class StatusAdviceTest {
         add(2, Health.READY, ONE, ONE);
         add(2, Health.READY, ONE, OTHER);
 
-        assertFinds("differ at batch 7", "replicas 2, 3");
+        assertFinds("differ from batch 7", "[0, 1] against [2, 3]");
     }
 
     @Test

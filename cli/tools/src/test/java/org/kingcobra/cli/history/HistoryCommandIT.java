@@ -9,6 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -76,10 +80,11 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.http.HttpGateway;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
-/** One past for all tests: four parties trade, upgrade, replace two replicas, lose their disks, recover, and trade again. */
+/** One past for all tests: four parties trade, upgrade, replace all replicas, lose their disks, recover, and trade again. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // livePast sets the fields
 class HistoryCommandIT {
@@ -135,6 +140,14 @@ class HistoryCommandIT {
         }
     }
 
+    public static final class Dearer {
+        public Dearer(Definition service) {
+            var unused = new Books(service, 1, "");
+        }
+    }
+
+    private final List<Integer> renewals = new ArrayList<>();
+    private long droppedBatch;
     private LoopbackGroup group;
     private Path folder;
     private GroupConfig config;
@@ -229,7 +242,7 @@ class HistoryCommandIT {
             join("old", id, BOOKS);
         }
         group.awaitReady();
-        for (int id : List.of(2, 3)) {
+        for (int id : List.of(2, 3, 1, 0)) {
             ClientId key = replicaKey("next", id).id();
             parties.subList(0, 2)
                     .forEach(party -> assertThrows(
@@ -246,7 +259,9 @@ class HistoryCommandIT {
         lost = config;
         lost.save(folder.resolve("lost.yaml"));
         Backups.take(lost, Identities.wellKnown("acme"), folder.resolve("backup"));
-        stopAfter(save("dropped.cbor", clerk.receipt(book(5_000))).sequence());
+        renewReceipts(clerk);
+        droppedBatch = save("dropped.cbor", clerk.receipt(book(5_000))).sequence();
+        stopAfter(droppedBatch);
 
         Backups.Rebuilt rebuilt = Backups.rebuild(folder.resolve("backup"), lost, cards("new"), rules, IDS, BOOKS);
         List<Consent> consents = IntStream.range(0, 4)
@@ -262,6 +277,30 @@ class HistoryCommandIT {
         long last = save("last.cbor", again.receipt(book((1L << 53) + 1))).sequence();
         total = again.call(new Total());
         stopAfter(last);
+    }
+
+    private void renewReceipts(Client clerk) throws IOException, InterruptedException {
+        forge();
+        ByteString first = ByteString.copyFrom(Files.readAllBytes(folder.resolve("first.cbor")));
+        Awaitility.await("the new replicas have filled their histories")
+                .atMost(WAIT)
+                .until(() -> clerk.renewReceipt(first).isPresent());
+        try (HttpGateway gateway =
+                HttpGateway.builder("127.0.0.1", 0).relay(true).start(clerk)) {
+            for (String name : List.of("first.cbor", "forged.cbor", "lost.yaml")) {
+                renewals.add(renew(gateway, name).statusCode());
+            }
+        }
+        lost.saveIdentity("clerk", CLERK);
+        CommandRun.of(
+                "client",
+                "--config",
+                path("lost.yaml"),
+                "--as",
+                "clerk",
+                "renew",
+                path("total.cbor"),
+                path("renewed-total.cbor"));
     }
 
     private void trade(Client clerk, List<GroupAuthority> parties) throws IOException {
@@ -312,7 +351,7 @@ class HistoryCommandIT {
     /** The listed calls, without batch, time and key. */
     private List<String> calls(String... options) {
         return history(ExitCode.OK, "group.yaml", options).stream()
-                .takeWhile(line -> !line.startsWith("VALID: executed"))
+                .takeWhile(line -> !line.startsWith("VALID: the group"))
                 .map(line -> line.replaceFirst("^\\d+ \\S+Z (\\w+)/\\S+", "$1"))
                 .toList();
     }
@@ -400,8 +439,8 @@ class HistoryCommandIT {
                 .contains("ends earlier"));
     }
 
-    @Test
-    void aFalseAnswerThatAllRetiredKeysHaveSignedIsRefused() throws IOException {
+    /** All retired keys sign a false answer, under the true chain head. */
+    private void forge() throws IOException {
         ProofFile real = ProofFile.decode(ByteString.copyFrom(Files.readAllBytes(folder.resolve("first.cbor"))))
                 .toOptional()
                 .orElseThrow();
@@ -416,11 +455,22 @@ class HistoryCommandIT {
                 leaf.build().toByteString(),
                 entry.request(),
                 entry.agreedTimeMicros()));
-        Execution batch =
-                new Execution(firstBatch, Digest.ZERO, answers, Execution.tree(real.group(), firstBatch, answers));
+        Execution batch = new Execution(
+                firstBatch,
+                new Digest(CoseReceipt.decode(real.parts().get(2), entry.group())
+                        .batch()
+                        .getChainHead()),
+                answers,
+                Execution.tree(real.group(), firstBatch, answers));
         List<CoseReceipt> signatures = new ArrayList<>();
         for (int id = 0; id < 4; id++) {
-            ByteString attestation = SignedReplies.attestation(lost.genesis(), id, batch);
+            ByteString attestation = SignedReplies.attestation(
+                    lost.genesis(),
+                    new Digest(CoseReceipt.decode(real.parts().get(2), entry.group())
+                            .batch()
+                            .getHistory()),
+                    id,
+                    batch);
             SignedReply reply =
                     SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(replicaKey("old", id), attestation));
             signatures.add(CoseReceipt.of(replicaKey("old", id).id(), SignedReplies.attestationOf(reply), reply));
@@ -434,8 +484,60 @@ class HistoryCommandIT {
                                 CoseReceipt.fileParts(real.parts().get(0), entry, signatures))
                         .encode()
                         .toByteArray());
+    }
+
+    private HttpResponse<Path> renew(HttpGateway gateway, String name) throws IOException, InterruptedException {
+        return HttpClient.newHttpClient()
+                .send(
+                        HttpRequest.newBuilder(URI.create(gateway.url()).resolve("/renew-receipt"))
+                                .POST(HttpRequest.BodyPublishers.ofFile(folder.resolve(name)))
+                                .build(),
+                        HttpResponse.BodyHandlers.ofFile(folder.resolve("renewed-" + name)));
+    }
+
+    @Test
+    void aGatewayRenewsATrueReceiptOfRetiredKeysAndNoForgedOne() {
+        for (String name : List.of("renewed-first.cbor", "renewed-total.cbor")) {
+            CommandRun run = CommandRun.of("verify", path(name), "--config", path("lost.yaml"));
+            assertTrue(run.out().startsWith("VALID") && run.out().contains("of the party bank"), run.toString());
+        }
+        assertEquals(List.of(200, 409, 400), renewals);
+    }
+
+    @Test
+    void theFirstVerdictNeedsNoServiceAndSurvivesAWrongOne() {
+        List<String> words = List.of("history", path("history-0"), "--config", path("group.yaml"), "--type", "Close");
+        CommandRun plain = CommandRun.of(words.toArray(String[]::new));
+        CommandRun wrong =
+                CommandRun.of(Stream.concat(words.stream(), Stream.of("--service", "books=" + Dearer.class.getName()))
+                        .toArray(String[]::new));
+
+        assertEquals(List.of(ExitCode.OK, ExitCode.FOUND_WRONG), List.of(plain.status(), wrong.status()));
+        assertTrue(plain.lines().get(0).endsWith(CLERK.id().abbreviated() + " Close (0 bytes)"), plain.toString());
+        assertEquals(plain.lines().get(1), wrong.lines().get(0));
+        assertTrue(wrong.lines().get(1).startsWith("DIFFERS: in batch " + firstBatch), wrong.toString());
+        assertTrue(wrong.out().contains("DONE \"99\""), wrong.toString());
+    }
+
+    @Test
+    void aReplayBeginsAtABackupAndARecoveryGoesBeyondIt() throws IOException {
+        List<String> calls = calls("--backup", path("backup"));
+        assertTrue(
+                calls.stream().noneMatch(line -> line.contains("Grant"))
+                        && calls.get(calls.size() - 1).contains(Long.toString(total)),
+                calls::toString);
+
+        Backups.OldGroup old = Backups.OldGroup.of(lost).withHistories(List.of(folder.resolve("history-0")));
+        assertTrue(Backups.rebuild(folder.resolve("backup"), old, cards("later"), lost.rules(), IDS, BOOKS)
+                        .recovery()
+                        .sequence()
+                >= droppedBatch);
+    }
+
+    @Test
+    void aFalseAnswerThatAllRetiredKeysHaveSignedIsRefused() {
         assertTrue(history(ExitCode.FOUND_WRONG, "group.yaml", "--receipt", path("forged.cbor"))
-                .get(1)
+                .get(0)
                 .contains("no such request and answer"));
     }
 

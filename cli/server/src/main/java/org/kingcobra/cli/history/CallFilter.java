@@ -48,8 +48,18 @@ final class CallFilter {
         return keys.isEmpty() && parties.isEmpty() && types.isEmpty() && since.isEmpty() && before.isEmpty();
     }
 
-    /** All but the filter by type, which needs the decoded request. */
-    Predicate<AuditedCall> of(GroupConfig group) throws UsageException {
+    /** Whether it asks for something that only an execution shows. */
+    boolean needsReplay() {
+        return !parties.isEmpty() || since.isPresent() || before.isPresent();
+    }
+
+    Predicate<OrderedRequest> ofRequests(GroupConfig group) throws UsageException {
+        Predicate<String> callers = callers(group);
+        return request ->
+                (showsCore || !request.isCore()) && callers.test(request.caller()) && admitsType(request.type());
+    }
+
+    private Predicate<String> callers(GroupConfig group) throws UsageException {
         List<String> prefixes = new ArrayList<>();
         for (String key : keys) {
             ClientId named = group.keys().names().get(key);
@@ -63,10 +73,16 @@ final class CallFilter {
                             ? Ascii.toLowerCase(key)
                             : HexFormat.of().formatHex(named.key().toByteArray()));
         }
+        return caller -> prefixes.isEmpty() || prefixes.stream().anyMatch(caller::startsWith);
+    }
+
+    /** All but the filter by type, which needs the decoded request. */
+    Predicate<AuditedCall> of(GroupConfig group) throws UsageException {
+        Predicate<String> callers = callers(group);
         Instant from = since.isPresent() ? time(since.get()) : Instant.MIN;
         Instant end = before.isPresent() ? time(before.get()) : Instant.MAX;
         return call -> (showsCore || call.kind() != AuditedCall.Kind.CORE)
-                && (prefixes.isEmpty() || prefixes.stream().anyMatch(call.caller()::startsWith))
+                && (keys.isEmpty() || callers.test(call.caller()))
                 && (parties.isEmpty() || parties.stream().anyMatch(call.signed().caller()::isOf))
                 && !call.time().isBefore(from)
                 && call.time().isBefore(end);

@@ -1,11 +1,11 @@
-package org.kingcobra.cli.history;
+package org.kingcobra.cli.parquet;
 
 import static java.util.Objects.requireNonNull;
-import static org.kingcobra.cli.history.RecordColumns.NUMBER;
-import static org.kingcobra.cli.history.RecordColumns.TEXT;
-import static org.kingcobra.cli.history.RecordColumns.TIME;
-import static org.kingcobra.cli.history.RecordColumns.TRUTH;
-import static org.kingcobra.cli.history.RecordColumns.column;
+import static org.kingcobra.cli.parquet.RecordColumns.NUMBER;
+import static org.kingcobra.cli.parquet.RecordColumns.TEXT;
+import static org.kingcobra.cli.parquet.RecordColumns.TIME;
+import static org.kingcobra.cli.parquet.RecordColumns.TRUTH;
+import static org.kingcobra.cli.parquet.RecordColumns.column;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.Closer;
@@ -13,7 +13,6 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,11 +37,14 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.service.StateEntry;
+import org.kingcobra.cli.history.AuditedCall;
+import org.kingcobra.cli.history.CallDecoder;
+import org.kingcobra.cli.history.HistoryCommand;
 import org.kingcobra.cli.table.TableWriter;
 import org.kingcobra.http.internal.JsonDecoder;
 
 /** Writes commands, events and maps as Parquet files. Their folder appears only if the whole replay succeeds. */
-final class HistoryTables implements Closeable {
+final class HistoryTables implements HistoryCommand.Tables {
     private static final String WHEN = column(NUMBER, "batch") + column(NUMBER, "position") + column(TIME, "time");
     private static final String CALL = WHEN + texts("caller", "party", "request_id");
 
@@ -117,7 +119,8 @@ final class HistoryTables implements Closeable {
     }
 
     /** The table of a command's type gets it only if it has succeeded now, so a sum there counts each effect once. */
-    void addCall(long position, CallDecoder.Shown shown) {
+    @Override
+    public void addCall(long position, CallDecoder.Shown shown) {
         AuditedCall call = shown.call();
         Object[] leading = {
             call.batch(),
@@ -148,7 +151,8 @@ final class HistoryTables implements Closeable {
         }
     }
 
-    void addEvents(Execution batch, long agreedTimeMicros) {
+    @Override
+    public void addEvents(Execution batch, long agreedTimeMicros) {
         long position = 0;
         for (Execution.Answer leaf : batch.leaves()) {
             if (leaf.topic().isPresent()) {
@@ -191,7 +195,8 @@ final class HistoryTables implements Closeable {
     }
 
     /** Adds the maps and cells of the last state, and gives the folder its name. Returns a sentence about it. */
-    String finish(BatchExecutor state) throws IOException {
+    @Override
+    public String finish(BatchExecutor state) throws IOException {
         for (Mount mount : mounts) {
             Service service = state.servicesInForce().get(mount.name());
             if (service != null) {

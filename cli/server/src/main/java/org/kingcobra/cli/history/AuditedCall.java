@@ -14,6 +14,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -23,6 +24,7 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.verify.Proven;
 
 /**
  * One executed request, without the request id, ordered read or approval around it.
@@ -30,7 +32,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  * @param isRepeat whether the reply is the remembered one of its request id
  * @param proposal the number of the proposal that it approves; 0 for none
  */
-record AuditedCall(
+public record AuditedCall(
         long batch,
         HistoryReplay.Call signed,
         Kind kind,
@@ -39,7 +41,7 @@ record AuditedCall(
         Optional<String> requestId,
         boolean isRepeat,
         long proposal) {
-    enum Kind {
+    public enum Kind {
         COMMAND,
         QUERY,
         /** A change of the group, or a proposal or approval of a governed command. */
@@ -85,6 +87,26 @@ record AuditedCall(
         return all;
     }
 
+    static AuditedCall ofReceipt(Proven.Answered call) {
+        return new AuditedCall(
+                        call.sequence(),
+                        new HistoryReplay.Call(
+                                call.operation(),
+                                Requester.of(call.operation().client(), call.party()),
+                                call.agreedTimeMicros(),
+                                call.request(),
+                                call.reply()),
+                        call.isQuery() ? Kind.QUERY : Kind.COMMAND,
+                        call.request(),
+                        call.reply(),
+                        call.underId().map(Proven.UnderId::id),
+                        call.underId()
+                                .filter(id -> id.firstSequence() != call.sequence())
+                                .isPresent(),
+                        0)
+                .unwrapped();
+    }
+
     private AuditedCall unwrapped() {
         HostCommand core = core();
         if (core.hasRead()) {
@@ -111,6 +133,10 @@ record AuditedCall(
 
     /** The request as a command of the core; one without a case for any other request. */
     HostCommand core() {
+        return coreOf(request);
+    }
+
+    static HostCommand coreOf(RequestedOperation request) {
         try {
             return HostCommand.parseFrom(Wire.bounded(
                     HostCommand.getDefaultInstance(),
@@ -120,15 +146,15 @@ record AuditedCall(
         }
     }
 
-    Instant time() {
+    public Instant time() {
         return instant(signed.agreedTimeMicros());
     }
 
-    static Instant instant(long epochMicros) {
+    public static Instant instant(long epochMicros) {
         return Instant.EPOCH.plus(epochMicros, ChronoUnit.MICROS);
     }
 
-    String caller() {
+    public String caller() {
         return HexFormat.of().formatHex(signed.caller().client().key().toByteArray());
     }
 }

@@ -26,20 +26,20 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.http.internal.JsonDecoder;
 
 /** Turns requests and answers into JSON, by the services' newest schema. Any client may have written the bytes. */
-final class CallDecoder {
+public final class CallDecoder {
     /**
      * A call for people and tables.
      *
      * @param type any text, if the group has refused the request
      * @param entry present if the request and its answer are JSON of the entry's types
      */
-    record Shown(AuditedCall call, String type, String request, String answer, Optional<ApiSchema.Entry> entry) {
+    public record Shown(AuditedCall call, String type, String request, String answer, Optional<ApiSchema.Entry> entry) {
         /** A query may also be sent as a command. */
-        String kind() {
+        public String kind() {
             return isQuery() ? "query" : Ascii.toLowerCase(call.kind().name());
         }
 
-        boolean isQuery() {
+        public boolean isQuery() {
             return entry.filter(known -> known.kind() == ApiSchema.Kind.QUERY).isPresent();
         }
 
@@ -72,7 +72,7 @@ final class CallDecoder {
 
     static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
-    static final String NULL = "null";
+    public static final String NULL = "null";
     private static final CharMatcher NAME = CharMatcher.inRange('a', 'z')
             .or(CharMatcher.inRange('A', 'Z'))
             .or(CharMatcher.anyOf("0123456789._-"))
@@ -148,7 +148,7 @@ final class CallDecoder {
     }
 
     /** Bytes without a type, as JSON. */
-    static String bytes(ByteString bytes) {
+    public static String bytes(ByteString bytes) {
         if (bytes.isEmpty()) {
             return NULL;
         }
@@ -157,7 +157,7 @@ final class CallDecoder {
                 : JsonDecoder.undecoded(bytes);
     }
 
-    private static String word(String text) {
+    static String word(String text) {
         return NAME.matchesAllOf(text) && !text.isEmpty() ? text : quoted(text);
     }
 

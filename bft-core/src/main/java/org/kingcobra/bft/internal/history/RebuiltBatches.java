@@ -1,0 +1,80 @@
+package org.kingcobra.bft.internal.history;
+
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.backup.StoredGroup;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * The last batches of a lost group, as its recovery has executed them. After a split, no replica's history leads to the chain head
+ * that the successor's id covers. So the recovery leaves these batches in each new replica's folder, and the replica adds them to
+ * its history when it starts. An audit then needs no trust in the lost group's keys.
+ */
+public final class RebuiltBatches implements StoredGroup.Witness {
+    private static final String FOLDER = "rebuilt";
+    private static final int FILE_BYTES = 2 << 20;
+
+    private final List<Stretch> files = new ArrayList<>();
+    private long fileBytes;
+    private OptionalLong firstDifference = OptionalLong.empty();
+    private boolean isDisputed;
+
+    @Override
+    public void executed(Digest previousHead, Batch batch, Execution execution, Set<Digest> recordedHeads) {
+        ChainPoint before = new ChainPoint(execution.sequence() - 1, previousHead);
+        if (files.isEmpty()
+                || fileBytes > FILE_BYTES
+                || !files.get(files.size() - 1).end().equals(before)) {
+            files.add(new Stretch(before, new ArrayList<>(), Optional.empty(), false));
+            fileBytes = 0;
+        }
+        files.get(files.size() - 1).steps().add(Stretch.Step.of(batch, execution, Optional.empty()));
+        fileBytes += batch.bytes();
+        boolean differs = recordedHeads.stream().anyMatch(head -> !head.equals(execution.chainHead()));
+        isDisputed |= differs;
+        if (differs && firstDifference.isEmpty() && !recordedHeads.contains(execution.chainHead())) {
+            firstDifference = OptionalLong.of(execution.sequence());
+        }
+    }
+
+    /** The first batch after which the recovery had a chain head that none of its files names. */
+    public OptionalLong firstDifference() {
+        return firstDifference;
+    }
+
+    /** Writes the batches into a new replica's folder, unless all files have agreed with them. */
+    public void leaveIn(Path replica, Digest group, Digest history) throws IOException {
+        if (isDisputed) {
+            HistoryFolder folder = HistoryFolder.in(replica.resolve(FOLDER), group, history);
+            Files.createDirectories(folder.path());
+            for (Stretch stretch : files) {
+                folder.write(folder.newFile(stretch.start()), StretchCodec.compact(stretch));
+            }
+        }
+    }
+
+    /** Moves what a recovery has left in a replica's folder into its history folder. */
+    public static void adopt(Path replica, Path historyFolder, GroupConfig predecessor) throws IOException {
+        Digest group = predecessor.genesis().groupId();
+        HistoryFolder left = HistoryFolder.in(
+                replica.resolve(FOLDER), group, predecessor.history().orElseThrow());
+        HistoryFolder kept = HistoryFolder.in(historyFolder, group, left.history());
+        for (Path file : Files.isDirectory(left.path()) ? left.files() : List.<Path>of()) {
+            Files.createDirectories(kept.path());
+            HistoryFolder.sync(historyFolder);
+            kept.write(
+                    kept.path().resolve(left.path().relativize(file)), ByteString.copyFrom(Files.readAllBytes(file)));
+            Files.delete(file);
+        }
+    }
+}

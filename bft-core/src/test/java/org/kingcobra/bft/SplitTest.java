@@ -1,0 +1,60 @@
+package org.kingcobra.bft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.model.Digest;
+
+class SplitTest {
+    /** Each word is one replica's trace, with a letter for each batch from 1 on. A dot is a batch that it does not report. */
+    private static Optional<Split> among(boolean areStates, String... traces) {
+        Map<Integer, GroupStatus.SelfReport> reports = new TreeMap<>();
+        for (String letters : traces) {
+            Map<Long, Long> digests = new TreeMap<>();
+            IntStream.range(0, letters.length())
+                    .filter(i -> letters.charAt(i) != '.')
+                    .forEach(i -> digests.put(i + 1L, (long) letters.charAt(i)));
+            reports.put(
+                    reports.size(),
+                    new GroupStatus.SelfReport(
+                            0,
+                            Digest.ZERO,
+                            0,
+                            3,
+                            1,
+                            Instant.EPOCH,
+                            Optional.empty(),
+                            List.of(),
+                            0,
+                            0,
+                            List.of(),
+                            new TreeMap<>(),
+                            new TreeMap<>(),
+                            areStates ? new Split.Trace(Map.of(), digests) : new Split.Trace(digests, Map.of())));
+        }
+        return Split.among(reports, 1);
+    }
+
+    @Test
+    void aLiarNeitherBlamesTheServiceNorHidesItsBatch() {
+        assertFalse(among(false, "aaa", "aaa", "aaa", "xxx").orElseThrow().isOfTheService());
+        assertEquals(
+                Optional.of(new Split(3, true, false, List.of(List.of(1, 2), List.of(0), List.of(3)), true)),
+                among(false, "aabb", "aaaa", "aaaa", "xxxx"));
+    }
+
+    @Test
+    void aDifferenceOfStatesShowsAtACheckpoint() {
+        assertEquals(Optional.empty(), among(true, "a.b", "a", "a.b", ""));
+        assertEquals(
+                Optional.of(new Split(3, false, true, List.of(List.of(0, 1), List.of(2, 3)), true)),
+                among(true, "a.b", "a.b", "a.c", "a.c"));
+    }
+}

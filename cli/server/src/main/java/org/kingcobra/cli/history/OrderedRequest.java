@@ -1,0 +1,100 @@
+package org.kingcobra.cli.history;
+
+import com.google.common.base.Ascii;
+import com.google.common.collect.Multimaps;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
+import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.SignedEnvelope;
+
+/**
+ * A request in a certified batch, as far as it can be read without its service. The group may have refused it, or may have
+ * ordered it before.
+ *
+ * @param body encoded as its type says
+ */
+public record OrderedRequest(String caller, String type, ByteString body, boolean isCore) {
+    private static final int SUMMARIZED_MAX = 12;
+
+    /** It verifies no signature, because a quorum has. */
+    static List<OrderedRequest> allIn(Batch batch) {
+        List<OrderedRequest> all = new ArrayList<>();
+        for (ByteString envelope : batch.envelopes()) {
+            try {
+                EnvelopeBody body = EnvelopeBody.parseFrom(
+                        SignedEnvelope.parseFrom(envelope).getBody());
+                String caller = HexFormat.of().formatHex(body.getClient().toByteArray());
+                body.getOperationsList()
+                        .forEach(each ->
+                                all.add(of(caller, new RequestedOperation(each.getService(), each.getPayload()))));
+            } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+                all.add(new OrderedRequest("", "malformed", envelope, false));
+            }
+        }
+        return all;
+    }
+
+    private static OrderedRequest of(String caller, RequestedOperation signed) {
+        HostCommand core = AuditedCall.coreOf(signed);
+        RequestedOperation request = signed;
+        if (core.hasRead() && core.getRead().getService() != CoreCommands.TAG) {
+            request = new RequestedOperation(
+                    core.getRead().getService(), core.getRead().getQuery());
+        } else if (core.getAuthority().hasRequest()) {
+            request =
+                    new RequestedOperation(NamedRequest.TAG, core.getAuthority().getRequest());
+        } else if (signed.service() == CoreCommands.TAG) {
+            Enum<?> kind = core.hasAuthority() ? core.getAuthority().getCommandCase() : core.getCommandCase();
+            return new OrderedRequest(caller, Ascii.toLowerCase(kind.name()), signed.payload(), !core.hasAuthority());
+        }
+        if (request.service() == NamedRequest.TAG) {
+            request = NamedRequest.decode(request.payload(), ExecuteOnce.class)
+                    .map(once -> new RequestedOperation(once.service(), once.payload()))
+                    .orElse(request);
+        }
+        Optional<NamedRequest> named =
+                request.service() == NamedRequest.TAG ? NamedRequest.decode(request.payload()) : Optional.empty();
+        return named.isPresent()
+                ? new OrderedRequest(caller, named.get().name(), named.get().body(), false)
+                : new OrderedRequest(caller, "tag-" + request.service(), request.payload(), false);
+    }
+
+    /** The types of a batch's requests with their first callers, the rarest first. */
+    public static String summaryOf(Batch batch) {
+        return batch.isEmpty()
+                ? "no request"
+                : Multimaps.asMap(Multimaps.index(allIn(batch), OrderedRequest::type)).values().stream()
+                        .sorted(Comparator.comparingInt(List::size))
+                        .limit(SUMMARIZED_MAX)
+                        .map(same -> CallDecoder.word(same.get(0).type()) + " by "
+                                + same.get(0).shortCaller()
+                                + (same.size() > 1 ? " and " + (same.size() - 1) + " more" : ""))
+                        .collect(Collectors.joining(", "));
+    }
+
+    private String shortCaller() {
+        return Ascii.truncate(caller, 8, "");
+    }
+
+    String text(long batch) {
+        return batch + " " + shortCaller() + " " + CallDecoder.word(type) + " (" + body.size() + " bytes)";
+    }
+
+    String json(long batch) {
+        return "{\"batch\":" + batch + ",\"caller\":\"" + caller + "\",\"type\":" + CallDecoder.quoted(type)
+                + ",\"base64\":\"" + Base64.getEncoder().encodeToString(body.toByteArray()) + "\"}";
+    }
+}
