@@ -183,7 +183,7 @@ public final class GroupAuthority {
      */
     public Configuration replace(int replicaId, ClientId key, String address) {
         long number = propose(
-                AuthorityCommands.replace(replicaId, usable(key), address).runBy(operator));
+                AuthorityCommands.replace(replicaId, usable(key), address).runBy(operatorOf(replicaId)));
         Configuration changed;
         try {
             changed = awaitBegin(number);
@@ -318,7 +318,7 @@ public final class GroupAuthority {
 
     /** Announces a replica's new {@code host:port}. */
     public Configuration move(int replicaId, String address) {
-        return change(AuthorityCommands.move(replicaId, address));
+        return change(AuthorityCommands.move(replicaId, address).runBy(operatorOf(replicaId)));
     }
 
     /**
@@ -327,7 +327,7 @@ public final class GroupAuthority {
      * @param mayLowerF whether the group may tolerate fewer faults afterwards
      */
     public Configuration remove(int replicaId, boolean mayLowerF) {
-        return change(AuthorityCommands.remove(replicaId, mayLowerF));
+        return change(AuthorityCommands.remove(replicaId, mayLowerF).runBy(operatorOf(replicaId)));
     }
 
     /** Sets which clients the group serves from now on. Others get {@link CoreStatus#CLIENT_NOT_PERMITTED}. */
@@ -458,6 +458,14 @@ public final class GroupAuthority {
                     execute(AuthorityCommands.linksAfter(known)).orThrow().result(), Ed25519.fastest());
         }
         return chain;
+    }
+
+    private String operatorOf(int replicaId) {
+        Configuration now = configuration();
+        return now.holder(replicaId)
+                .map(Configuration.Member::party)
+                .filter(party -> operator.isEmpty() && now.parties().containsValue(party))
+                .orElse(operator);
     }
 
     private static ClientId usable(ClientId key) {

@@ -24,7 +24,7 @@ final class CommandText {
             case RECONFIGURE -> of(command.getReconfigure());
             case CLIENT_POLICY -> of(command.getClientPolicy());
             case PERMIT -> "permit the client " + hex(command.getPermit());
-            case REVOKE -> "revoke the client " + hex(command.getRevoke());
+            case REVOKE -> "revoke the client " + hex(command.getRevoke()) + ", and ban it for good if it is a party's";
             case AUTHORITY -> ofTransfer(command);
             case FREE_STORAGE ->
                 SafeText.line("delete all that " + command.getFreeStorage().getParty()
@@ -48,15 +48,15 @@ final class CommandText {
 
     private static String of(ReconfigureProto change) {
         String at = change.getAddress().isEmpty() ? "" : " at " + SafeText.line(change.getAddress());
-        String key = " the key " + hex(change.getKey()) + at
-                + (change.getParty().isEmpty() ? "" : ", run by " + SafeText.line(change.getParty()));
+        String party = change.getParty().isEmpty() ? "" : ", run by " + SafeText.line(change.getParty());
+        String key = " the key " + hex(change.getKey()) + at + party;
         return switch (change.getKind()) {
             case ADD -> "add replica " + change.getReplica() + " with" + key;
             case ADD_STANDBY -> "add standby " + change.getReplica() + " with" + key;
             case REPLACE -> "give replica " + change.getReplica() + key;
-            case MOVE -> "reach replica " + change.getReplica() + at;
+            case MOVE -> "reach replica " + change.getReplica() + at + party;
             case REMOVE ->
-                "remove replica " + change.getReplica()
+                "remove replica " + change.getReplica() + party
                         + (change.getMayLowerF() ? ", even if the group then tolerates fewer faults" : "");
             case WITHDRAW -> "withdraw the replacement that waits";
             default -> "do nothing";
@@ -78,6 +78,9 @@ final class CommandText {
                         ? List.of(of(next))
                         : difference(Authority.decode(command.getReplaced()), next));
         command.getReplicasList().forEach(change -> changes.add(of(change)));
+        if (command.getReplicasCount() == 0 && changes.stream().anyMatch(change -> change.startsWith("expel "))) {
+            changes.add("keep all replicas, also those of a party that leaves");
+        }
         return String.join("; ", changes);
     }
 

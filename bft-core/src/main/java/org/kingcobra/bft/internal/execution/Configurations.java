@@ -182,7 +182,18 @@ final class Configurations {
     Reply reconfigure(ReconfigureProto change) {
         return change.getKind() == ReconfigureProto.Kind.WITHDRAW
                 ? withdraw()
-                : propose(now -> changed(now, change), change.getMayLowerF());
+                : propose(now -> changed(now, namingItsParty(now, change)), change.getMayLowerF());
+    }
+
+    /** An approver must read whose replica changes. Only that of a former party can pass to another. */
+    private static ReconfigureProto namingItsParty(Configuration now, ReconfigureProto change) {
+        String party = now.holder(change.getReplica()).map(Member::party).orElse("");
+        checkArgument(
+                !now.parties().containsValue(party) || party.equals(change.getParty()),
+                "replica %s is run by %s: name that party, or choose another replica",
+                change.getReplica(),
+                party);
+        return change;
     }
 
     /** On the authority's command that names its successor. The old keys govern until the link is complete. */

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import org.kingcobra.bft.internal.pool.RequestPool.Pending;
 import org.kingcobra.bft.model.ClientId;
 
@@ -56,11 +55,6 @@ final class FairQueue {
     int size(ClientId account) {
         Fifo fifo = byAccount.get(account);
         return fifo == null ? 0 : fifo.byArrival.size();
-    }
-
-    /** The accounts that have an envelope here. */
-    Stream<ClientId> accounts() {
-        return byAccount.keySet().stream();
     }
 
     /** Adds a new envelope, or an unfinished one that has had its turn. As the first of its FIFO, it pays for the next. */

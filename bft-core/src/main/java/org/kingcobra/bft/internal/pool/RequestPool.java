@@ -165,7 +165,7 @@ public final class RequestPool {
         while (queue.size() > 0 && (batch.isEmpty() || batch.size() < positions)) {
             Request next = queue.first().request();
             if (!fits(next)
-                    || (sequence < competingUntil && allWaitingHaveEnough(roundTripMicros))
+                    || (sequence < competingUntil && hasEnough(next.account(), roundTripMicros))
                     || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
                 break;
             }
@@ -217,9 +217,8 @@ public final class RequestPool {
      * Nothing overtakes a proposal. An account with many clients would fill the window whenever its rivals wait for answers, and
      * their next envelopes would wait behind all of that. So its backlog stays in the fair queue, beyond what keeps the group busy.
      */
-    private boolean allWaitingHaveEnough(long roundTripMicros) {
-        long enough = Math.max(PIPELINE_ENVELOPES, roundTripMicros / ENVELOPE_MICROS);
-        return queue.accounts().allMatch(account -> proposedByAccount.count(account) >= enough);
+    private boolean hasEnough(ClientId account, long roundTripMicros) {
+        return proposedByAccount.count(account) >= Math.max(PIPELINE_ENVELOPES, roundTripMicros / ENVELOPE_MICROS);
     }
 
     private boolean fits(Request request) {

@@ -110,6 +110,11 @@ final class ClientSessions {
             replica.budgets().charge(connection.account(), bytes, 1, RunningReplica.nowMicros());
         }
 
+        @Override
+        public boolean owns(ByteString envelope) {
+            return EnvelopeCheck.names(envelope, connection.key());
+        }
+
         void ban(String reason) {
             key.isBanned = true;
             connection.banKey(reason);

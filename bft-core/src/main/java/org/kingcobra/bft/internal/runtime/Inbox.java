@@ -78,6 +78,11 @@ public final class Inbox {
         /** Its request has added nothing to the pool, so no batch pays for the check. */
         default void sentInVain(int bytes) {}
 
+        /** Whether an unchecked envelope is its own. A relay could name any client, who must then get no BUSY. */
+        default boolean owns(ByteString envelope) {
+            return true;
+        }
+
         /** Whether its waiting requests are dropped without a check. */
         default boolean isBanned() {
             return false;
@@ -119,7 +124,7 @@ public final class Inbox {
     private boolean isParked;
 
     /**
-     * @param bytesMax the capacity of each peer's queue, and of the clients' queues together. Each may exceed it by one input
+     * @param bytesMax the capacity of each peer's queue, which one input may exceed. While k queues of clients are busy, each takes inputs up to 1/k of it
      */
     Inbox(long bytesMax) {
         this.bytesMax = bytesMax;

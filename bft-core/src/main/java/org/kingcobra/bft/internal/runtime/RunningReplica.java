@@ -270,7 +270,7 @@ public final class RunningReplica implements ReplicaHandle {
     public void receive(Input input) {
         Loop current = loop;
         boolean isFull = current != null && current.isAlive() && !current.put(input);
-        if (isFull && input instanceof Input.Request request) {
+        if (isFull && input instanceof Input.Request request && request.sender().owns(request.bytes())) {
             monitor.add(Count.BUSY_ANSWERS, 1);
             replies.admitted(request.bytes(), Admission.busy("its inbox is full"));
         }

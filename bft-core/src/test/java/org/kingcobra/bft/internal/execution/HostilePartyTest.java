@@ -424,4 +424,29 @@ class HostilePartyTest {
         }
         assertEquals(spread.size(), as("bolt").usage().get(0).orderedBytes());
     }
+
+    @Test
+    void aChangeOfAReplicaNamesThePartyThatRunsIt() {
+        decide(authority -> authority
+                .runBy("cedar")
+                .addStandby(1, ServiceHarness.identity("standby").id(), "cedar:1"));
+        AuthorityCommands.Command seizure =
+                AuthorityCommands.replace(1, ServiceHarness.identity("puppet").id(), "");
+
+        for (String named : List.of("", "delta")) {
+            expect(
+                    CoreStatus.RECONFIGURATION_REFUSED,
+                    group.client("delta")
+                            .execute(
+                                    AuthorityCommands.TAG,
+                                    seizure.runBy(named)
+                                            .in(executor.configuration().number())));
+        }
+        assertThrows(
+                GroupAuthority.MoreApprovalsNeededException.class,
+                () -> as("delta").remove(1, /* mayLowerF= */ false));
+        assertEquals(
+                "remove replica 1, run by cedar",
+                as("acme").proposals().get(0).command().toString());
+    }
 }

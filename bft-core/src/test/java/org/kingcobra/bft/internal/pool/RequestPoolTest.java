@@ -333,7 +333,7 @@ class RequestPoolTest {
     void aBacklogStaysInTheQueueWhileAccountsCompete() {
         RequestPool pool = new RequestPool(4_096, 400, 1 << 20);
         IntStream.range(0, 200).forEach(number -> add(pool, "crowd " + number));
-        add(pool, "rival 1");
+        add(pool, "rival 1", "accomplice " + "x".repeat(30_000));
 
         assertEquals(1 + RequestPool.PIPELINE_ENVELOPES, pool.take(1, 0).size());
         assertEquals(List.of(), pool.take(2, 0));

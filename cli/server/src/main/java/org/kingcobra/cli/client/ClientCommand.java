@@ -299,6 +299,9 @@ public final class ClientCommand implements Callable<Integer> {
             }
             Identity identity = ConnectionOptions.identity(config, name);
             ClientId key = identity.id();
+            statement.ifPresent(unused -> spec.commandLine()
+                    .getErr()
+                    .println("kingcobra: with this consent, the party can revoke the key and collect its coins"));
             if (!key.equals(named)) {
                 config.keys().saveName(name, key);
             }

@@ -503,7 +503,13 @@ public final class ReconfigureCommand implements Callable<Integer> {
             addresses.keySet().retainAll(changed.members().keySet());
             changed.members().forEach((replicaId, holder) -> {
                 if (!holder.address().isEmpty()) {
-                    addresses.put(replicaId, Address.parse(holder.address()));
+                    try {
+                        addresses.putAll(config.withAddresses(addresses)
+                                .withAddress(replicaId, Address.parse(holder.address()))
+                                .addresses());
+                    } catch (IllegalArgumentException e) {
+                        warn("the file keeps its address of replica " + replicaId + ": " + e.getMessage());
+                    }
                 }
             });
             // A replica that was just removed still serves its peers, and may have to start again.

@@ -212,6 +212,9 @@ final class ModelMembers {
         }
         require(newest().holder(replicaId).isPresent(), CoreRefusal.REPLICA_ID_UNKNOWN);
         Member old = newest().holder(replicaId).orElseThrow();
+        require(
+                party.equals(old.party()) || !newest().parties().containsValue(old.party()),
+                CoreRefusal.CHANGE_MALFORMED);
         if (change.getKind() == ReconfigureProto.Kind.REMOVE) {
             return Optional.empty();
         }
