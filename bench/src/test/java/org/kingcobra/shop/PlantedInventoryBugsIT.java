@@ -73,6 +73,7 @@ class PlantedInventoryBugsIT {
 
     @Test
     void aClock() throws Exception {
+        exemptFromTheCheck();
         plant(DEADLINE, "call.at(java.time.Instant.now().plus(reserve.time()), new Deadline(id));");
 
         assertReport(
@@ -83,6 +84,7 @@ class PlantedInventoryBugsIT {
     /** The hash codes of enum constants are equal within one class loader, so this needs a loader for each replica. */
     @Test
     void theOrderOfAHashSet() throws Exception {
+        exemptFromTheCheck();
         plant(
                 "Refusal.OUT_OF_STOCK);",
                 "Refusal.OUT_OF_STOCK, \"one of \" + new java.util.HashSet<>(java.util.List.of(Refusal.values())));");
@@ -101,6 +103,12 @@ class PlantedInventoryBugsIT {
                 "service.command(Discard.class, (discard, call) -> change(discard.sku(), 0, 0)); service.query(StockOf.class,");
 
         assertReport("I23 [a-z-]+ at .*adds Discard \\(declare it after service.since\\(2\\)\\)");
+    }
+
+    private void exemptFromTheCheck() {
+        plant(
+                "public Inventory(",
+                "@org.kingcobra.bft.DeterminismExemption(\"the simulator must find it\") public Inventory(");
     }
 
     private void plant(String correct, String wrong) {

@@ -98,7 +98,8 @@ class ArchitectureTest {
             admin: bft crypto membership schema state
             store: schema state
             typed: bft schema state store text
-            service: bft schema state store typed
+            determinism: bft state typed
+            service: bft determinism schema state store typed
             time: bft schema service state
             idempotency: bft schema service state store
             events: bft schema typed

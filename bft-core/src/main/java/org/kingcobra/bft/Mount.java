@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
@@ -111,7 +112,7 @@ public record Mount(
     }
 
     /** Adapts a state machine to a service. Its whole state is one collection. */
-    private static final class StateMachineService implements Service {
+    private static final class StateMachineService implements Service, ServiceAdapter {
         private final StateMachine machine;
         private final StateSpace space;
         private int version;
@@ -121,6 +122,11 @@ public record Mount(
             this.space = space;
             space.whole(
                     "state", () -> machine().snapshot(), snapshot -> machine().restore(snapshot));
+        }
+
+        @Override
+        public Object implementation() {
+            return machine;
         }
 
         private StateMachine machine() {

@@ -11,6 +11,7 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.service.Services;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** The settings and the services that an embedded group and a replica have in common. */
@@ -41,6 +42,11 @@ final class ReplicaSettings {
             throw new SetupException(
                     "The application runs replicas, but it has no service.",
                     "Set kingcobra.mode to client if it only calls a group. " + DECLARE_A_SERVICE);
+        }
+        try {
+            Services.checkDeterminism(mounts);
+        } catch (IllegalArgumentException e) {
+            throw new SetupException("KingCobra cannot start: " + e.getMessage() + ".", "Correct the service.", e);
         }
         if (mounts.stream().noneMatch(mount -> mount.name().equals(IdempotencyService.NAME))) {
             mounts.add(requestIds.get());

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
@@ -53,6 +54,7 @@ import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.http.HttpGateway;
 import org.kingcobra.testing.ChildJvm;
@@ -331,6 +333,28 @@ class StarterIT {
         String refusal = post(application, "{'files':{}}");
         assertContains("409 ", refusal);
         assertContains("'reason':'NOT_POSITIVE'", refusal);
+    }
+
+    /** Its answers depend on the host. */
+    static final class HostBound {
+        record Ask() implements Command<String> {}
+
+        HostBound(Definition service) {
+            service.command(Ask.class, (ask, call) -> System.lineSeparator());
+        }
+    }
+
+    static class HostBoundService {
+        @Bean
+        Mount hostBound() {
+            return Services.mount(HostBound::new);
+        }
+    }
+
+    @Test
+    void aServiceThatIsNotDeterministicStopsTheStart() {
+        assertContains(
+                "System.lineSeparator depends on the host", failure("", OneService.class, HostBoundService.class));
     }
 
     @Test

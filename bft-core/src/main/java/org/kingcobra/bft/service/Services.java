@@ -11,6 +11,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.MountChecks;
 import org.kingcobra.bft.model.Digest;
@@ -113,6 +114,16 @@ public final class Services {
     public static void check(List<Mount> mounts, Map<String, String> settings) {
         Mount.checkSettings(mounts, settings);
         MountChecks.checkRequests(MountChecks.dryRun(mounts));
+    }
+
+    /**
+     * Checks the class files that these services reach, as the server, the Spring starter and {@code @SimTest} do. It logs a
+     * warning about code that it cannot read. See docs/reference/determinism.md.
+     *
+     * @throws IllegalArgumentException with the file, line and replacement of each call whose result differs between replicas
+     */
+    public static void checkDeterminism(List<Mount> mounts) {
+        mounts.forEach(DeterminismCheck::run);
     }
 
     /** The class of the object that the author of a mounted service wrote. */

@@ -44,6 +44,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Declaration.Kind;
 import org.kingcobra.bft.service.HandlerTable.Handler;
 import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
@@ -86,6 +87,9 @@ final class TypedService implements Dispatcher {
     private final List<TemporaryRefusal> temporaryRefusals = new ArrayList<>();
     private final List<Listener> listeners = new ArrayList<>();
     private final List<LeasedMap<?, ?>> leasedMaps = new ArrayList<>();
+    private final Function<Definition, ?> factory;
+    private final Map<String, String> givenSettings;
+    private final Runnable onDeclaration;
     private final Object implementation;
     private final Service untyped;
     private int newestVersion = Mount.FIRST_VERSION;
@@ -94,6 +98,17 @@ final class TypedService implements Dispatcher {
     private @Nullable EventLog eventLog;
 
     TypedService(StateSpace space, Function<Definition, ?> factory, Map<String, String> groupSettings) {
+        this(space, factory, groupSettings, () -> {});
+    }
+
+    private TypedService(
+            StateSpace space,
+            Function<Definition, ?> factory,
+            Map<String, String> groupSettings,
+            Runnable onDeclaration) {
+        this.factory = factory;
+        this.givenSettings = groupSettings;
+        this.onDeclaration = onDeclaration;
         state = new ServiceState(space, this::declare);
         this.groupSettings = new SettingTable(state, groupSettings, requests);
         eventGuards = new EventGuards(state);
@@ -115,6 +130,7 @@ final class TypedService implements Dispatcher {
     void declare(Declaration declaration) {
         hasVersion(declaration.newestVersion());
         declarations.add(declaration);
+        onDeclaration.run();
     }
 
     void offer(Declaration event) {
@@ -167,6 +183,7 @@ final class TypedService implements Dispatcher {
     void listen(Class<?> type, int since, BiConsumer<Object, Invocation> consumer) {
         state.checkDefining();
         listeners.add(new Listener(type, since, consumer));
+        onDeclaration.run();
     }
 
     void declareTemporary(Enum<?> reason, int since) {
@@ -322,6 +339,17 @@ final class TypedService implements Dispatcher {
     @Override
     public Object implementation() {
         return implementation;
+    }
+
+    @Override
+    public Object factory() {
+        return factory;
+    }
+
+    @Override
+    public void defineAgain(Runnable observer) {
+        var unused =
+                new TypedService(new StateSpace(state.space().name(), new Journal()), factory, givenSettings, observer);
     }
 
     @Override

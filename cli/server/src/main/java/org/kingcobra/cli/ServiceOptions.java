@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -94,7 +95,7 @@ public final class ServiceOptions {
     /**
      * All services of a group that is about to be founded or started.
      *
-     * @throws UsageException if no service reads a setting, or a service needs one that is missing
+     * @throws UsageException if no service reads a setting, or a service needs a missing one or is not deterministic
      */
     public List<Mount> checkedMounts(Map<String, String> settings, Optional<Genesis> genesis) throws UsageException {
         List<Mount> all = mounts(settings, genesis);
@@ -108,8 +109,11 @@ public final class ServiceOptions {
                 }
             }
             Services.check(all, settings);
+            Services.checkDeterminism(typed);
+            Services.checkDeterminism(others);
         } catch (IOException | IllegalArgumentException e) {
-            throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
+            throw new UsageException(
+                    String.valueOf(e.getMessage()).lines().map(SafeText::line).collect(Collectors.joining("\n")));
         }
         return all;
     }

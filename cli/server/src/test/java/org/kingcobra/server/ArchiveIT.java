@@ -35,6 +35,7 @@ class ArchiveIT {
     private static final List<String> LIBRARIES = Splitter.onPattern("\\s").splitToList("""
             arbiter-voting bft-core bft-http brooks-iyengar cli-server mac-state
             AmazonCorrettoCryptoProvider bcpkix-jdk18on bcprov-jdk18on bcutil-jdk18on
+            asm asm-analysis asm-tree
             failureaccess guava jackson-core jackson-jr-objects picocli protobuf-java snakeyaml-engine
             logback-classic logback-core slf4j-api
             micrometer-commons micrometer-core micrometer-registry-prometheus

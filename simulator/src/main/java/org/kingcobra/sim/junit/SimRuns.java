@@ -20,6 +20,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model;
@@ -43,6 +44,7 @@ import org.kingcobra.sim.workload.OperationText;
 import org.kingcobra.sim.workload.Session;
 import org.kingcobra.sim.workload.Setting;
 import org.kingcobra.sim.workload.Size;
+import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.Workload;
 
 /** Runs the schedules of one test. */
@@ -82,6 +84,10 @@ final class SimRuns {
                 REPLICAS_MIN,
                 GroupSize.MAX_REPLICAS,
                 test.replicas());
+        sim.workload().checkServices();
+        if (sim.workload() instanceof StateMachineWorkload plain) {
+            Services.checkDeterminism(List.of(Mount.of(plain.machine())));
+        }
         if (!test.replay().isEmpty()) {
             SimReport report = run(schedule(0));
             if (!report.isClean()) {

@@ -58,6 +58,7 @@ public final class ServiceSim<S> {
     private Optional<Mount> earlier = Optional.empty();
     private List<String> parties = USUAL_PARTIES;
     private long idleMicros;
+    private boolean isChecked;
     private @Nullable RecordText text;
 
     private ServiceSim(Class<S> type, Mount mount, Function<Draw, ?> generator) {
@@ -120,6 +121,7 @@ public final class ServiceSim<S> {
     /** Mounts further services, such as the ledger. */
     public ServiceSim<S> with(Mount... mounts) {
         others.addAll(List.of(mounts));
+        isChecked = false;
         text = null;
         return this;
     }
@@ -231,6 +233,13 @@ public final class ServiceSim<S> {
 
     boolean isUpgraded() {
         return earlier.isPresent();
+    }
+
+    void checkServices() {
+        if (!isChecked) {
+            Services.checkDeterminism(mounts());
+            isChecked = true;
+        }
     }
 
     List<Mount> earlierMounts() {

@@ -104,6 +104,11 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
     }
 
     @Override
+    public void checkServices() {
+        test.checkServices();
+    }
+
+    @Override
     public boolean needsTime() {
         return true;
     }

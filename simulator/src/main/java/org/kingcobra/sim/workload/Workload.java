@@ -76,4 +76,11 @@ public interface Workload {
 
     /** Creates the state of one run. */
     Session begin(Setting setting);
+
+    /**
+     * Runs before each schedule, so it should remember a success.
+     *
+     * @throws IllegalArgumentException if the class files of a service show that it is not deterministic
+     */
+    default void checkServices() {}
 }

@@ -42,6 +42,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary.Failure;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.sim.Counting;
@@ -130,6 +131,7 @@ class SeparateClassesTest {
             import java.util.*;
             import org.kingcobra.bft.*;
 
+            @DeterminismExemption("the simulator must find this")
             public final class Votes extends org.kingcobra.sim.Counting {
                 public interface Rule { int weight(); }
                 public static final class OneEach implements Rule { public int weight() { return 1; } }
@@ -232,6 +234,7 @@ class SeparateClassesTest {
         }
     }
 
+    @DeterminismExemption("the simulator must find this")
     private static class Seasons extends Counting {
         final Map<Season, Long> visits = new HashMap<>();
 
@@ -252,6 +255,7 @@ class SeparateClassesTest {
         }
     }
 
+    @DeterminismExemption("the simulator must find this")
     private static final class SilentSeasons extends Seasons {
         @Override
         public Reply apply(Ordered command) {
@@ -271,6 +275,7 @@ class SeparateClassesTest {
         }
     }
 
+    @DeterminismExemption("the simulator must find this")
     private static final class Messages extends Counting {
         private static final Descriptor NOTE = note();
         private final Set<DynamicMessage> notes = new HashSet<>();

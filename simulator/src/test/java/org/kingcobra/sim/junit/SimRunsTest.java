@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.DeterminismExemption;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
@@ -286,6 +287,23 @@ class SimRunsTest {
     }
 
     @Test
+    void theClassFilesOfAStateMachineAreCheckedFirst() {
+        Sim sim = new Sim()
+                .stateMachine(
+                        () -> new Counting() {
+                            @Override
+                            public Reply apply(Ordered command) {
+                                return Reply.done(System.lineSeparator());
+                            }
+                        },
+                        SimRunsTest::add);
+        String message = assertThrows(
+                        IllegalArgumentException.class, () -> runs(sim, 1).run())
+                .toString();
+        assertTrue(message.contains("System.lineSeparator depends on the host"), message);
+    }
+
+    @Test
     void aRefusalThatHasChangedSomethingIsFound() {
         String message = failure(Refusing::new);
         assertTrue(
@@ -374,6 +392,7 @@ class SimRunsTest {
         }
     }
 
+    @DeterminismExemption("the simulator must find this")
     private static final class ClockReader extends Counting {
         @Override
         public Reply apply(Ordered command) {
@@ -381,6 +400,7 @@ class SimRunsTest {
         }
     }
 
+    @DeterminismExemption("the simulator must find this")
     private static final class HashOrder extends Counting {
         private final Set<Object> visitors = new HashSet<>();
 

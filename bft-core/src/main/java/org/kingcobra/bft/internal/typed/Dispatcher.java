@@ -11,6 +11,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema;
 
@@ -18,7 +19,7 @@ import org.kingcobra.bft.schema.ApiSchema;
  * A typed service as the executor sees it: it takes requests by name. {@code org.kingcobra.bft.service.Services} makes
  * these, so no application implements this interface.
  */
-public interface Dispatcher extends Service {
+public interface Dispatcher extends Service, ServiceAdapter {
     /**
      * A hash of each declaration's types and of each setting, as a version has them. The names are for people, such as
      * {@code Reserve}, {@code map stock} or {@code setting capacity}.
@@ -30,8 +31,11 @@ public interface Dispatcher extends Service {
         return name.startsWith("setting ") || name.startsWith("first contents of ");
     }
 
-    /** The object that the service's author wrote. */
-    Object implementation();
+    /** The function that has defined this service. */
+    Object factory();
+
+    /** Runs the factory on an empty state, and calls an observer from within each of its declarations. */
+    void defineAgain(Runnable observer);
 
     /** The names of its commands and queries, in all versions. */
     Set<String> requestNames();

@@ -215,6 +215,27 @@ class FoundingCommandsTest {
                 .contains("shop.pirce"));
     }
 
+    /** Its answers depend on the host. */
+    static final class HostBound {
+        record Ask() implements Command<String> {}
+
+        HostBound(Definition service) {
+            service.command(Ask.class, (ask, call) -> System.lineSeparator());
+        }
+    }
+
+    @Test
+    void aServiceThatIsNotDeterministicStopsInitAndTheReplica() {
+        String service = "--service=" + HostBound.class.getName();
+        assertRefused("System.lineSeparator depends on the host", "abcd", service);
+
+        init("late", "abcd");
+        GroupConfig.load(file("late")).saveIdentity("replica", Identities.generate());
+        CommandRun run =
+                CommandRun.of("replica", "--config=" + file("late"), "--id=0", "--listen=127.0.0.1:1", service);
+        assertTrue(run.err().contains("(FoundingCommandsTest.java:"), run.err());
+    }
+
     @Test
     void approversReadTheNameAndTheValueOfASetting() {
         Client client =

@@ -1,0 +1,131 @@
+package org.kingcobra.bft.internal.determinism;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.Modifier;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+
+/** The class files of a service, as its class loaders give them. Names have slashes, and no class is loaded. */
+final class ClassFiles {
+    /** These libraries are not followed. {@link Hazard} lists their unsafe methods. */
+    private static final Pattern KNOWN = Pattern.compile("(java|jdk|sun|kotlin|scala|com/google/(common|protobuf)"
+            + "|org/(kingcobra/bft|bouncycastle|slf4j|apache/(commons/)?logging|junit))/.*");
+
+    private static final int MAJOR_VERSION_OFFSET = 6;
+
+    private final Set<ClassLoader> loaders = new LinkedHashSet<>();
+    private final Map<String, Optional<ClassNode>> classes = new HashMap<>();
+    private final Map<String, Set<ClassNode>> hierarchies = new HashMap<>();
+    private final Set<String> followed = new HashSet<>();
+    private final Set<String> unchecked = new LinkedHashSet<>();
+
+    /** Adds the loader of a class, and returns the name of the class. */
+    String register(Class<?> type) {
+        if (type.getClassLoader() != null) {
+            loaders.add(type.getClassLoader());
+        }
+        return Type.getInternalName(type);
+    }
+
+    /** The code that the check had to leave out, each with the reason. */
+    Set<String> unchecked() {
+        return unchecked;
+    }
+
+    boolean isFollowed(String name) {
+        return !KNOWN.matcher(name).matches() && find(name).isPresent() && followed.contains(name);
+    }
+
+    Optional<ClassNode> find(String name) {
+        return name.startsWith("[") ? Optional.empty() : classes.computeIfAbsent(name, this::read);
+    }
+
+    private Optional<ClassNode> read(String name) {
+        String problem = "has no class file";
+        for (ClassLoader loader : loaders) {
+            try (InputStream file = loader.getResourceAsStream(name + ".class")) {
+                if (file != null) {
+                    return Optional.of(parse(name, file.readAllBytes()));
+                }
+            } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
+                problem = "cannot be read (" + e + ")";
+            }
+        }
+        unchecked.add(name.replace('/', '.') + " " + problem);
+        return Optional.empty();
+    }
+
+    private ClassNode parse(String name, byte[] bytes) {
+        // ASM refuses every version after its own release, although new versions seldom change the format.
+        ByteBuffer.wrap(bytes).putShort(MAJOR_VERSION_OFFSET, (short) Opcodes.V17);
+        ClassReader reader = new ClassReader(bytes);
+        boolean isKnown = KNOWN.matcher(name).matches()
+                || reader.getSuperName().startsWith("com/google/protobuf/")
+                || ClassLoader.getPlatformClassLoader().getResource(name + ".class") != null;
+        ClassNode type = new ClassNode();
+        reader.accept(type, isKnown ? ClassReader.SKIP_CODE : ClassReader.SKIP_FRAMES);
+        if (!isKnown) {
+            followed.add(name);
+        }
+        return type;
+    }
+
+    /** A class, then its superclasses, then its interfaces. Each comes before those that it extends. */
+    Set<ClassNode> hierarchy(String name) {
+        Set<ClassNode> known = hierarchies.get(name);
+        if (known != null) {
+            return known;
+        }
+        Set<ClassNode> all = new LinkedHashSet<>();
+        hierarchies.put(name, all);
+        find(name).ifPresent(type -> {
+            all.add(type);
+            Stream.concat(Stream.ofNullable(type.superName), type.interfaces.stream())
+                    .map(this::hierarchy)
+                    .forEach(above -> {
+                        all.removeAll(above);
+                        all.addAll(above);
+                    });
+        });
+        return all;
+    }
+
+    /** The method that runs when this one is called on an object of exactly this class. */
+    Optional<MethodCode> resolve(String owner, String name, String descriptor) {
+        for (ClassNode type : hierarchy(owner)) {
+            for (MethodNode method : type.methods) {
+                if (method.name.equals(name) && method.desc.equals(descriptor) && !Modifier.isAbstract(method.access)) {
+                    return Optional.of(new MethodCode(type, method));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The class that declares a field, which an instruction may name through a subclass. */
+    String ownerOf(FieldInsnNode access) {
+        return hierarchy(access.owner).stream()
+                .filter(type -> type.fields.stream().anyMatch(field -> field.name.equals(access.name)))
+                .map(type -> type.name)
+                .findFirst()
+                .orElse(access.owner);
+    }
+
+    String nameOf(FieldInsnNode access) {
+        return ownerOf(access) + "." + access.name;
+    }
+}

@@ -1,0 +1,135 @@
+package org.kingcobra.bft.internal.determinism;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.objectweb.asm.tree.AbstractInsnNode;
+
+/** The methods and fields of known libraries whose results differ between replicas, as patterns for their signatures. */
+enum Hazard {
+    CLOCK("reads the clock of the host: use call.now() or Ordered.agreedTimeMicros()", """
+            java/lang/System.(currentTimeMillis|nanoTime)
+            java/time/.*[.](now|dateNow)[(]
+            java/time/(Clock|InstantSource)[.](system|tick[MS]|instant|millis)
+            java/util/(Date|GregorianCalendar).<init>[(](Ljava/util/[A-Za-z]+;)*[)]
+            java/util/(Gregorian)?Calendar.getInstance
+            com/google/common/base/(Stopwatch|Ticker)[.]
+            com/google/protobuf/util/Timestamps.now
+            """),
+    CHANCE("draws at random: use call.nextId(), or new Random(seed) with a seed that a command carries", """
+            java/lang/(Strict)?Math.random
+            java/util/(Splittable)?Random.<init>[(][)]
+            java/util/(UUID.randomUUID|concurrent/ThreadLocalRandom|Collections.shuffle[(]Ljava/util/List;[)])
+            java/util/random/.*[.](of|getDefault)[(]
+            java/security/(SecureRandom|KeyPairGenerator)
+            javax/crypto/KeyGenerator
+            com/google/common/hash/Hashing.goodFastHash
+            kotlin/random/Random.Default
+            org/kingcobra/bft/.*Identities.generate
+            """),
+    THREADS("depends on threads: do the work in the handler, or later with call.after(...)", """
+            java/lang/Thread([$].*)?[.](?!currentThread|interrupt[(]|getContextClassLoader)
+            java/util/(Timer[.]|concurrent/([A-Za-z]*Executor|ForkJoin|StructuredTask|TimeUnit.sleep|locks/LockSupport))
+            java/util/concurrent/Complet.*(Async|Timeout|Executor)[(]
+            (java|com/google/common)/.*[.]parallel(Stream)?[(]
+            """),
+    FILES("uses the files or the network of the host: send the data in a command, or publish an event", """
+            java/io/(File(Input|Output|Reader|Writer)|RandomAccessFile|Console)
+            java/io/File[.](?!<init>|getName|getPath|getParent|toPath|toString)
+            java/io/Print(Stream|Writer).<init>[(]Ljava/(lang/String|io/File);
+            java/util/(Scanner.<init>[(]Ljava/(io/File|nio/file/Path);|zip/ZipFile|jar/JarFile|prefs/)
+            java/nio/(file/(Files[.]|Path.to(Real|Absolute))|channels/[A-Za-z]*(File|Socket|Datagram)Channel)
+            java/net/([A-Za-z]*(Socket|URLConnection)[.]|URL.(open|getContent)|http/HttpClient|NetworkInterface)
+            java/net/InetAddress.(getLocalHost|get(All)?ByName|get(Canonical)?HostName|isReachable)
+            javax?/sql/(DriverManager|DataSource|Connection|[A-Za-z]*Statement)[.]
+            com/google/common/io/(More)?Files[.]
+            org/kingcobra/bft/(Clients?|Replicas)[.]
+            """),
+    HOST("depends on the host or its process: use a constant, or service.groupSetting(name)", """
+            java/lang/System.(getenv|getPropert|lineSeparator|exit|console|in$)
+            java/lang/(Integer.getInteger|Long.getLong|Boolean.getBoolean|Runtime[.]|Process|management/)
+            java/io/(File.(path)?[sS]eparator|BufferedWriter.newLine)
+            """),
+    LOCALE("uses the locale of the host: pass Locale.ROOT, as in String.format(Locale.ROOT, ...)", """
+            java/lang/String.(to(Lower|Upper)Case[(][)]|formatted)
+            java/(lang/String|io/Print(Stream|Writer)|text/MessageFormat).(format|printf)[(]Ljava/lang/String;
+            java/util/Locale.getDefault
+            java/util/(Formatter.<init>|ResourceBundle.getBundle|Currency.get(Symbol|DisplayName))(?!.*/Locale;)
+            java/text/[A-Za-z]+[.]get[A-Za-z]*Instance(?!.*/Locale;)
+            java/text/(Decimal|SimpleDate|Date|Message)Format(Symbols)?.<init>(?!.*(/Locale|Symbols);)
+            java/time/format/.*[.](ofPattern|toFormatter|ofDefaultLocale)(?!.*/Locale;)
+            """),
+    CHARSET("uses the character set of the host: pass StandardCharsets.UTF_8", """
+            java/lang/String.(getBytes[(][)]|<init>[(].B(II)?[)])
+            java/nio/charset/Charset.defaultCharset
+            java/(io/[A-Za-z]+(Reader|Writer)|io/PrintStream|util/Scanner).<init>[(]Ljava/io/(In|Out)putStream;Z?[)]
+            java/io/ByteArrayOutputStream.toString[(][)]
+            java/net/URL(En|De)coder.(en|de)code[(]Ljava/lang/String;[)]
+            """),
+    ZONE("uses the time zone of the host: use java.time with ZoneOffset.UTC", """
+            java/(time/Zone(Id|Offset).systemDefault|util/TimeZone.getDefault|text/SimpleDateFormat.<init>)
+            java/util/(Date|GregorianCalendar).<init>[(]III
+            java/(util/Date|sql/(Date|Time|Timestamp))[.](toString|toLocal|valueOf|[gs]et(Year|Month|Da|Hours|Minutes))
+            """),
+    ASSERTION("runs only on a host with -ea: use call.require(...)", ".*[$]assertionsDisabled"),
+    IDENTITY("differs in every process: use a name or an id", "java/lang/(System.identityHashCode|Enum.hashCode)"),
+    EVICTION("forgets entries at times that differ between hosts: use a bounded LinkedHashMap", """
+            java/(util/WeakHashMap|lang/ref/(Weak|Soft)Reference).<init>
+            com/(google/common/cache/CacheBuilder|github/benmanes/caffeine/cache/Caffeine).(expire|refresh|weak|soft|max)
+            """),
+    DIGITS(
+            "writes a floating-point number, whose digits depend on the Java version: use a long, or new BigDecimal(x)",
+            """
+            java/lang/(Double|Float).toString
+            java/(lang/String.valueOf|lang/StringBu(ilder|ffer).append|math/BigDecimal.valueOf)[(][DF][)]
+            [+][(](L[^;]*;|[BCIJSZ])*([DF]|Ljava/lang/(Double|Float);)
+            """),
+    ROUNDING(
+            "rounds differently between Java versions and processors: use StrictMath",
+            "java/lang/Math.(a?(sin|cos|tan)|exp|log|pow[(]|cbrt|hypot)"),
+    TABLES("uses tables that change with the Java version: use ASCII rules of your own, and ZoneOffset.UTC", """
+            java/lang/Character[.](isLetter|isAlphabetic|isDefined|getType|getName)
+            java/time/(ZoneId.(of[(]|getAvailable)|.*[.](ofLocalized|getDisplayName))
+            """);
+
+    private static final Pattern PLAIN_FORMAT = Pattern.compile("(?:[^%]++|%[-#0-9$.]*[sbcxo%])*+");
+    private static final Pattern NUMERIC_DATE = Pattern.compile("(?!.*MMM)(?:[uyMdHmsSXx\\W]|'[^']*')*");
+    private static final Pattern FIXED_ZONE = Pattern.compile("(Z|UTC|GMT)?([-+][0-9:]+)?");
+
+    private final String advice;
+    private final Pattern signatures;
+
+    Hazard(String advice, String signatures) {
+        this.advice = advice;
+        this.signatures = MethodCode.anyOf(signatures);
+    }
+
+    static Optional<Hazard> of(String signature) {
+        return Stream.of(values())
+                .filter(each -> each.signatures.matcher(signature).lookingAt())
+                .findFirst();
+    }
+
+    String advice() {
+        return advice;
+    }
+
+    /** Whether the operands of a call, or the use of its result, make it safe. */
+    boolean isHarmless(AbstractInsnNode call, MethodCode code, ValueFlow flow) {
+        String signature = MethodCode.signature(call);
+        boolean isSafeHere = switch (this) {
+            case LOCALE ->
+                signature.startsWith("java/lang/String.format")
+                        ? flow.takesConstant(call, PLAIN_FORMAT)
+                        : (signature.contains(".ofPattern") && flow.takesConstant(call, NUMERIC_DATE));
+            case TABLES -> flow.takesConstant(call, FIXED_ZONE);
+            case CLOCK ->
+                !flow.sources(call, 0).isEmpty()
+                        && flow.sources(call, 0).stream()
+                                .allMatch(clock -> MethodCode.signature(clock).startsWith("java/time/Clock.fixed"));
+            case IDENTITY -> code.method().name.equals("hashCode"); // It serves lookups.
+            default -> false;
+        };
+        return isSafeHere || flow.isLogging(call) || (this != FILES && flow.isOnlyLogged(call));
+    }
+}
