@@ -1,39 +1,39 @@
 package org.kingcobra.formats;
 
-import org.kingcobra.bft.Mount;
-import java.util.stream.IntStream;
-import org.kingcobra.bft.service.ServiceIndex;
-import org.kingcobra.launcher.Launcher;
-import org.kingcobra.bft.ReplicaOptions;
-import java.io.StringWriter;
-import org.kingcobra.testing.LoopbackGroup;
-import com.google.common.base.Splitter;
-import com.google.common.io.RecursiveDeleteOption;
-import org.kingcobra.testing.FreeAddresses;
-import java.time.Duration;
-import org.kingcobra.bft.service.Services;
-import org.kingcobra.cli.UsageException;
-import org.kingcobra.bft.Client;
-import com.google.common.io.MoreFiles;
-import java.util.List;
-import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.service.Definition;
-import com.google.common.collect.ImmutableList;
-import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.internal.pool.EnvelopeWork;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.kingcobra.cli.StandardServices;
-import java.io.PrintWriter;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import java.nio.file.Path;
-import org.kingcobra.cli.ExitCode;
-import org.kingcobra.bft.service.ServiceCell;
-import java.util.concurrent.CompletableFuture;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableList;
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceIndex;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.StandardServices;
+import org.kingcobra.cli.UsageException;
+import org.kingcobra.launcher.Launcher;
+import org.kingcobra.testing.FreeAddresses;
+import org.kingcobra.testing.LoopbackGroup;
 
 /** Records the history of {@link KeptHistoryTest} on a real replica. Its service must not change between two recordings. */
 final class HistorySample {
@@ -161,7 +161,7 @@ final class HistorySample {
         String request = "";
         for (String line : TRADE.lines().toList()) {
             String answer = run(folder, "client --config ~/group.yaml --as " + line.replace("REQUEST", request));
-            request = line.contains(" request ") ? answer.replaceFirst("\\s.*", "") : request;
+            request = line.contains(" request ") ? answer.replaceAll("request=|\\s.*", "") : request;
         }
     }
 }
