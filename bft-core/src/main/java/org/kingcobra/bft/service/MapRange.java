@@ -18,6 +18,9 @@ import org.kingcobra.bft.state.WorkMeter;
  * The entries of a {@link ServiceMap} or a {@link ServiceIndex} between two keys. It is a live view, and the map may change
  * while it is read. Each entry that is read counts as work, so a command or query can read about 50,000 small entries, or 8,000 through
  * an index. Streams are lazy: {@code limit} bounds the work.
+ *
+ * <p>A stream sees later updates and removals, but no key that was added after the stream was made. A new index key
+ * counts as added, so a stream meets each entry at most once.
  */
 public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, MapRange.Part {
     static final int ENTRY_STEPS = 32;

@@ -73,16 +73,14 @@ final class ServiceTimers {
 
     /** Fires the timers that are due, until the budget ends. Timers that they set wait for the next clock reading. */
     void fire(Ordered reading, Context context, BooleanSupplier hasBudget) {
-        long newest = lastNumber.get();
+
         Iterator<Map.Entry<TimerId, Pending>> due = pending.upTo(
                         new TimerId(reading.agreedTimeMicros(), Long.MAX_VALUE))
                 .entries()
                 .iterator();
         while (hasBudget.getAsBoolean() && due.hasNext()) {
             Map.Entry<TimerId, Pending> next = due.next();
-            if (next.getKey().number() <= newest) {
-                fire(next.getKey(), next.getValue(), reading, context);
-            }
+            fire(next.getKey(), next.getValue(), reading, context);
         }
     }
 

@@ -36,6 +36,8 @@ class ServiceIndexTest {
 
     record Fill(long from, long to) implements Command<Done> {}
 
+    record Raise(long below) implements Command<Done> {}
+
     record Clear() implements Command<Done> {}
 
     record Amount(long id) implements Query<Long> {}
@@ -337,5 +339,23 @@ class ServiceIndexTest {
                 .filter(reply -> reply.is(Refusal.TAKEN))
                 .count();
         assertTrue(executed > 0 && executed < 20, executed + " were executed in one batch");
+    }
+
+    @Test
+    void aStreamMeetsAnEntryOnceAlthoughItsLoopMovesItForward() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+            var index = byAmount(service, invoices);
+            service.action(
+                    Raise.class,
+                    (raise, call) -> index.before(raise.below())
+                            .entries()
+                            .forEach(each -> invoices.put(
+                                    each.getValue().getKey(), new Invoice("raised", each.getKey() * 11 / 10))));
+        }));
+        LongStream.of(1, 2, 3).forEach(id -> call(new Put(id, new Invoice("", 1_000 * id))));
+        call(new Raise(2_500));
+        assertEquals(
+                List.of(1_100L, 2_200L, 3_000L),
+                LongStream.of(1, 2, 3).mapToObj(id -> call(new Amount(id))).toList());
     }
 }

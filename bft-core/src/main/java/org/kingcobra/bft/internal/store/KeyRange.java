@@ -28,8 +28,10 @@ final class KeyRange {
      *
      * @param value null for a tombstone
      * @param hides whether the runs have a value under its key. If not, a removal needs no tombstone
+     * @param insertion the count of the map's insertions when its key was added, or 0. Only open cursors need it, so
+     *     it is not stored
      */
-    record Buffered(@Nullable ByteString value, boolean hides) {}
+    record Buffered(@Nullable ByteString value, boolean hides, long insertion) {}
 
     /**
      * The entries that readers see. A cursor begins at the first or last key, so a queue never walks over its tombstones.
@@ -192,7 +194,7 @@ final class KeyRange {
         Block buffered = new Block(head.buffer.toByteArray());
         BitSet hides = BitSet.valueOf(head.hides.toByteArray());
         for (int entry = 0; entry < buffered.count(); entry++) {
-            range.set(buffered.key(entry), new Buffered(buffered.value(entry), hides.get(entry)), live);
+            range.set(buffered.key(entry), new Buffered(buffered.value(entry), hides.get(entry), 0), live);
         }
         return range;
     }

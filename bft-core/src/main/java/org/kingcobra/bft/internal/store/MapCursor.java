@@ -9,7 +9,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.WorkMeter;
 
-/** Reads a {@link RunMap} in order. It sees the writes that come between two entries. */
+/**
+ * Reads a {@link RunMap} in order. It sees the updates and removals that come between two entries. It skips keys that
+ * were inserted after it began, or a loop that moves entries forward would meet them again.
+ */
 final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
     private static final int TOMBSTONE_STEPS = 2;
 
@@ -17,6 +20,7 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
     private final KeyBounds bounds;
     private final int direction;
     private final WorkMeter work;
+    private final long insertionsBefore;
 
     /** The next key is this one or lies beyond it; null before the greatest key. */
     private @Nullable SortKey position;
@@ -37,6 +41,7 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
         this.bounds = bounds;
         this.direction = isReversed ? -1 : 1;
         this.work = work;
+        this.insertionsBefore = map.insertions;
         this.position = isReversed ? bounds.upper() : bounds.lower();
         this.isPassed = isReversed;
     }
@@ -54,7 +59,12 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
                 enter(map.neighbour(range, direction));
             } else if (runs == null && isAhead(begin)) {
                 pass(begin);
-                return bounds.contains(begin) ? Map.entry(begin, requireNonNull(range.get(begin))) : endOfData();
+                if (!bounds.contains(begin)) {
+                    break;
+                } else if (!isNew(range.buffer.get(begin))) {
+                    return Map.entry(begin, requireNonNull(range.get(begin)));
+                }
+                work.count(TOMBSTONE_STEPS);
             } else {
                 ByteString value = step(range, requireNonNull(position));
                 if (!bounds.contains(position)) {
@@ -66,6 +76,10 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
             }
         }
         return endOfData();
+    }
+
+    private boolean isNew(KeyRange.@Nullable Buffered entry) {
+        return entry != null && entry.insertion() > insertionsBefore;
     }
 
     private void enter(@Nullable KeyRange next) {
@@ -87,7 +101,7 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
         return order == 0 ? !isPassed : direction * order > 0;
     }
 
-    /** Passes the next key of a range that has one, and returns its value; null for a tombstone. */
+    /** Passes the next key of a range that has one, and returns its value; null for a tombstone or a new key. */
     private @Nullable ByteString step(KeyRange within, SortKey from) {
         if (runs == null) {
             runs = new MergedRuns(Lists.transform(within.runs, run -> run.seek(from, direction)), direction);
@@ -105,7 +119,7 @@ final class MapCursor extends AbstractIterator<Map.Entry<SortKey, ByteString>> {
         if (stored == null
                 || (buffered != null && direction * stored.block.compare(stored.entry, buffered.getKey()) >= 0)) {
             pass(requireNonNull(buffered).getKey());
-            return buffered.getValue().value();
+            return isNew(buffered.getValue()) ? null : buffered.getValue().value();
         }
         pass(stored.block.key(stored.entry));
         return stored.block.value(stored.entry);

@@ -39,6 +39,9 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
     /** Whether a range may need a flush or a merge. It only spares the search, so it need not be agreed. */
     boolean isUnsettled;
 
+    /** It differs between replicas, so it is compared only within one command. */
+    long insertions;
+
     private final Journal journal;
     private final RunPage.Cache cache = new RunPage.Cache();
     private long size;
@@ -64,7 +67,7 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         return rangeOf(key).get(key);
     }
 
-    /** The entries within bounds. The map may change while they are read. */
+    /** The entries within bounds. The map may change while they are read, but keys that it gains are left out. */
     public Iterator<Map.Entry<SortKey, ByteString>> entries(KeyBounds bounds, boolean isReversed) {
         return new MapCursor(this, bounds, isReversed, journal.work());
     }
@@ -86,8 +89,13 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
                 ? without(before.live, key, bytes, hides)
                 : with(before.live, key, old == null ? 1 : 0, bytes + Block.sizeOf(key, next));
 
+        long insertion = before.entry == null ? 0 : before.entry.insertion();
+        if (old == null) {
+            insertions++;
+            insertion = insertions;
+        }
         journal.prepare();
-        set(range, key, next != null || hides ? new Buffered(next, hides) : null, after);
+        set(range, key, next != null || hides ? new Buffered(next, hides, insertion) : null, after);
         journal.record(this, key, before);
     }
 

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -86,13 +88,14 @@ class RunMapProperties {
         return copy.journal.work().stepsLeft();
     }
 
-    /** A cursor sees the writes that come between its entries. */
+    /** A cursor sees the updates and removals that come between its entries, and no insertion. */
     private static void walk(Copy copy, NavigableMap<SortKey, ByteString> model, Random random) {
         KeyBounds bounds = new KeyBounds(key(random), random.nextInt(3) == 0 ? null : key(random));
         boolean isReversed = random.nextBoolean();
         boolean clears = random.nextInt(4) == 0;
-        NavigableMap<SortKey, ByteString> view =
-                Maps.filterKeys(isReversed ? model.descendingMap() : model, bounds::contains);
+        Set<SortKey> inserted = new TreeSet<>();
+        NavigableMap<SortKey, ByteString> view = Maps.filterKeys(
+                isReversed ? model.descendingMap() : model, key -> bounds.contains(key) && !inserted.contains(key));
         Iterator<Map.Entry<SortKey, ByteString>> cursor = copy.map.entries(bounds, isReversed);
         SortKey next = Iterables.getFirst(view.keySet(), null);
         for (; next != null; next = view.higherKey(next)) {
@@ -100,6 +103,9 @@ class RunMapProperties {
             if (clears || random.nextInt(10) == 0) {
                 SortKey changed = clears ? next : key(random);
                 ByteString value = clears || random.nextBoolean() ? null : value(random);
+                if (!model.containsKey(changed)) {
+                    inserted.add(changed);
+                }
                 copy.put(changed, value);
                 model.compute(changed, (same, old) -> value);
             }

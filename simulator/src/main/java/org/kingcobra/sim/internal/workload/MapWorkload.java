@@ -31,7 +31,7 @@ import org.kingcobra.sim.workload.Workload;
  */
 public final class MapWorkload extends SingleServiceWorkload {
     private static final List<String> VERBS =
-            List.of("put", "put", "put", "undo", "remove", "clear", "pop", "scan", "back", "index");
+            List.of("put", "put", "put", "undo", "remove", "clear", "pop", "scan", "back", "index", "grow");
     private static final Pattern COMMAND = Pattern.compile("([a-z]+) (\\d{1,3}) (\\d{1,2}) (\\d{1,3})");
     private static final Reply UNDONE = Reply.refused(CoreStatus.REFUSED, "UNDONE");
     private static final Reply JUNK = Reply.malformed("expected a verb and three numbers");
@@ -101,6 +101,10 @@ public final class MapWorkload extends SingleServiceWorkload {
 
         private Stream<?> perform(Step step) {
             switch (step.verb) {
+                case "grow" ->
+                    byBucket.from(bucket(step.value()))
+                            .values()
+                            .forEach(entry -> texts.put(entry.getKey(), entry.getValue() + "+"));
                 case "put", "undo" -> step.keys().forEach(key -> texts.put(key, step.value()));
                 case "clear" ->
                     texts.from(step.first).before(step.first + step.length / 2).clear();
@@ -129,6 +133,7 @@ public final class MapWorkload extends SingleServiceWorkload {
 
     private static Stream<?> predict(Step step, NavigableMap<Integer, String> texts) {
         switch (step.verb) {
+            case "grow" -> texts.replaceAll((key, text) -> bucket(text) >= bucket(step.value()) ? text + "+" : text);
             case "put" -> step.keys().forEach(key -> texts.put(key, step.value()));
             case "clear" ->
                 texts.subMap(step.first, step.first + step.length / 2).clear();
