@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # Changes everything about a group of real processes while a client mints coins (docs/how-to/reconfigure.md).
-# Fails if one operation fails, or if the final balance differs from the acknowledged operations. Needs openssl.
+# Fails if one operation fails, or if the final balance differs from the acknowledged operations.
 #
-# usage: bench/never-stops.sh [upgrade] [certificates] [keys] [host] [grow]    (default: all five)
+# usage: bench/never-stops.sh [upgrade] [keys] [host] [grow]    (default: all four)
 #   PORT       the first of 20 free ports on loopback (default: 7500)
 #   SENDERS    connections to the gateway, with one operation in flight each (default: 4)
 #   PAUSE      seconds between two operations of a sender (default: 0)
@@ -12,9 +12,9 @@ set -euo pipefail
 kingcobra=${KINGCOBRA:-$(cd "$(dirname "$0")/.." && pwd)/kingcobra}
 port=${PORT:-7500}
 export KINGCOBRA_JAVA_OPTIONS=${KINGCOBRA_JAVA_OPTIONS:--Xmx512m}
-[ $# -gt 0 ] || set -- upgrade certificates keys host grow
+[ $# -gt 0 ] || set -- upgrade keys host grow
 for step; do
-    [[ $step =~ ^(upgrade|certificates|keys|host|grow)$ ]] || { echo "never-stops: unknown step '$step'" >&2 && exit 2; }
+    [[ $step =~ ^(upgrade|keys|host|grow)$ ]] || { echo "never-stops: unknown step '$step'" >&2 && exit 2; }
 done
 work=$(mktemp -d)
 cd "$work"
@@ -50,16 +50,9 @@ has_ended() { ! kill -0 "${pids[$1]}" 2>/dev/null; }
 ready() { await grep -qs "is ready" "replica-$1.out"; }
 reconfigure() { "$kingcobra" reconfigure "$@" >>reconfigure.out; }
 
-certify() {
-    mkdir -p "tls-$1"
-    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj "/CN=replica-$1" \
-        -keyout "tls-$1/tls.key" -out "tls-$1/tls.crt" 2>openssl.log
-}
-
 start() {
-    [ -d "tls-$1" ] || certify "$1"
     rm -f "replica-$1.out"
-    "$kingcobra" replica --id "$1" --key "${keys[$1]:-replica-$1}" --data "data-$1" --tls "tls-$1" \
+    "$kingcobra" replica --id "$1" --key "${keys[$1]:-replica-$1}" --data "data-$1" \
         --format-version $format >"replica-$1.out" 2>>"replica-$1.log" &
     pids[$1]=$!
 }
@@ -97,13 +90,6 @@ step_upgrade() {
     await grep -q "in format 2" replica-0.log
 }
 
-step_certificates() {
-    for id in 0 1 2 3; do
-        certify $id
-        await grep -q "has a new TLS certificate" replica-$id.log
-    done
-}
-
 step_keys() {
     for id in 0 1 2 3; do
         new_key $id
@@ -116,7 +102,7 @@ step_keys() {
 
 step_host() {
     stop 1 KILL
-    rm -r data-1 tls-1
+    rm -r data-1
     new_key 1
     reconfigure replace 1 "${keys[1]}" "localhost:$((port + 11))"
     start 1

@@ -77,7 +77,6 @@ spec:
             - --id=$(REPLICA_ID)
             - --keys=/key
             - --key=voting
-            - --tls=/tls
             - --data=/data/replica
             - --listen=0.0.0.0:7400
             - --monitor=0.0.0.0:7500
@@ -112,7 +111,6 @@ spec:
           volumeMounts:
             - {name: config, mountPath: /config, readOnly: true}
             - {name: key, mountPath: /key, readOnly: true}
-            - {name: tls, mountPath: /tls, readOnly: true}
             - {name: data, mountPath: /data}
             - {name: tmp, mountPath: /tmp}
       volumes:
@@ -121,16 +119,6 @@ spec:
         # Native libraries are unpacked here.
         - name: tmp
           emptyDir: {sizeLimit: 256Mi}
-        # A key for each pod. Replicas with one TLS key could pose as each other.
-        - name: tls
-          csi:
-            driver: csi.cert-manager.io
-            readOnly: true
-            volumeAttributes:
-              csi.cert-manager.io/issuer-name: kingcobra
-              csi.cert-manager.io/dns-names: ${POD_NAME}.kingcobra.${POD_NAMESPACE}.svc
-              csi.cert-manager.io/duration: 720h
-              csi.cert-manager.io/fs-group: "10001"
   volumeClaimTemplates:
     # The voting key is no Secret: all pods would mount the same one, so every node would get every key.
     - metadata: {name: key}

@@ -14,8 +14,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Lists;
-import io.fabric8.certmanager.api.model.v1.Certificate;
-import io.fabric8.certmanager.api.model.v1.Issuer;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Service;
@@ -122,11 +120,6 @@ class DeploymentTest {
         assertTrue(replica.getArgs()
                 .contains("--monitor=0.0.0.0:" + replica.getPorts().get(1).getContainerPort()));
         assertTrue(pod.getVolumes().stream().allMatch(volume -> volume.getSecret() == null), "pods share no key");
-        HasMetadata issuer = parse(text("issuer.yaml"), Issuer.class, Certificate.class, Issuer.class)
-                .get(2);
-        assertEquals(
-                issuer.getMetadata().getName(),
-                pod.getVolumes().get(2).getCsi().getVolumeAttributes().get("csi.cert-manager.io/issuer-name"));
     }
 
     @Test

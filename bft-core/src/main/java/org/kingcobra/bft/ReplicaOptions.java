@@ -20,7 +20,6 @@ public final class ReplicaOptions {
     private final Durability durability;
     private final Optional<Identity> identity;
     private final Optional<Address> listen;
-    private final Optional<Path> tls;
     private final Optional<Path> history;
     private final EngineSettings settings;
     private final ConnectionLimits limits;
@@ -30,7 +29,6 @@ public final class ReplicaOptions {
         durability = draft.durability;
         identity = draft.identity;
         listen = draft.listen;
-        tls = draft.tls;
         history = draft.history;
         settings = draft.settings;
         limits = draft.limits;
@@ -54,11 +52,6 @@ public final class ReplicaOptions {
     /** The address that the replica binds; empty for the port of its own address. */
     public Optional<Address> listen() {
         return listen;
-    }
-
-    /** The folder with the TLS key and certificate; empty if the replica makes its own. */
-    public Optional<Path> tls() {
-        return tls;
     }
 
     /** The folder in which the replica keeps all batches; empty if it keeps none. */
@@ -105,14 +98,6 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Names a folder with the PEM files {@code tls.crt} and {@code tls.key}, which are read again when they change.
-     * By default the replica makes and renews its TLS key itself.
-     */
-    public ReplicaOptions withTls(Path newTls) {
-        return changed(draft -> draft.tls = Optional.of(newTls));
-    }
-
-    /**
      * Keeps every batch for ever in this folder, and fetches missing ones from peers that do the same. By default a replica
      * forgets a batch after some checkpoints. See docs/how-to/audit-the-history.md.
      */
@@ -142,7 +127,6 @@ public final class ReplicaOptions {
         private Durability durability = Durability.DURABLE;
         private Optional<Identity> identity = Optional.empty();
         private Optional<Address> listen = Optional.empty();
-        private Optional<Path> tls = Optional.empty();
         private Optional<Path> history = Optional.empty();
         private EngineSettings settings = EngineSettings.DEFAULT;
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
@@ -154,7 +138,6 @@ public final class ReplicaOptions {
             durability = options.durability;
             identity = options.identity;
             listen = options.listen;
-            tls = options.tls;
             history = options.history;
             settings = options.settings;
             limits = options.limits;

@@ -74,7 +74,6 @@ public record KingCobraProperties(
      * @param key The name of the voting key, which is NAME.p12 in the key folder. The default is replica-ID, or else a party's key replica.
      * @param data The folder of the log and the state. The default is replica-ID in the key folder.
      * @param listen The HOST:PORT to bind. The default is the port of the replica's address in the group.yaml.
-     * @param tls The folder of tls.crt and tls.key. The default is a generated certificate.
      * @param history The folder in which the replica keeps every batch for ever. By default it keeps none.
      */
     public record ReplicaProperties(
@@ -82,7 +81,6 @@ public record KingCobraProperties(
             @Nullable String key,
             @Nullable String data,
             @Nullable String listen,
-            @Nullable String tls,
             @Nullable String history) {}
 
     /**

@@ -72,10 +72,6 @@ final class NetworkConfiguration {
                 .map(Path::of)
                 .map(options::withData)
                 .orElse(options);
-        options = Optional.ofNullable(replica.tls())
-                .map(Path::of)
-                .map(options::withTls)
-                .orElse(options);
         options = Optional.ofNullable(replica.history())
                 .map(Path::of)
                 .map(options::withHistory)

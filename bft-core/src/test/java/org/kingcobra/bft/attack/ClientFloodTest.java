@@ -43,7 +43,7 @@ class ClientFloodTest implements TransportHandler {
     @Test
     void manyClientsShareOneWindowAndLoseNoFrame() throws IOException {
         Address address = FreeAddresses.next();
-        TlsContexts tls = new TlsContexts(Digest.ZERO, Identities.generate(), Optional.empty());
+        TlsContexts tls = new TlsContexts(Digest.ZERO, Identities.generate());
         var settings = new Transport.Settings(
                 "replica", List.of(Lane.ORDER_LANE), new ReplicaOptions.ConnectionLimits(120_000, 32, 32, 32), 1_024);
         ByteString flood =

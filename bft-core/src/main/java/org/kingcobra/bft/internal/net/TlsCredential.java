@@ -3,9 +3,7 @@ package org.kingcobra.bft.internal.net;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -22,16 +20,12 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.openssl.PEMKeyPair;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -60,34 +54,6 @@ public record TlsCredential(PrivateKey key, X509Certificate certificate) {
         }
     }
 
-    /** Takes the key and the validity of a certificate that somebody else has issued. Both arguments are PEM texts. */
-    static TlsCredential adopt(Digest group, Identity identity, String certificate, String key)
-            throws GeneralSecurityException, IOException {
-        X509Certificate given = parse(certificate.getBytes(StandardCharsets.US_ASCII));
-        TlsCredential adopted = certify(
-                group,
-                identity,
-                new KeyPair(given.getPublicKey(), privateKey(key)),
-                given.getNotBefore().toInstant(),
-                given.getNotAfter().toInstant());
-        adopted.certificate.verify(given.getPublicKey()); // The key belongs to the certificate.
-        return adopted;
-    }
-
-    private static PrivateKey privateKey(String pem) throws IOException {
-        try (PEMParser parser = new PEMParser(new StringReader(pem))) {
-            JcaPEMKeyConverter converter = new JcaPEMKeyConverter();
-            for (Object next = parser.readObject(); next != null; next = parser.readObject()) {
-                if (next instanceof PEMKeyPair pair) {
-                    return converter.getPrivateKey(pair.getPrivateKeyInfo());
-                } else if (next instanceof PrivateKeyInfo info) {
-                    return converter.getPrivateKey(info);
-                }
-            }
-        }
-        throw new IOException("expected an unencrypted private key");
-    }
-
     private static TlsCredential certify(Digest group, Identity identity, KeyPair keys, Instant from, Instant until)
             throws GeneralSecurityException, IOException {
         ByteString signature = identity.sign(statement(group, keys.getPublic(), from, until));
@@ -105,15 +71,14 @@ public record TlsCredential(PrivateKey key, X509Certificate certificate) {
                         Extension.subjectAlternativeName,
                         false,
                         new GeneralNames(new GeneralName(GeneralName.uniformResourceIdentifier, name)));
-        String algorithm = keys.getPublic().getAlgorithm().equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
+
         try {
             return new TlsCredential(
                     keys.getPrivate(),
-                    parse(builder.build(new JcaContentSignerBuilder(algorithm).build(keys.getPrivate()))
+                    parse(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate()))
                             .getEncoded()));
         } catch (OperatorCreationException e) {
-            throw new CertificateException(
-                    "expected an ECDSA or RSA key, got " + keys.getPrivate().getAlgorithm(), e);
+            throw new CertificateException("cannot sign with an ECDSA key", e);
         }
     }
 

@@ -115,7 +115,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     private static ClientEndpoint start(GroupConfig config, Identity identity, Lane lane, Duration timeout) {
-        TlsContexts tls = new TlsContexts(config.genesis().groupId(), identity, Optional.empty());
+        TlsContexts tls = new TlsContexts(config.genesis().groupId(), identity);
         ClientEndpoint endpoint = new ClientEndpoint(config, identity, lane, timeout, tls, ClientThreads.acquire());
         endpoint.route(endpoint.configurations());
         endpoint.transport.start();

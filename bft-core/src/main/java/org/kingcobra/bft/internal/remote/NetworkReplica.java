@@ -172,7 +172,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         checkKey(config.chain(), id, member.identity().id());
         Path data = options.data().orElse(GroupFolder.replica(config.keyFolder(), id));
         ReplicaSetup setup = ReplicaSetup.networked(config, options, data, mounts);
-        TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity(), options.tls());
+        TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity());
         try {
             NetworkReplica server = new NetworkReplica(
                     config,

@@ -1,9 +1,6 @@
 package org.kingcobra.bft.internal.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.ssl.OpenSsl;
@@ -12,13 +9,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,11 +26,9 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Address;
-import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.attack.LinkProxy;
@@ -79,7 +70,7 @@ class TransportIT {
             this.identity = identity;
             transport = new Transport(
                     threads,
-                    new TlsContexts(GROUP, identity, Optional.empty(), () -> now, provider),
+                    new TlsContexts(GROUP, identity, () -> now, provider),
                     new Transport.Settings(
                             "side", List.of(Lane.ORDER_LANE), new ConnectionLimits(600_000, 8, 8, 8), 1 << 10),
                     this);
@@ -311,40 +302,6 @@ class TransportIT {
         assertEquals(
                 List.of(true, false, true),
                 links.stream().map(Connection::isOpen).toList());
-    }
-
-    @Test
-    void certificateFilesAreTakenOnlyAsAValidPair(@TempDir Path folder) throws IOException, CertificateException {
-        Identity identity = Identities.generate();
-        TlsCredential first = TlsCredential.issue(Digest.ZERO, identity, now, now.plusSeconds(100));
-        TlsCredential second = TlsCredential.issue(Digest.ZERO, identity, now, now.plusSeconds(200));
-        write(folder, first, first);
-        TlsContexts tls = new TlsContexts(GROUP, identity, Optional.of(folder), () -> now, SslProvider.JDK);
-        assertFalse(tls.renew(false));
-        write(folder, second, first);
-        assertFalse(tls.renew(false));
-        write(folder, second, second);
-        assertTrue(tls.renew(false));
-        assertEquals(
-                second.certificate().getNotAfter().toInstant(), tls.issued().expiry());
-        now = now.plusSeconds(300);
-        assertThrows(
-                GroupStartException.class,
-                () -> new TlsContexts(GROUP, identity, Optional.of(folder), () -> now, SslProvider.JDK));
-    }
-
-    private static void write(Path folder, TlsCredential certificate, TlsCredential key)
-            throws IOException, CertificateException {
-        Files.writeString(
-                folder.resolve("tls.crt"),
-                pem("CERTIFICATE", certificate.certificate().getEncoded()));
-        Files.writeString(
-                folder.resolve("tls.key"), pem("PRIVATE KEY", key.key().getEncoded()));
-    }
-
-    private static String pem(String type, byte[] content) {
-        return "-----BEGIN " + type + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + type
-                + "-----\n";
     }
 
     /** The deadline of these sides is ten minutes, so it cannot be the cause. */

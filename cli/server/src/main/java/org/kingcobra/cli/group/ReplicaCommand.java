@@ -82,13 +82,6 @@ public final class ReplicaCommand implements Callable<Integer> {
             description = "serve /livez, /readyz and /metrics at this address (default: off)")
     private Optional<String> monitor = Optional.empty();
 
-    @Option(
-            names = "--tls",
-            paramLabel = "FOLDER",
-            description = "the folder of tls.crt and tls.key, which may change while the replica runs (default: a "
-                    + "generated certificate)")
-    private Optional<Path> tls = Optional.empty();
-
     @Mixin
     private ServiceOptions services;
 
@@ -170,7 +163,6 @@ public final class ReplicaCommand implements Callable<Integer> {
                 .withSettings(settings);
         options = listen.map(Address::parse).map(options::withListen).orElse(options);
         options = data.map(options::withData).orElse(options);
-        options = tls.map(options::withTls).orElse(options);
         options = history.map(options::withHistory).orElse(options);
         return options.withDurability(durability);
     }
