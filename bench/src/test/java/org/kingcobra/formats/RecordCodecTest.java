@@ -17,6 +17,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -143,15 +144,25 @@ class RecordCodecTest {
                 @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME) @interface Metadata {}
                 sealed interface Shape {}
                 @Metadata final class Plain implements Shape {}
+                @Metadata record Withdraw(String from, long amount) { long component2_hash() { return amount; } }
                 """);
         assertEquals(
                 0,
                 ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", folder.toString(), source.toString()));
+        // Java cannot spell the name that Kotlin gives this method.
+        Path compiled = folder.resolve("kotlin/Withdraw.class");
+        Files.writeString(
+                compiled,
+                Files.readString(compiled, StandardCharsets.ISO_8859_1).replace("2_hash", "2-hash"),
+                StandardCharsets.ISO_8859_1);
         try (URLClassLoader loader =
                 new URLClassLoader(new URL[] {folder.toUri().toURL()}, null)) {
             assertRefused("@JvmRecord", () -> RecordCodec.of(loader.loadClass("kotlin.Plain")));
             assertRefused("@JvmRecord", () -> RecordCodec.of(loader.loadClass("kotlin.Shape")));
+            assertRefused(
+                    "Withdraw.amount is a Kotlin value class",
+                    () -> RecordCodec.of(loader.loadClass("kotlin.Withdraw")));
         }
     }
 

@@ -210,9 +210,22 @@ final class Shapes {
     }
 
     private static boolean isKotlin(Class<?> type) {
-        return !type.isRecord()
-                && Arrays.stream(type.getDeclaredAnnotations())
-                        .anyMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"));
+        return !type.isRecord() && hasKotlinMetadata(type);
+    }
+
+    private static boolean hasKotlinMetadata(Class<?> type) {
+        return Arrays.stream(type.getDeclaredAnnotations())
+                .anyMatch(each -> each.annotationType().getName().equals("kotlin.Metadata"));
+    }
+
+    /** Kotlin erases a value class to its content, and appends a hash to the names of the methods that return one. */
+    private static void checkNoValueClass(Class<?> record, int position, String where) {
+        checkArgument(
+                !hasKotlinMetadata(record)
+                        || Arrays.stream(record.getDeclaredMethods())
+                                .noneMatch(method -> method.getName().startsWith("component" + position + "-")),
+                "%s is a Kotlin value class, whose checks no replica would run: use a data class with @JvmRecord",
+                where);
     }
 
     private Struct struct(TypeToken<?> token) {
@@ -230,6 +243,7 @@ final class Shapes {
         known.put(token, struct);
         for (RecordComponent component : components) {
             String where = raw.getSimpleName() + "." + component.getName();
+            checkNoValueClass(raw, fields.size() + 1, where);
             Shape shape = of(token.resolveType(component.getGenericType()).wrap(), where);
             int since = since(component);
             checkArgument(
