@@ -2,6 +2,7 @@ package org.kingcobra.bft.schema;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.primitives.Primitives;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -84,7 +85,9 @@ public final class RecordCodec<T> implements Codec<T> {
     public static <T> RecordCodec<T> of(Class<T> type) {
         boolean isLasting = type.getClassLoader() == null || type == ByteString.class;
         return (RecordCodec<T>)
-                (isLasting ? BY_LASTING_CLASS.computeIfAbsent(type, RecordCodec::new) : BY_CLASS.get(type));
+                (isLasting
+                        ? BY_LASTING_CLASS.computeIfAbsent(Primitives.wrap(type), RecordCodec::new)
+                        : BY_CLASS.get(type));
     }
 
     /** As {@link #of(Class)}, for a type with arguments, such as {@code List<Hold>}. */

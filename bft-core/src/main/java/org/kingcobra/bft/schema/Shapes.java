@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.reflect.TypeResolver;
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -23,6 +24,7 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.lang.reflect.WildcardType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -113,7 +115,7 @@ final class Shapes {
 
     /** The shape of a type as a message, boxed if need be. */
     Shape message(Type type) {
-        TypeToken<?> token = TypeToken.of(type).wrap();
+        TypeToken<?> token = TypeToken.of(bound(type)).wrap();
         Shape shape = of(token, token.getRawType().getSimpleName());
         since(token.getRawType());
         return isMessage(shape) ? shape : box(shape, token.getRawType());
@@ -158,7 +160,7 @@ final class Shapes {
         boolean isConcrete = token.getType() instanceof ParameterizedType
                 || (token.getType() instanceof Class<?> && raw.getTypeParameters().length == 0);
         if (isConcrete && (raw == List.class || raw == Optional.class)) {
-            TypeToken<?> inner = token.resolveType(raw.getTypeParameters()[0]).wrap();
+            TypeToken<?> inner = member(token, raw.getTypeParameters()[0]);
             Shape element = of(inner, where);
             if (element instanceof ListOf || element instanceof OptionalOf) {
                 element = box(element, inner.getRawType());
@@ -178,11 +180,31 @@ final class Shapes {
                 where + " has the type " + token.getType().getTypeName() + ", " + advice(raw, isConcrete));
     }
 
+    /** Kotlin compiles {@code List<Invoice>} to {@code List<? extends Invoice>}. */
+    private static Type bound(Type type) {
+        return type instanceof WildcardType wildcard && !wildcard.getUpperBounds()[0].equals(Object.class)
+                ? bound(wildcard.getUpperBounds()[0])
+                : type;
+    }
+
+    /** A type within a generic class, with the owner's arguments in place of its variables. */
+    private static TypeToken<?> member(TypeToken<?> owner, Type type) {
+        TypeResolver resolver = new TypeResolver();
+        if (owner.getType() instanceof ParameterizedType generic) {
+            Type[] arguments = generic.getActualTypeArguments();
+            for (int i = 0; i < arguments.length; i++) {
+                resolver = resolver.where(owner.getRawType().getTypeParameters()[i], bound(arguments[i]));
+            }
+        }
+        return TypeToken.of(resolver.resolveType(type)).wrap();
+    }
+
     /** It grows without end in a record such as {@code Nest<T>(Optional<Nest<List<T>>> next)}. */
     private static int nesting(Type type) {
         return type instanceof ParameterizedType generic
                 ? 1
                         + Arrays.stream(generic.getActualTypeArguments())
+                                .map(Shapes::bound)
                                 .mapToInt(Shapes::nesting)
                                 .max()
                                 .orElse(0)
@@ -244,7 +266,7 @@ final class Shapes {
         for (RecordComponent component : components) {
             String where = raw.getSimpleName() + "." + component.getName();
             checkNoValueClass(raw, fields.size() + 1, where);
-            Shape shape = of(token.resolveType(component.getGenericType()).wrap(), where);
+            Shape shape = of(member(token, component.getGenericType()), where);
             int since = since(component);
             checkArgument(
                     fields.isEmpty() || since >= fields.get(fields.size() - 1).since(),
@@ -301,6 +323,7 @@ final class Shapes {
     private static String typeArguments(Type type) {
         return type instanceof ParameterizedType generic
                 ? Arrays.stream(generic.getActualTypeArguments())
+                        .map(Shapes::bound)
                         .map(each -> TypeToken.of(each).getRawType().getSimpleName() + typeArguments(each))
                         .collect(Collectors.joining("And", "Of", ""))
                 : "";

@@ -2,6 +2,7 @@ package org.kingcobra.bft.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.primitives.Primitives;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.List;
@@ -253,7 +254,8 @@ public final class Definition {
      * runs at the end of the command that caused the event. Its refusal or exception undoes that whole command.
      */
     public <E> void on(Class<E> type, BiConsumer<E, Invocation> listener) {
-        service.listen(type, since, (event, call) -> listener.accept(type.cast(event), call));
+        Class<E> boxed = Primitives.wrap(type);
+        service.listen(boxed, since, (event, call) -> listener.accept(boxed.cast(event), call));
     }
 
     /**
@@ -386,6 +388,7 @@ public final class Definition {
 
     private <T> void handle(
             Kind kind, Class<T> type, Optional<RecordCodec<?>> answer, BiFunction<T, Invocation, ?> handler) {
+        Class<T> boxed = Primitives.wrap(type);
         service.handle(new HandlerTable.Handler(
                 declaration(kind, type, answer),
                 (value, requester) -> {
@@ -393,7 +396,7 @@ public final class Definition {
                     if (kind == Kind.COMMAND) {
                         guard.accept(call);
                     }
-                    return handler.apply(type.cast(value), call);
+                    return handler.apply(boxed.cast(value), call);
                 },
                 isGoverned && kind == Kind.COMMAND));
     }
