@@ -341,7 +341,7 @@ public final class ClientCore<C> {
         ByteString bytes;
         try {
             bytes = signer.at(agreedMicros).sign(first, floor, operations, routing);
-        } catch (RuntimeException e) {
+        } catch (Throwable e) {
             effects.add(new ClientEffect.Unsigned<>(
                     operation(first),
                     Lists.transform(asked, Asked::caller),
@@ -635,16 +635,22 @@ public final class ClientCore<C> {
      * Orders a RECALL, whose batch answers the envelope again. Nobody awaits the RECALL's own result: if it is lost, the
      * envelope's next retry leads to another one.
      */
+    @SuppressWarnings("IllegalCatch") // An outside signer may throw anything.
     private void recall(OutgoingEnvelope<C> envelope) {
         long number = queue.nextNumber();
         long floor = sent.floor(number);
         if (number - floor < Limits.WINDOW_OPERATIONS) {
-            queue.skipTo(number + 1);
             ByteString command = CoreCommands.recall(
                     envelope.firstOperation(), envelope.operations().size());
             List<RequestedOperation> operations = List.of(new RequestedOperation(CoreCommands.TAG, command));
-            effects.add(new ClientEffect.Send<>(
-                    signer.sign(number, floor, operations), number, floor, operations, OptionalInt.empty()));
+            ByteString bytes;
+            try {
+                bytes = signer.sign(number, floor, operations);
+            } catch (Throwable e) {
+                return; // It counts as lost.
+            }
+            queue.skipTo(number + 1);
+            effects.add(new ClientEffect.Send<>(bytes, number, floor, operations, OptionalInt.empty()));
         }
     }
 

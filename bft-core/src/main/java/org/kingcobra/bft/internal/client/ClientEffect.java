@@ -77,7 +77,7 @@ public sealed interface ClientEffect<C> {
      *
      * @param wereSent whether an earlier envelope holds these operations, so that they may still take effect
      */
-    record Unsigned<C>(OperationId first, List<C> callers, boolean wereSent, RuntimeException cause)
+    record Unsigned<C>(OperationId first, List<C> callers, boolean wereSent, Throwable cause)
             implements ClientEffect<C> {
         public Unsigned {
             callers = ImmutableList.copyOf(callers);
