@@ -43,8 +43,13 @@ import org.kingcobra.http.internal.JsonDecoder;
 
 /** Writes commands, events and maps as Parquet files. Their folder appears only if the whole replay succeeds. */
 final class HistoryTables implements Closeable {
-    private static final String WHEN = column(NUMBER, "batch") + column(NUMBER, "position") + column(TIME, "time");
-    private static final String CALL = WHEN + texts("caller", "party", "request_id");
+    /** An event has no position, because a join on that column would give it the wrong command. */
+    private static final String EVENT = column(NUMBER, "batch") + column(NUMBER, "ordinal") + column(TIME, "time");
+
+    private static final String CALL = column(NUMBER, "batch")
+            + column(NUMBER, "position")
+            + column(TIME, "time")
+            + texts("caller", "party", "request_id");
 
     private record TypedTable(TableWriter file, List<RecordColumns> parts) {
         void write(List<@Nullable Object> row, List<String> values) {
@@ -80,7 +85,7 @@ final class HistoryTables implements Closeable {
                         + texts("kind", "type", "request", "status", "answer")
                         + column(TRUTH, "is_repeat")
                         + column(NUMBER, "proposal"));
-        events = create("events", WHEN + texts("subject", "type", "event"));
+        events = create("events", EVENT + texts("subject", "type", "event"));
     }
 
     private static String texts(String... names) {
@@ -149,7 +154,7 @@ final class HistoryTables implements Closeable {
     }
 
     void addEvents(Execution batch, long agreedTimeMicros) {
-        long position = 0;
+        long ordinal = 0;
         for (Execution.Answer leaf : batch.leaves()) {
             if (leaf.topic().isPresent()) {
                 List<String> topic =
@@ -161,7 +166,7 @@ final class HistoryTables implements Closeable {
                         entry.flatMap(known -> JsonDecoder.decoded(schema, payload, unused -> known.type()));
                 events.write(row(
                         batch.sequence(),
-                        position,
+                        ordinal,
                         agreedTimeMicros,
                         subject,
                         topic.get(0),
@@ -169,15 +174,15 @@ final class HistoryTables implements Closeable {
                 if (json.isPresent()) {
                     table(
                                     "event." + topic.get(0),
-                                    WHEN + texts("subject"),
+                                    EVENT + texts("subject"),
                                     schema,
                                     entry.orElseThrow(),
                                     List.of("event"))
-                            .write(row(batch.sequence(), position, agreedTimeMicros, subject), List.of(json.get()));
+                            .write(row(batch.sequence(), ordinal, agreedTimeMicros, subject), List.of(json.get()));
                 } else {
                     untyped++;
                 }
-                position++;
+                ordinal++;
             }
         }
     }

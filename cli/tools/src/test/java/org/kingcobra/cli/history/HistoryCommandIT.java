@@ -379,6 +379,9 @@ class HistoryCommandIT {
                   time = (select min(event_at) from 't/event.Booked.parquet')
                 from 't/command.Book.parquet' where command_terms_due is not null
                 """));
+        assertEquals(
+                List.of("batch,ordinal,time,subject,type,event"),
+                sql("select string_agg(column_name) from (describe select * from 't/events.parquet')"));
     }
 
     @Test
