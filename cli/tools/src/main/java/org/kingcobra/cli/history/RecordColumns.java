@@ -80,6 +80,7 @@ final class RecordColumns {
                         text -> Math.max(
                                 -Long.MAX_VALUE,
                                 TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, Instant.parse(text)))));
+            case DURATION -> addColumn(path, NUMBER, text -> TimeUnit.MICROSECONDS.convert(Duration.parse(text)));
             case LOCAL_DATE ->
                 addColumn(
                         path,
