@@ -3,7 +3,9 @@ package org.kingcobra.bft.internal.net;
 import java.net.InetAddress;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import org.kingcobra.bft.Address;
@@ -36,7 +38,13 @@ final class PeerLink {
     private final ArrayDeque<Connection> connections = new ArrayDeque<>();
     private volatile Optional<Connection> current = Optional.empty();
     private volatile String problem = "";
-    private Address address;
+    /** Why each address has failed since the last connection. */
+    private final Map<Address, String> failures = new LinkedHashMap<>();
+
+    /** Any address that leads to the key will do, so a failed attempt passes the turn to the next one. */
+    private List<Address> addresses;
+
+    private int turn;
     private Optional<InetAddress> resolved = Optional.empty();
     private int backoffMillis;
     private int attempts;
@@ -49,7 +57,7 @@ final class PeerLink {
         this.replicaId = replicaId;
         this.lane = lane;
         this.key = route.key();
-        this.address = route.address();
+        this.addresses = route.addresses();
     }
 
     Optional<Connection> current() {
@@ -76,8 +84,12 @@ final class PeerLink {
         resolved = Optional.of(found);
     }
 
-    void moveTo(Address newAddress) {
-        address = newAddress;
+    void moveTo(List<Address> newAddresses) {
+        if (!addresses.equals(newAddresses)) {
+            addresses = newAddresses;
+            turn = 0;
+            failures.clear();
+        }
         dialIfNeeded();
     }
 
@@ -132,15 +144,17 @@ final class PeerLink {
     private void dial() {
         isDialing = needsConnection();
         if (isDialing) {
-            transport.dial(address, attempts++, Optional.of(this));
+            transport.dial(addresses.get(turn), attempts++ / addresses.size(), Optional.of(this));
         }
     }
 
     void dialFailed(String reason) {
+        Address address = addresses.get(turn);
+        turn = (turn + 1) % addresses.size();
         isDialing = false;
         if (current.isEmpty() && !isEnded) {
-            boolean isNew = !reason.equals(problem);
-            problem = reason;
+            boolean isNew = !reason.equals(failures.put(address, reason));
+            problem = failures.getOrDefault(addresses.get(0), reason);
             if (isNew) {
                 transport.unreachable(this, address, reason);
             }
@@ -157,6 +171,7 @@ final class PeerLink {
         }
         isStale = false;
         problem = "";
+        failures.clear();
         connections.add(connection);
         current = Optional.of(connection);
         if (connections.size() > CONNECTIONS_MAX) {

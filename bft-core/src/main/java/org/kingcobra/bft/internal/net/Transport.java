@@ -53,7 +53,12 @@ public final class Transport implements AutoCloseable {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
 
     /** A replica's key and address. */
-    public record Route(ClientId key, Address address) {}
+    public record Route(ClientId key, List<Address> addresses) {
+        /** The address that is tried first. */
+        public Address address() {
+            return addresses.get(0);
+        }
+    }
 
     /**
      * The fixed settings of a transport.
@@ -136,7 +141,7 @@ public final class Transport implements AutoCloseable {
                     .filter(known -> known.lane == lane && known.key.equals(route.key))
                     .findFirst()
                     .orElseGet(() -> new PeerLink(this, replicaId, lane, route));
-            link.moveTo(route.address);
+            link.moveTo(route.addresses);
             next.put(replicaId, link);
         }));
         links = next.build();

@@ -95,11 +95,19 @@ abstract class RemoteGroup extends ClientRuntime {
         return routes;
     }
 
-    /** Routes the transport to these members. An address that the group has ordered overrides that of the file. */
+    /** Routes the transport to these members. An address that the group has ordered is tried before that of the file. */
     final void follow(ConfigurationChain newer, Map<Integer, Member> members, Transport transport) {
         SortedMap<Integer, Transport.Route> found = new TreeMap<>();
-        members.forEach((replicaId, holder) -> address(replicaId, holder)
-                .ifPresent(address -> found.put(replicaId, new Transport.Route(holder.key(), address))));
+        members.forEach((replicaId, holder) -> {
+            List<Address> known = Stream.concat(
+                            orderedAddress(replicaId, holder).stream(),
+                            Stream.ofNullable(config.addresses().get(replicaId)))
+                    .distinct()
+                    .toList();
+            if (!known.isEmpty()) {
+                found.put(replicaId, new Transport.Route(holder.key(), known));
+            }
+        });
         sequences
                 .keySet()
                 .removeIf(replicaId ->
@@ -109,7 +117,7 @@ abstract class RemoteGroup extends ClientRuntime {
         transport.route(found);
     }
 
-    private Optional<Address> address(int replicaId, Member holder) {
+    private static Optional<Address> orderedAddress(int replicaId, Member holder) {
         try {
             if (!holder.address().isEmpty()) {
                 return Optional.of(Address.parse(holder.address()));
@@ -117,7 +125,7 @@ abstract class RemoteGroup extends ClientRuntime {
         } catch (IllegalArgumentException e) {
             LOG.warn("the address of replica {} is unusable, so move it: {}", replicaId, e.getMessage());
         }
-        return Optional.ofNullable(config.addresses().get(replicaId));
+        return Optional.empty();
     }
 
     /** Without links to f+1 replicas, the chain may be out of date. The file may know newer addresses. */

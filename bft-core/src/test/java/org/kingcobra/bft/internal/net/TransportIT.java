@@ -80,7 +80,7 @@ class TransportIT {
         }
 
         void expect(Side holder, Address at) {
-            transport.route(Map.of(7, new Transport.Route(holder.identity.id(), at)));
+            transport.route(Map.of(7, new Transport.Route(holder.identity.id(), List.of(at))));
         }
 
         Connection link() {
