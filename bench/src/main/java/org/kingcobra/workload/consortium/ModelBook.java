@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.workload.consortium.FactoringApi.Access;
@@ -77,19 +78,12 @@ final class ModelBook {
     void put(InvoiceId id, Invoice invoice, ModelCall call) {
         Optional<Entry> old = Optional.ofNullable(entries.get(id));
         requireShort(id);
-        if (call.version() >= book.byDebtSince) {
-            requireShort(invoice.debt());
-        }
+
         if (call.version() >= book.byReferenceSince) {
             Predicate<Entry> hasReference = entry -> entry.invoice().reference().equals(invoice.reference());
             if (old.filter(hasReference).isEmpty()) {
                 RefusedException.unless(hasReached(book.byReferenceSince), CoreStatus.INDEX_NOT_READY);
                 RefusedException.unless(entries.values().stream().noneMatch(hasReference), Reason.TAKEN);
-            }
-            if (old.filter(hasReference)
-                    .filter(entry -> entry.version() >= book.byReferenceSince)
-                    .isEmpty()) {
-                requireShort(invoice.reference());
             }
         }
         storage.write(List.of(book, id), chargeFor(id, invoice, call.version()), call);
@@ -112,11 +106,16 @@ final class ModelBook {
     private int chargeFor(InvoiceId id, Invoice invoice, int version) {
         int idBytes = ModelStorage.keyBytes(id);
         ToIntBiFunction<Integer, Object> posting =
-                (since, key) -> version < since ? 0 : ModelStorage.chargeFor(idBytes + ModelStorage.keyBytes(key));
+                (since, key) -> version < since ? 0 : ModelStorage.chargeFor(idBytes + indexKeyBytes(key));
         return ModelStorage.chargeFor(idBytes + CODEC.encode(invoice, version).size())
                 + posting.applyAsInt(2, invoice.isCostly())
                 + posting.applyAsInt(book.byDebtSince, invoice.debt())
                 + posting.applyAsInt(book.byReferenceSince, invoice.reference());
+    }
+
+    private static int indexKeyBytes(Object key) {
+        int bytes = ModelStorage.keyBytes(key);
+        return bytes > ServiceMap.KEY_BYTES_MAX ? ServiceMap.KEY_BYTES_MAX + Digest.BYTES : bytes;
     }
 
     void remove(InvoiceId id) {

@@ -16,12 +16,16 @@ import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
  * A secondary index of a {@link ServiceMap}, which every write of the map keeps up to date. {@link ServiceMap#index} makes it.
  * As a {@link MapRange}, it has each entry of the map under its index key. Entries with equal index keys sort by their own keys.
+ *
+ * <p>An index key may have any length. Keys that share their first {@link ServiceMap#KEY_BYTES_MAX} bytes sort by
+ * their digests.
  *
  * <p>While the index is not {@link #isReady ready}, a read is refused as {@link CoreStatus#INDEX_NOT_READY}.
  *
@@ -37,6 +41,11 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
      */
     record Change(int bytesBefore, int bytesAfter, Runnable write) {}
 
+    /** The value of a posting whose index key is {@link #cut}. */
+    private static final ByteString CUT = ByteString.copyFrom(new byte[1]);
+
+    private static final int CUT_KEY_BYTES = ServiceMap.KEY_BYTES_MAX + Digest.BYTES;
+
     private final ServiceMap<K, V> map;
     private final ServiceState state;
     private final String name;
@@ -45,7 +54,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     private final KeyCodec<I> keyCodec;
     private final Function<? super V, ? extends I> function;
 
-    /** The key of a posting is the index key followed by the key of the entry. Its value is empty. */
+    /** The key of a posting is the index key followed by the key of the entry. Its value is empty, or {@link #CUT}. */
     private final RunMap postings;
 
     /** The versions in which a backfill adds or moves postings. */
@@ -130,8 +139,8 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         map.backfill().runIn(version);
     }
 
-    /** Checks a write of the map. Null stands for no entry. A backfill takes keys of any length, so that no entry blocks it. */
-    Change prepare(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next, boolean isBackfill) {
+    /** Checks a write of the map. Null stands for no entry.  */
+    Change prepare(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next) {
         Optional<SortKey> before = indexKeyOf(old);
         Optional<SortKey> after = indexKeyOf(next);
         Optional<SortKey> removed = before.map(indexKey -> indexKey.followedBy(key));
@@ -141,11 +150,11 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
                 name);
         after.ifPresent(indexKey -> requireUnique(indexKey, old));
         boolean moves = !after.equals(before);
-        after.filter(indexKey -> moves && !isBackfill).ifPresent(indexKey -> ServiceMap.requireShort(indexKey, name));
+
         return new Change(chargedBytes(before, key), chargedBytes(after, key), () -> {
             if (moves) {
-                removed.ifPresent(posting -> postings.write(posting, ByteString.EMPTY, null));
-                after.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), null, ByteString.EMPTY));
+                before.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), markOf(indexKey), null));
+                after.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), null, markOf(indexKey)));
             }
         });
     }
@@ -186,7 +195,26 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     private SortKey indexKeyOf(V value, int version) {
         I indexKey = state.readOnly(() -> function.apply(value));
         state.encode(indexKeys, indexKey, version); // A stored key may be long, and a refused write pays for it too.
-        return keyCodec.of(indexKey, version);
+        return cut(keyCodec.of(indexKey, version));
+    }
+
+    /** The heap holds some keys whole. A backfill cannot refuse a long one, so its digest stands for its end. */
+    private static SortKey cut(SortKey indexKey) {
+        ByteString whole = indexKey.toByteString();
+        return whole.size() <= ServiceMap.KEY_BYTES_MAX
+                ? indexKey
+                : SortKey.of(whole.substring(0, ServiceMap.KEY_BYTES_MAX)
+                        .concat(Digest.of(whole).bytes()));
+    }
+
+    private static ByteString markOf(SortKey indexKey) {
+        return indexKey.size() == CUT_KEY_BYTES ? CUT : ByteString.EMPTY;
+    }
+
+    private SortKey entryKeyOf(Map.Entry<SortKey, ByteString> posting) {
+        return posting.getValue().isEmpty()
+                ? keyCodec.second(posting.getKey())
+                : posting.getKey().second(CUT_KEY_BYTES);
     }
 
     private int chargedBytes(Optional<SortKey> indexKey, SortKey key) {
@@ -198,7 +226,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     private SortKey sortKey(I indexKey) {
-        return keyCodec.of(indexKey, Math.max(since, state.versionFor(since)));
+        return cut(keyCodec.of(indexKey, Math.max(since, state.versionFor(since))));
     }
 
     @Override
@@ -215,7 +243,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
         @Override
         public void remove(Map.Entry<SortKey, ByteString> posting) {
-            SortKey key = keyCodec.second(posting.getKey());
+            SortKey key = entryKeyOf(posting);
             if (map.admitsWrite()) {
                 map.delete(key, requireNonNull(map.find(key)));
             }
@@ -229,7 +257,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         @Override
         public void verify(Map.Entry<SortKey, ByteString> posting) {
             if (map.isBackfilling()) {
-                StoredValue<V> stored = requireNonNull(map.find(keyCodec.second(posting.getKey())));
+                StoredValue<V> stored = requireNonNull(map.find(entryKeyOf(posting)));
                 if (map.awaitsMigration(stored)) {
                     checkUnmoved(stored, map.valueOf(stored));
                 }
@@ -251,17 +279,23 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
         @Override
         public KeyBounds prefixOf(List<?> firstFields) {
-            return keyCodec.prefix(firstFields);
+            KeyBounds bounds = keyCodec.prefix(firstFields);
+            ServiceMap.requireShort(bounds.lower(), name);
+            return bounds;
         }
 
         @Override
         public I readKey(Map.Entry<SortKey, ByteString> posting) {
-            return keyCodec.decode(posting.getKey());
+            if (posting.getValue().isEmpty()) {
+                return keyCodec.decode(posting.getKey());
+            }
+            V value = valueUnder(entryKeyOf(posting));
+            return indexKeys.readBack(state.encode(indexKeys, state.readOnly(() -> function.apply(value))));
         }
 
         @Override
         public Map.Entry<K, V> readValue(Map.Entry<SortKey, ByteString> posting) {
-            SortKey key = keyCodec.second(posting.getKey());
+            SortKey key = entryKeyOf(posting);
             return Map.entry(map.keyCodec().decode(key), valueUnder(key));
         }
     }

@@ -39,7 +39,7 @@ import org.kingcobra.bft.state.WorkMeter;
  * {@code ByteString} or a generated message by its unsigned bytes.
  */
 public final class ServiceMap<K, V> extends MapRange<K, V> {
-    /** The longest key of a map or an index. Numbers take their width, Latin letters one byte, and other characters three. */
+    /** The longest key of a map. Numbers take their width, Latin letters one byte, and other characters three. */
     public static final int KEY_BYTES_MAX = 2 << 10;
 
     private final ServiceState state;
@@ -220,7 +220,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         }
         List<Runnable> indexWrites = new ArrayList<>(indexes.size());
         for (ServiceIndex<?, K, V> index : indexes) {
-            ServiceIndex.Change change = index.prepare(key, old, next, /* isBackfill= */ keepsAccount);
+            ServiceIndex.Change change = index.prepare(key, old, next);
             before += change.bytesBefore();
             after += change.bytesAfter();
             indexWrites.add(change.write());

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -22,6 +23,8 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Indexes and migrations, from the first version on and across upgrades. */
@@ -37,6 +40,10 @@ class ServiceIndexTest {
     record Fill(long from, long to) implements Command<Done> {}
 
     record Raise(long below) implements Command<Done> {}
+
+    record Numbers() implements Query<List<String>> {}
+
+    record WithNumber(String number) implements Query<List<Long>> {}
 
     record Clear() implements Command<Done> {}
 
@@ -331,9 +338,9 @@ class ServiceIndexTest {
         harness.switchTo(1, 1);
         call(new Put(1, new Invoice("n".repeat(500_000), 1)));
         call(new Put(2, new Invoice("taken", 1)));
-        harness.switchTo(1, 2); // Only a backfill takes so long a key.
+        harness.switchTo(1, 2);
         settle();
-        assertRefused(CoreStatus.KEY_TOO_LONG, new Put(3, new Invoice("n".repeat(ServiceMap.KEY_BYTES_MAX), 1)));
+        assertRefused(Refusal.TAKEN, new Put(3, new Invoice("n".repeat(500_000), 1)));
         var flood = Collections.nCopies(100, NamedRequest.payloadOf(new Put(1, new Invoice("taken", 1))));
         long executed = harness.executeTogether(ServiceHarness.identity("bob"), NamedRequest.TAG, flood).stream()
                 .filter(reply -> reply.is(Refusal.TAKEN))
@@ -357,5 +364,36 @@ class ServiceIndexTest {
         assertEquals(
                 List.of(1_100L, 2_200L, 3_000L),
                 LongStream.of(1, 2, 3).mapToObj(id -> call(new Amount(id))).toList());
+    }
+
+    private long storedBytes() {
+        return harness.unwrap(BatchExecutor.class).mapUsage().stream()
+                .flatMap(List::stream)
+                .mapToLong(RunMap.RangeUsage::liveBytes)
+                .sum();
+    }
+
+    @Test
+    void aLongIndexKeyIsStoredCutAndReadWhole() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+            var index = service.since(2).index(invoices, "number", String.class, Invoice::number);
+            service.query(Numbers.class, query -> index.keys().sorted().toList());
+            service.query(
+                    WithNumber.class,
+                    query -> index.withKey(query.number()).keys().toList());
+        }));
+        harness.switchTo(1, 1);
+        List<String> numbers = IntStream.of(-1, 0, 31, 50_000)
+                .mapToObj(more -> "n".repeat(ServiceMap.KEY_BYTES_MAX + more))
+                .toList();
+        numbers.forEach(number -> call(new Put(number.length(), new Invoice(number, 1))));
+        long before = storedBytes();
+        harness.switchTo(1, 2);
+        settle();
+        assertTrue(storedBytes() - before < 5L * ServiceMap.KEY_BYTES_MAX);
+        assertEquals(numbers, call(new Numbers()));
+        numbers.forEach(number -> assertEquals(List.of((long) number.length()), call(new WithNumber(number))));
+        call(new Clear());
+        assertEquals(List.of(), call(new Numbers()));
     }
 }
