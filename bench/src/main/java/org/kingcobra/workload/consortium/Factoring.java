@@ -151,7 +151,7 @@ final class Factoring {
                 service.since(book.since).map(book.mapName(), InvoiceId.class, Invoice.class);
         books.put(book, map);
         since(book.byReferenceSince)
-                .ifPresent(later -> later.index(map, "reference", String.class, Invoice::reference)
+                .ifPresent(later -> later.index(map, "reference", FactoringApi.Reference.class, Invoice::uniqueKey)
                         .unique(Reason.TAKEN));
         since(book.byDebtSince)
                 .ifPresent(later -> byDebt.put(book, later.index(map, "debt", Debt.class, Invoice::debt)));

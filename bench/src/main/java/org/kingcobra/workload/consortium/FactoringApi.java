@@ -83,6 +83,9 @@ final class FactoringApi {
         }
     }
 
+    /** The key of a unique index, which some invoices lack. */
+    record Reference(Optional<String> text) {}
+
     /** @param isCostly whether indexing it takes all the work that a backfill gets in one clock reading */
     record Invoice(
             Debt debt,
@@ -96,6 +99,10 @@ final class FactoringApi {
 
         static Invoice blank(InvoiceId id, String bank) {
             return new Invoice(new Debt(id.supplier(), bank), bank + id.number(), 0, new Remark(""), false, "EUR");
+        }
+
+        Reference uniqueKey() {
+            return new Reference(Optional.of(reference).filter(text -> !text.endsWith("3")));
         }
 
         Invoice annotated(String text) {

@@ -79,7 +79,7 @@ final class ModelBook {
         Optional<Entry> old = Optional.ofNullable(entries.get(id));
         requireShort(id);
 
-        if (call.version() >= book.byReferenceSince) {
+        if (isUnique(invoice, call.version())) {
             Predicate<Entry> hasReference = entry -> entry.invoice().reference().equals(invoice.reference());
             if (old.filter(hasReference).isEmpty()) {
                 RefusedException.unless(hasReached(book.byReferenceSince), CoreStatus.INDEX_NOT_READY);
@@ -88,6 +88,10 @@ final class ModelBook {
         }
         storage.write(List.of(book, id), chargeFor(id, invoice, call.version()), call);
         store(id, invoice, call.version());
+    }
+
+    private boolean isUnique(Invoice invoice, int version) {
+        return version >= book.byReferenceSince && invoice.uniqueKey().text().isPresent();
     }
 
     private static void requireShort(Object key) {
@@ -110,7 +114,7 @@ final class ModelBook {
         return ModelStorage.chargeFor(idBytes + CODEC.encode(invoice, version).size())
                 + posting.applyAsInt(2, invoice.isCostly())
                 + posting.applyAsInt(book.byDebtSince, invoice.debt())
-                + posting.applyAsInt(book.byReferenceSince, invoice.reference());
+                + (isUnique(invoice, version) ? posting.applyAsInt(book.byReferenceSince, invoice.uniqueKey()) : 0);
     }
 
     private static int indexKeyBytes(Object key) {

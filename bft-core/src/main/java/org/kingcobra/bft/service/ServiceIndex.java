@@ -41,6 +41,9 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
      */
     record Change(int bytesBefore, int bytesAfter, Runnable write) {}
 
+    /** @param isExclusive whether no other entry may take this key */
+    private record IndexKey(SortKey stored, boolean isExclusive) {}
+
     /** The value of a posting whose index key is {@link #cut}. */
     private static final ByteString CUT = ByteString.copyFrom(new byte[1]);
 
@@ -81,8 +84,9 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     /**
-     * Declares that no write may give an entry the index key of another one, and returns this index. An empty index key, such
-     * as "", counts like any other. Duplicates stay if they are older than the index, or if a migration makes them.
+     * Declares that no write may give an entry the index key of another one, and returns this index. As in SQL,
+     * a key with an empty {@code Optional} is no duplicate. If all its fields are such, the index leaves the entry out.
+     * An empty text counts like any other. Duplicates stay if they are older than the index, or if a migration makes them.
      *
      * @param reason refuses such a write
      * @throws IllegalStateException if the constructor has returned, or has filled the map already
@@ -141,14 +145,15 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
     /** Checks a write of the map. Null stands for no entry.  */
     Change prepare(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next) {
-        Optional<SortKey> before = indexKeyOf(old);
-        Optional<SortKey> after = indexKeyOf(next);
+        Optional<SortKey> before = indexKeyOf(old).map(IndexKey::stored);
+        Optional<IndexKey> wanted = indexKeyOf(next);
+        Optional<SortKey> after = wanted.map(IndexKey::stored);
         Optional<SortKey> removed = before.map(indexKey -> indexKey.followedBy(key));
         checkState(
                 removed.map(posting -> postings.get(posting) != null).orElse(true),
                 "the function of the index %s gives another key for a stored value than before: let it use the value alone",
                 name);
-        after.ifPresent(indexKey -> requireUnique(indexKey, old));
+        wanted.filter(IndexKey::isExclusive).ifPresent(indexKey -> requireUnique(indexKey, old));
         boolean moves = !after.equals(before);
 
         return new Change(chargedBytes(before, key), chargedBytes(after, key), () -> {
@@ -160,17 +165,15 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     /** An entry may always keep the index key that readers see. So the backfill is never refused. */
-    private void requireUnique(SortKey wanted, @Nullable StoredValue<V> old) {
-        if (duplicateReason == null) {
-            return;
-        }
+    private void requireUnique(IndexKey wanted, @Nullable StoredValue<V> old) {
         boolean isKept = old != null
-                && wanted.equals(indexKeyOf(isBuilding() ? map.valueOf(old) : old.value(), state.versionFor(since)));
+                && Optional.of(wanted)
+                        .equals(indexKeyOf(isBuilding() ? map.valueOf(old) : old.value(), state.versionFor(since)));
         if (!isKept
                 && readyPostings()
-                        .entries(KeyBounds.ALL.under(wanted), /* isReversed= */ false)
+                        .entries(KeyBounds.ALL.under(wanted.stored()), /* isReversed= */ false)
                         .hasNext()) {
-            throw new RefusedException(duplicateReason);
+            throw new RefusedException(requireNonNull(duplicateReason));
         }
     }
 
@@ -186,16 +189,20 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     /** An entry has a posting if it was written under a version that has the index. */
-    private Optional<SortKey> indexKeyOf(@Nullable StoredValue<V> stored) {
+    private Optional<IndexKey> indexKeyOf(@Nullable StoredValue<V> stored) {
         return stored == null || stored.version() < since
                 ? Optional.empty()
-                : Optional.of(indexKeyOf(stored.value(), stored.version()));
+                : indexKeyOf(stored.value(), stored.version());
     }
 
-    private SortKey indexKeyOf(V value, int version) {
+    private Optional<IndexKey> indexKeyOf(V value, int version) {
         I indexKey = state.readOnly(() -> function.apply(value));
         state.encode(indexKeys, indexKey, version); // A stored key may be long, and a refused write pays for it too.
-        return cut(keyCodec.of(indexKey, version));
+        List<Boolean> presence = duplicateReason == null ? List.of() : keyCodec.presence(indexKey, since);
+        boolean hasAbsent = presence.contains(false);
+        return hasAbsent && !presence.contains(true)
+                ? Optional.empty()
+                : Optional.of(new IndexKey(cut(keyCodec.of(indexKey, version)), duplicateReason != null && !hasAbsent));
     }
 
     /** The heap holds some keys whole. A backfill cannot refuse a long one, so its digest stands for its end. */

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -44,6 +45,14 @@ class ServiceIndexTest {
     record Numbers() implements Query<List<String>> {}
 
     record WithNumber(String number) implements Query<List<Long>> {}
+
+    record Label(Optional<String> number) {
+        static Label of(Invoice invoice) {
+            return new Label(Optional.of(invoice.number()).filter(text -> !text.isEmpty()));
+        }
+    }
+
+    record Pair(long amount, Label label) {}
 
     record Clear() implements Command<Done> {}
 
@@ -395,5 +404,36 @@ class ServiceIndexTest {
         numbers.forEach(number -> assertEquals(List.of((long) number.length()), call(new WithNumber(number))));
         call(new Clear());
         assertEquals(List.of(), call(new Numbers()));
+    }
+
+    @Test
+    void anEmptyOptionalIsNoDuplicateAndWaitsForNoBuild() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+            var labels = service.since(2)
+                    .index(invoices, "label", Label.class, Label::of)
+                    .unique(Refusal.TAKEN);
+            var pairs = invoices.index("pair", Pair.class, each -> new Pair(each.amount(), Label.of(each)))
+                    .unique(Refusal.TAKEN);
+            service.query(
+                    Numbers.class,
+                    query -> labels.keys()
+                            .map(label -> label.number().orElse(""))
+                            .toList());
+            service.query(
+                    WithAmount.class,
+                    query -> pairs.withPrefix(query.amount())
+                            .values()
+                            .map(Map.Entry::getKey)
+                            .toList());
+        }));
+        harness.switchTo(1, 1);
+        call(new Put(1, new Invoice("", 7)));
+        harness.switchTo(1, 2);
+        call(new Put(2, new Invoice("", 7)));
+        settle();
+        call(new Put(3, new Invoice("a", 7)));
+        assertRefused(Refusal.TAKEN, new Put(2, new Invoice("a", 8)));
+        assertEquals(List.of("a"), call(new Numbers()));
+        assertEquals(List.of(1L, 2L, 3L), call(new WithAmount(7)));
     }
 }

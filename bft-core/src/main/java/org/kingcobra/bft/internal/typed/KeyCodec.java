@@ -11,6 +11,7 @@ import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -103,6 +104,20 @@ public final class KeyCodec<K> {
         return isLeftOut
                 ? new KeyBounds(output.with(values.size()), output.with(MARKER_MAX - values.size() + 1))
                 : new KeyBounds(written, written.afterPrefix());
+    }
+
+    /** Whether each field of the key has a value or is an empty {@code Optional}. Fields of later versions do not count. */
+    public List<Boolean> presence(K key, int version) {
+        return presence(codec.shape(), codec.copy(key, version), version).toList();
+    }
+
+    private static Stream<Boolean> presence(Shape shape, Object value, int version) {
+        return shape instanceof Struct struct
+                ? struct.fields().stream()
+                        .filter(field -> field.since() <= version)
+                        .flatMap(field ->
+                                presence(field.shape(), field.accessor().apply(value), version))
+                : Stream.of(!(value instanceof Optional<?> optional) || optional.isPresent());
     }
 
     /** The key with which these bytes begin. */
