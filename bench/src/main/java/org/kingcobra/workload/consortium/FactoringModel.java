@@ -301,7 +301,7 @@ final class FactoringModel {
         });
         desks.lapse(reading);
         for (ModelBook book : books.values()) {
-            if (!book.backfill(reading.version(), reading.nowMicros())) {
+            if (!book.backfill(reading.version())) {
                 return;
             }
         }

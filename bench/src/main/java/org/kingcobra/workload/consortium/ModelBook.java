@@ -35,7 +35,7 @@ final class ModelBook {
     private record Entry(Invoice invoice, int version) {}
 
     /** The place at which the backfill towards a version continues. */
-    private record Pass(int target, InvoiceId next, int failures, long dueMicros) {}
+    private record Pass(int target, InvoiceId next) {}
 
     private final Book book;
     private final ModelJournal journal;
@@ -49,7 +49,7 @@ final class ModelBook {
         this.journal = journal;
         this.storage = storage;
         this.reached = journal.cell(book == Book.CREDITS ? Factoring.NEWEST : 1);
-        this.pass = journal.cell(new Pass(1, LOWEST, 0, 0));
+        this.pass = journal.cell(new Pass(1, LOWEST));
     }
 
     List<InvoiceId> ids() {
@@ -160,37 +160,40 @@ final class ModelBook {
     }
 
     private Pass passTo(int version) {
-        return pass.get().target() == version ? pass.get() : new Pass(version, LOWEST, 0, 0);
+        return pass.get().target() == version ? pass.get() : new Pass(version, LOWEST);
     }
 
     long nextDueMicros(int version) {
-        return hasReached(version) ? Long.MAX_VALUE : passTo(version).dueMicros();
+        return hasReached(version) ? Long.MAX_VALUE : 0;
     }
 
-    /** Rewrites old entries up to a costly one, or to one that fails. Returns whether work is left for the next book. */
-    boolean backfill(int version, long nowMicros) {
-        if (nowMicros < nextDueMicros(version)) {
+    /** Rewrites old entries up to a costly one, and passes over those that fail. Returns whether work is left for the next book. */
+    boolean backfill(int version) {
+        if (hasReached(version)) {
             return true;
         }
-        int failures = passTo(version).failures();
+
         boolean hasWork = true;
         for (InvoiceId id : List.copyOf(entries.tailMap(passTo(version).next()).keySet())) {
             if (!hasWork) {
-                pass.set(new Pass(version, id, 0, 0));
+                pass.set(new Pass(version, id));
                 return false;
             } else if (requireNonNull(entries.get(id)).version() < version) {
-                try {
-                    Invoice migrated = get(id, version).orElseThrow();
-                    store(id, migrated, version);
-                    hasWork = !migrated.isCostly();
-                } catch (FactoringApi.PlannedFailure e) {
-                    pass.set(new Pass(version, id, failures + 1, nowMicros + ModelTimers.retryMicros(failures)));
-                    return true;
-                }
+                hasWork = !rewrite(id, version);
             }
-            failures = 0;
         }
         reached.set(version);
         return hasWork;
+    }
+
+    /** Returns whether the entry has used up the work of this clock reading. */
+    private boolean rewrite(InvoiceId id, int version) {
+        try {
+            Invoice migrated = get(id, version).orElseThrow();
+            store(id, migrated, version);
+            return migrated.isCostly();
+        } catch (FactoringApi.PlannedFailure e) {
+            return false;
+        }
     }
 }

@@ -12,6 +12,7 @@ import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.ReplicatedCell;
@@ -24,19 +25,14 @@ final class Backfill<K, V> {
     /**
      * The position of the pass.
      *
-     * @param reached no entry is older than this version
-     * @param target the version of the pass that the other fields describe
+     * @param reached the version under which the last pass has ended
+     * @param target the version under which the present pass runs
      * @param next the encoded key at which it continues; empty at the beginning
-     * @param failures how often the entry there has failed
-     * @param dueMicros the agreed time of the next attempt
+     * @param failedIn the version of the last pass, if that has left out an entry; otherwise 0
      */
-    private record Progress(int reached, int target, ByteString next, int failures, long dueMicros) {
-        static Progress atStart(int reached, int target) {
-            return new Progress(reached, target, ByteString.EMPTY, 0, 0);
-        }
-    }
+    private record Progress(int reached, int target, ByteString next, int failedIn) {}
 
-    /** A rewrite may exceed the work of one command by this much. Otherwise a client could block it with one large entry. */
+    /** A rewrite may exceed the work of one command by this much. Otherwise a client could hide a large entry from an index. */
     private static final long OVERDRAFT_STEPS = 1 << 26;
 
     private final ServiceMap<K, V> map;
@@ -47,61 +43,79 @@ final class Backfill<K, V> {
         this.map = map;
         progress = map.state()
                 .space()
-                .cell("$backfill." + map.name(), RecordCodec.of(Progress.class), Progress.atStart(0, 0));
+                .cell(
+                        "$backfill." + map.name(),
+                        RecordCodec.of(Progress.class),
+                        new Progress(0, 0, ByteString.EMPTY, 0));
     }
 
     void runIn(int version) {
         versions.add(version);
     }
 
-    /** Whether no entry is older than this version. */
+    /** Whether a pass has met each entry that is older than this version. */
     boolean hasReached(int version) {
         return progress.get().reached() >= version || map.size() == 0;
     }
 
-    /** A newer version begins the pass again. */
-    private Progress current() {
-        int target = requireNonNullElse(versions.floor(map.state().versionFor(map.since())), 0);
-        Progress stored = progress.get();
-        return stored.target() == target ? stored : Progress.atStart(stored.reached(), target);
+    /** Whether an entry may still await its rewrite. */
+    boolean hasOldEntries() {
+        return nextDueMicros() == 0 || progress.get().failedIn() > 0;
+    }
+
+    private int version() {
+        return map.state().versionFor(map.since());
+    }
+
+    /** Entries that are older than this version need a rewrite. */
+    private int newestChange() {
+        return requireNonNullElse(versions.floor(version()), 0);
+    }
+
+    /** Only a new version can mend a function, so each one tries the failed entries again. */
+    private int wanted() {
+        return progress.get().failedIn() > 0 ? version() : newestChange();
     }
 
     long nextDueMicros() {
-        Progress current = current();
-        return hasReached(current.target()) ? Long.MAX_VALUE : current.dueMicros();
+        return hasReached(wanted()) ? Long.MAX_VALUE : 0;
     }
 
     /** Ends the pass, because no old entry is left. */
     void finish() {
-        Progress current = current();
-        if (current.reached() < current.target()) {
-            progress.set(Progress.atStart(current.target(), current.target()));
+        if (progress.get().reached() < wanted()) {
+            end(0);
         }
     }
 
-    /** Continues until the budget ends. It waits at an entry that fails, because a new index must not lack that entry. */
+    private void end(int failedIn) {
+        progress.set(new Progress(version(), version(), ByteString.EMPTY, failedIn == version() ? failedIn : 0));
+    }
+
+    /** Continues until the budget ends. An entry that fails stays as it is, so that it blocks no other. */
     void advance(Ordered reading, Context context, BooleanSupplier hasBudget) {
-        if (reading.agreedTimeMicros() < nextDueMicros() || !hasBudget.getAsBoolean()) {
+        if (hasReached(wanted()) || !hasBudget.getAsBoolean()) {
             return;
         }
-        Progress start = current();
-        int failures = start.failures();
-        Iterator<Map.Entry<SortKey, ByteString>> rest = map.storedFrom(SortKey.of(start.next()));
+        Progress start = progress.get();
+        int failedIn = start.failedIn();
+        Iterator<Map.Entry<SortKey, ByteString>> rest =
+                map.storedFrom(start.target() == version() ? SortKey.of(start.next()) : SortKey.EMPTY);
         while (rest.hasNext()) {
             Map.Entry<SortKey, ByteString> entry = rest.next();
             if (!hasBudget.getAsBoolean()) {
-                pauseAt(entry.getKey(), 0, 0);
+                progress.set(
+                        new Progress(start.reached(), version(), entry.getKey().toByteString(), failedIn));
                 return;
             }
             map.work().count(MapRange.ENTRY_STEPS);
             StoredValue<V> stored = map.parse(entry.getValue());
-            if (stored.version() < start.target() && !rewrite(entry.getKey(), stored, reading, context)) {
-                pauseAt(entry.getKey(), failures + 1, reading.agreedTimeMicros() + ServiceTimers.retryMicros(failures));
-                return;
+            if (stored.version() < newestChange() && !rewrite(entry.getKey(), stored, reading, context)) {
+                map.work().count(EnvelopeWork.REFUSAL_STEPS);
+                failedIn = version();
             }
-            failures = 0;
         }
-        finish();
+        end(failedIn);
     }
 
     private boolean rewrite(SortKey key, StoredValue<V> stored, Ordered reading, Context context) {
@@ -120,10 +134,5 @@ final class Backfill<K, V> {
             }
         });
         return reply.effective();
-    }
-
-    private void pauseAt(SortKey key, int failures, long dueMicros) {
-        Progress current = current();
-        progress.set(new Progress(current.reached(), current.target(), key.toByteString(), failures, dueMicros));
     }
 }

@@ -166,7 +166,7 @@ public final class Definition {
      * Converts each value that an earlier version has written. From the first batch of this version on, every read returns the
      * converted value, and no value is converted twice. The group rewrites the entries in bounded steps, while the service answers.
      *
-     * @param migration must depend on the value alone. If it throws, each read of that entry fails, and the rewriting waits there
+     * @param migration must depend on the value alone. If it throws, each read of that entry fails, and the rewriting leaves it out
      * @param changed the older indexes whose keys it changes. They are not {@link ServiceIndex#isReady ready} until the end
      * @throws IllegalArgumentException unless the map is older than this version, and has no other migration in it
      */

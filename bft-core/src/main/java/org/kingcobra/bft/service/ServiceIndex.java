@@ -144,7 +144,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     /** Checks a write of the map. Null stands for no entry.  */
-    Change prepare(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next) {
+    Change prepare(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next, boolean isRewrite) {
         Optional<SortKey> before = indexKeyOf(old).map(IndexKey::stored);
         Optional<IndexKey> wanted = indexKeyOf(next);
         Optional<SortKey> after = wanted.map(IndexKey::stored);
@@ -153,8 +153,10 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
                 removed.map(posting -> postings.get(posting) != null).orElse(true),
                 "the function of the index %s gives another key for a stored value than before: let it use the value alone",
                 name);
-        wanted.filter(IndexKey::isExclusive).ifPresent(indexKey -> requireUnique(indexKey, old));
         boolean moves = !after.equals(before);
+        if (!isRewrite && (moves || isBuilding())) {
+            wanted.filter(IndexKey::isExclusive).ifPresent(indexKey -> requireUnique(indexKey, old));
+        }
 
         return new Change(chargedBytes(before, key), chargedBytes(after, key), () -> {
             if (moves) {
@@ -164,11 +166,11 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         });
     }
 
-    /** An entry may always keep the index key that readers see. So the backfill is never refused. */
+    /** An entry may always keep the index key that readers see.  */
     private void requireUnique(IndexKey wanted, @Nullable StoredValue<V> old) {
         boolean isKept = old != null
-                && Optional.of(wanted)
-                        .equals(indexKeyOf(isBuilding() ? map.valueOf(old) : old.value(), state.versionFor(since)));
+                && isBuilding()
+                && Optional.of(wanted).equals(indexKeyOf(map.valueOf(old), state.versionFor(since)));
         if (!isKept
                 && readyPostings()
                         .entries(KeyBounds.ALL.under(wanted.stored()), /* isReversed= */ false)
@@ -263,7 +265,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
         @Override
         public void verify(Map.Entry<SortKey, ByteString> posting) {
-            if (map.isBackfilling()) {
+            if (map.hasOldEntries()) {
                 StoredValue<V> stored = requireNonNull(map.find(entryKeyOf(posting)));
                 if (map.awaitsMigration(stored)) {
                     checkUnmoved(stored, map.valueOf(stored));

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
@@ -174,7 +175,12 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         if (awaitsMigration(old)) {
             indexes.forEach(index -> index.checkUnmoved(old, migrated));
         }
-        write(key, old, stored(old, migrated, state.version()), /* keepsAccount= */ true);
+        StoredValue<V> next = stored(old, migrated, state.version());
+        checkState(
+                next.readSteps() <= Math.max(old.readSteps(), EnvelopeWork.CLIENT_STEPS_MAX / 2),
+                "a migration of %s makes a value that is too large for a command: make a smaller one",
+                name);
+        write(key, old, next, /* keepsAccount= */ true);
     }
 
     /** The heap holds a few keys of each range whole, so their length needs a limit. */
@@ -220,7 +226,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         }
         List<Runnable> indexWrites = new ArrayList<>(indexes.size());
         for (ServiceIndex<?, K, V> index : indexes) {
-            ServiceIndex.Change change = index.prepare(key, old, next);
+            ServiceIndex.Change change = index.prepare(key, old, next, /* isRewrite= */ keepsAccount);
             before += change.bytesBefore();
             after += change.bytesAfter();
             indexWrites.add(change.write());
@@ -307,8 +313,8 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         return migrated(stored, state.space().work());
     }
 
-    boolean isBackfilling() {
-        return backfill != null && backfill.nextDueMicros() != Long.MAX_VALUE;
+    boolean hasOldEntries() {
+        return backfill != null && backfill.hasOldEntries();
     }
 
     boolean awaitsMigration(StoredValue<V> stored) {

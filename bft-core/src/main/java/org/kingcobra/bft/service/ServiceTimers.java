@@ -105,7 +105,7 @@ final class ServiceTimers {
     }
 
     /** The delay after a failure that follows this many others. */
-    static long retryMicros(int failures) {
+    private static long retryMicros(int failures) {
         return FIRST_RETRY_MICROS << Math.min(failures, RETRY_DOUBLINGS_MAX);
     }
 }

@@ -239,7 +239,7 @@ class ServiceIndexTest {
     }
 
     @Test
-    void aBackfillWaitsAtAnEntryThatFailsUntilACommandReplacesIt() {
+    void anEntryThatFailsIsLeftOutUntilACommandReplacesIt() {
         upgrade((service, invoices) -> {
             invoices.index("number", String.class, Invoice::number).unique(Refusal.TAKEN);
             byAmount(service.since(2), invoices);
@@ -250,9 +250,9 @@ class ServiceIndexTest {
         });
         harness.expectingFailures();
         settle();
-        assertEquals(6, harness.failures().size());
+        assertEquals(1, harness.failures().size());
         assertTrue(harness.failures().get(0).during().startsWith("the backfill of invoices at 13"));
-        assertRefused(CoreStatus.INDEX_NOT_READY, new WithAmount(7));
+        assertEquals(List.of(MANY), call(new WithAmount(MANY)));
         call(new Put(13, new Invoice("n13", 7)));
         settle();
         assertEquals(List.of(7L, 13L), call(new WithAmount(7)));
@@ -435,5 +435,43 @@ class ServiceIndexTest {
         assertRefused(Refusal.TAKEN, new Put(2, new Invoice("a", 8)));
         assertEquals(List.of("a"), call(new Numbers()));
         assertEquals(List.of(1L, 2L, 3L), call(new WithAmount(7)));
+    }
+
+    @Test
+    void aValueThatAUniqueIndexRejectsBlocksOnlyItselfAndTheNextVersionTriesItAgain() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+                    var index = service.since(2)
+                            .index(invoices, "amount", Long.class, each -> {
+                                RefusedException.unless(each.amount() > 0 || service.version() == 3, Refusal.TAKEN);
+                                return each.amount();
+                            })
+                            .unique(Refusal.TAKEN);
+                    service.since(3)
+                            .query(
+                                    WithAmount.class,
+                                    query -> index.from(query.amount()).keys().toList());
+                }))
+                .expectingFailures();
+        harness.switchTo(1, 1);
+        call(new Fill(-1, 2));
+        harness.switchTo(1, 2);
+        settle();
+        call(new Fill(2, 3));
+        call(new Put(0, new Invoice("mended", 3)));
+        harness = harness.restoredCopy();
+        harness.switchTo(1, 3);
+        settle();
+        assertEquals(List.of(-1L, 1L, 2L, 3L), call(new WithAmount(-1)));
+    }
+
+    @Test
+    void aMigrationStoresNoValueThatNoCommandCouldRemove() {
+        harness = ServiceHarness.with(release((service, invoices) ->
+                service.since(2).migrate(invoices, old -> new Invoice("n".repeat(9 << 20), 1))));
+        harness.switchTo(1, 1);
+        call(new Fill(0, 1));
+        harness.switchTo(1, 2);
+        assertFails("too large for a command", this::settle);
+        assertTrue(storedBytes() < 1_000);
     }
 }
