@@ -151,8 +151,10 @@ final class Factoring {
                 service.since(book.since).map(book.mapName(), InvoiceId.class, Invoice.class);
         books.put(book, map);
         since(book.byReferenceSince)
-                .ifPresent(later -> later.index(map, "reference", FactoringApi.Reference.class, Invoice::uniqueKey)
-                        .unique(Reason.TAKEN));
+                .map(later -> later.index(map, "reference", FactoringApi.Reference.class, Invoice::uniqueKey)
+                        .unique(Reason.TAKEN))
+                .filter(index -> book == Book.CREDITS && release >= 3)
+                .ifPresent(index -> service.since(3).dropIndex(index));
         since(book.byDebtSince)
                 .ifPresent(later -> byDebt.put(book, later.index(map, "debt", Debt.class, Invoice::debt)));
         since(2).ifPresent(later -> later.index(map, "costly", Boolean.class, invoice -> {

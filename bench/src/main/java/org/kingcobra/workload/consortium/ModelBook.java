@@ -48,7 +48,7 @@ final class ModelBook {
         this.book = book;
         this.journal = journal;
         this.storage = storage;
-        this.reached = journal.cell(book == Book.CREDITS ? Factoring.NEWEST : 1);
+        this.reached = journal.cell(book.since);
         this.pass = journal.cell(new Pass(1, LOWEST));
     }
 
@@ -91,7 +91,9 @@ final class ModelBook {
     }
 
     private boolean isUnique(Invoice invoice, int version) {
-        return version >= book.byReferenceSince && invoice.uniqueKey().text().isPresent();
+        return version >= book.byReferenceSince
+                && (book != Book.CREDITS || version < 3)
+                && invoice.uniqueKey().text().isPresent();
     }
 
     private static void requireShort(Object key) {

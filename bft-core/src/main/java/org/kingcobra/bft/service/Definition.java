@@ -163,6 +163,17 @@ public final class Definition {
     }
 
     /**
+     * Ends an older index with this version. It then refuses no write, and cannot be read. The group removes its entries
+     * in bounded steps, and refunds their storage. Later releases keep both declarations.
+     *
+     * @throws IllegalArgumentException unless the index is older than this version, and is dropped only once
+     */
+    public void dropIndex(ServiceIndex<?, ?, ?> index) {
+        service.state().checkDefining();
+        index.dropIn(since);
+    }
+
+    /**
      * Converts each value that an earlier version has written. From the first batch of this version on, every read returns the
      * converted value, and no value is converted twice. The group rewrites the entries in bounded steps, while the service answers.
      *

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
@@ -65,6 +66,9 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
     private @Nullable Enum<?> duplicateReason;
 
+    /** The first version without this index. */
+    private int droppedIn = Integer.MAX_VALUE;
+
     ServiceIndex(
             ServiceMap<K, V> map, String name, int since, Class<I> type, Function<? super V, ? extends I> function) {
         super(KeyBounds.ALL, /* isReversed= */ false);
@@ -118,7 +122,22 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
      * that changes its keys. Before its version it is not ready either, and reads find it empty.
      */
     public boolean isReady() {
-        return state.versionFor(map.since()) >= since && !isBuilding();
+        return state.versionFor(map.since()) >= since && !isDropped() && !isBuilding();
+    }
+
+    void dropIn(int version) {
+        checkArgument(
+                version > since && droppedIn == Integer.MAX_VALUE,
+                "expected to drop %s once, in a version after %s: declare it after service.since(...)",
+                name,
+                since);
+        state.settings().set("end of " + name, version, version);
+        droppedIn = version;
+        map.backfill().runIn(version);
+    }
+
+    private boolean isDropped() {
+        return state.versionFor(map.since()) >= droppedIn;
     }
 
     private boolean isBuilding() {
@@ -127,6 +146,11 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     private RunMap readyPostings() {
+        checkState(
+                !isDropped(),
+                "version %s has dropped the index %s: give that version a handler that does not read it",
+                droppedIn,
+                name);
         if (isBuilding()) {
             throw new RefusedException(
                     CoreStatus.INDEX_NOT_READY, "the group is still building the index " + name + ": ask again later");
@@ -184,6 +208,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         int version = stored.version();
         checkState(
                 version < since
+                        || isDropped()
                         || !builds.subSet(version, false, state.version(), true).isEmpty()
                         || indexKeyOf(stored.value(), version).equals(indexKeyOf(migrated, state.version())),
                 "a migration changes a key of the index %s: name that index in migrate(...)",
@@ -192,7 +217,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
     /** An entry has a posting if it was written under a version that has the index. */
     private Optional<IndexKey> indexKeyOf(@Nullable StoredValue<V> stored) {
-        return stored == null || stored.version() < since
+        return stored == null || stored.version() < since || stored.version() >= droppedIn
                 ? Optional.empty()
                 : indexKeyOf(stored.value(), stored.version());
     }

@@ -474,4 +474,22 @@ class ServiceIndexTest {
         assertFails("too large for a command", this::settle);
         assertTrue(storedBytes() < 1_000);
     }
+
+    @Test
+    void aDroppedIndexRefusesNothingAndFreesItsBytes() {
+        harness = ServiceHarness.with(release((service, invoices) ->
+                service.since(3).dropIndex(byAmount(service.since(2), invoices).unique(Refusal.TAKEN))));
+        harness.switchTo(1, 1);
+        call(new Fill(1, 9));
+        long withoutIndex = storedBytes();
+        harness.switchTo(1, 2);
+        settle();
+        Put twin = new Put(1, new Invoice("n1", 2));
+        assertRefused(Refusal.TAKEN, twin);
+        harness.switchTo(1, 3);
+        call(twin);
+        settle();
+        assertEquals(withoutIndex, storedBytes());
+        assertFails("has dropped the index", () -> call(new WithAmount(2)));
+    }
 }
