@@ -87,7 +87,7 @@ public enum CoreStatus implements Status {
     STORAGE_QUOTA_EXHAUSTED(42),
     /** The request needs an index that the group is still building after an upgrade: ask again later. */
     INDEX_NOT_READY(43),
-    /** The command would store a key of more than 2 KiB in a map or an index. */
+    /** The command would store a key of more than 2 KiB in a map, or searches an index for so long a prefix. */
     KEY_TOO_LONG(44),
 
     /** The service does not let this client read the events of this type and subject. */

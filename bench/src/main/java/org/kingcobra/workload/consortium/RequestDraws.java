@@ -77,7 +77,7 @@ final class RequestDraws {
                         Book book = book();
                         yield new Annotate(
                                 book,
-                                oneIn(40) ? new InvoiceId(tooLong() + "x".repeat(16), 0) : invoice(book),
+                                oneIn(10) ? new InvoiceId(tooLong() + "x".repeat(16), 0) : invoice(book),
                                 remark());
                     }
                     case 10, 11 -> new Withdraw(book(), number());

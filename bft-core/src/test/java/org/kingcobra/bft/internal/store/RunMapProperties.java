@@ -165,7 +165,7 @@ class RunMapProperties {
             }
         }
         assertEquals(
-                "4330569d 943ecf4e 4 12607023",
+                "52785b9a 943ecf4e 4 12607023",
                 small.map.root().abbreviated() + " " + large.root().abbreviated() + " " + large.ranges.size() + " "
                         + (Long.MAX_VALUE - journal.work().stepsLeft()));
     }
