@@ -392,6 +392,19 @@ public final class GroupAuthority {
         order(AuthorityCommands.freeStorage(party, service, map));
     }
 
+    /**
+     * Begins to erase the data that services have removed or overwritten so far, from the state and from the folders of the
+     * running replicas. It takes some minutes. Histories and older backups keep the data.
+     */
+    public void erase() {
+        order(AuthorityCommands.erase());
+    }
+
+    /** Whether an {@link #erase erasure} is still under way. */
+    public boolean isErasing() {
+        return decode(RecordCodec.of(Boolean.class), client.read(AuthorityCommands.TAG, AuthorityCommands.erasure()));
+    }
+
     /** What each party uses. Only a party's own key may ask. */
     public List<PartyUsage> usage() {
         return decode(

@@ -180,6 +180,7 @@ public final class IdempotencyService {
         Digest digest = digestOf(command);
         Optional<Recorded> earlier = outcomes.find(call.client(), command.id());
         if (earlier.isPresent()) {
+            call.require(!earlier.get().equals(Recorded.ERASED), IdempotencyStatus.ID_TOO_OLD);
             call.require(earlier.get().command().equals(digest), IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST);
             requireFittingTypes(command, call);
             return earlier.get().outcome();

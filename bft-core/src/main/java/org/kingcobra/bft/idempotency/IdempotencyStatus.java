@@ -4,7 +4,7 @@ package org.kingcobra.bft.idempotency;
 public enum IdempotencyStatus {
     /** The id belongs to another command. */
     ID_USED_FOR_ANOTHER_REQUEST,
-    /** The id is unknown, but ids of that age have expired. It may have taken effect earlier, and does not now. */
+    /** Ids of that age have expired, or their outcomes were erased. It may have taken effect earlier, and does not now. */
     ID_TOO_OLD,
     /** The key's ids fill its share of the budget. The command was not executed: repeat it when older ids have expired. */
     NO_ROOM_FOR_IDS,

@@ -8,6 +8,7 @@ import java.math.RoundingMode;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.store.NumberedMap;
@@ -72,7 +73,10 @@ final class OutcomeStore {
      * @param command the digest of the command that ran
      * @param kept that command itself, if it had a note
      */
-    record Recorded(Digest command, Outcome outcome, Optional<ExecuteOnce> kept) {}
+    record Recorded(Digest command, Outcome outcome, Optional<ExecuteOnce> kept) {
+        /** Stands for an outcome that an erasure has removed. The id stays, so its command cannot run again. */
+        static final Recorded ERASED = new Recorded(Digest.ZERO, new Outcome(Reply.DONE, true, 0, 0), Optional.empty());
+    }
 
     /** Ids that came one after the other, the last of them at this tick and agreed time. They are dropped together. */
     private record Cohort(long tick, long lastMicros, ByteString slots) {}
@@ -114,6 +118,20 @@ final class OutcomeStore {
         clock = space.cell("clock", RecordCodec.of(Clock.class), new Clock(0, false));
         expiredUntilMicros = space.cell("expired-until", Codec.LONG, 0L);
         service.timer(Tick.class, (tick, call) -> tick(call));
+        outcomes.redactWith(this::redact);
+    }
+
+    /** A caller may rely on the first answer for the retention, so a younger outcome stays. */
+    private void redact(SortKey slot, ByteString stored, long nowMicros) {
+        work.count(stored.size() / BYTES_PER_STEP);
+        Recorded recorded = RECORDED.tryDecode(stored.substring(Long.BYTES)).orElseThrow();
+        boolean hasData = recorded.kept().isPresent()
+                || !recorded.outcome().reply().result().isEmpty();
+        if (hasData && nowMicros - recorded.outcome().agreedTimeMicros() > ticksKept * tickMicros) {
+            ByteString erased = joined(stored.substring(0, Long.BYTES), RECORDED.encode(Recorded.ERASED));
+            outcomes.write(slot, stored, erased);
+            accounts.book(stored.asReadOnlyByteBuffer().getLong(), (long) erased.size() - stored.size());
+        }
     }
 
     /** 128 bits of the digest of a key and an id. A key that finds a collision among its own ids harms only itself. */

@@ -129,6 +129,16 @@ public final class AuthorityCommands {
                 .setLift(LiftProto.newBuilder().setKey(key.key()).setReason(reason)));
     }
 
+    /** Erases the data that services have removed or overwritten. */
+    public static Command erase() {
+        return new Command(AuthorityCommandProto.newBuilder().setErase(true));
+    }
+
+    /** Asks whether an erasure is under way, as a command or as a read. */
+    public static ByteString erasure() {
+        return HostCommand.newBuilder().setErasure(true).build().toByteString();
+    }
+
     /** Lets standbys replace f further convicted voters. */
     public static Command resume() {
         return new Command(AuthorityCommandProto.newBuilder().setResume(true));

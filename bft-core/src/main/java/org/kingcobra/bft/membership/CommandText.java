@@ -39,6 +39,7 @@ final class CommandText {
             case LIFT ->
                 "lift the conviction of " + hex(command.getLift().getKey()) + ": "
                         + SafeText.json(command.getLift().getReasonBytes());
+            case ERASE -> "erase the data that services have removed or overwritten";
             case RESUME -> "let standbys replace further convicted voters";
             case REQUEST -> "run the request " + hex(command.getRequest());
             case RETRACT -> "retract the sender's approvals";

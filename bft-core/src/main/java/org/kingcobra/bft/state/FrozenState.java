@@ -28,11 +28,18 @@ public final class FrozenState {
 
     private final List<Page> pages = new ArrayList<>();
     private int digested;
+    private long erasedAt;
 
     /** An empty state after this batch. {@link StateSpace#addTo} fills it. */
     public FrozenState(long sequence, Digest chainHead) {
         this.sequence = sequence;
         this.chainHead = chainHead;
+    }
+
+    /** Sets {@link StateImage#erasedAt}, and returns this state. */
+    public FrozenState erasedAt(long batch) {
+        erasedAt = batch;
+        return this;
     }
 
     void beginSpace(String name) {
@@ -76,8 +83,10 @@ public final class FrozenState {
 
     /** The whole image. It first digests the remaining pages. */
     public StateImage image() {
-        StateSummary.Builder summary =
-                StateSummary.newBuilder().setSequence(sequence).setChainHead(chainHead.bytes());
+        StateSummary.Builder summary = StateSummary.newBuilder()
+                .setSequence(sequence)
+                .setErasedAt(erasedAt)
+                .setChainHead(chainHead.bytes());
         for (Space space : spaces) {
             SpaceSummary.Builder described = SpaceSummary.newBuilder().setName(space.name());
             Digest.Hasher root = Digest.hasher();

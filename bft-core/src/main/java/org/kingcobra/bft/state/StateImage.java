@@ -46,6 +46,15 @@ public record StateImage(ByteString summary, List<Page> pages) {
         return readSummary().getSpacesList().stream().map(SpaceLayout::of).toList();
     }
 
+    /** The batch at which the last erasure had cleaned this state; 0 if the summary names none. */
+    public long erasedAt() {
+        try {
+            return readSummary().getErasedAt();
+        } catch (MalformedStateException e) {
+            return 0;
+        }
+    }
+
     StateSummary readSummary() throws MalformedStateException {
         try {
             return StateSummary.parseFrom(summary);

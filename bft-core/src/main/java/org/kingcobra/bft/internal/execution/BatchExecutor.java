@@ -171,9 +171,9 @@ public final class BatchExecutor {
         return counts ? env.state.time.get().countedMicros(index) : AgreedTime.NONE;
     }
 
-    /** The earliest {@link Service#nextDueMicros()} of the services in force. It changes nothing. */
+    /** The earliest {@link Service#nextDueMicros()} of the services in force, or of an erasure. It changes nothing. */
     public long nextDueMicros() {
-        long dueMicros = Long.MAX_VALUE;
+        long dueMicros = env.state.erasure.nextDueMicros();
         for (int position = 0; position < env.services.count(); position++) {
             dueMicros = Math.min(dueMicros, nextDueMicros(position));
         }
@@ -279,8 +279,14 @@ public final class BatchExecutor {
         return Optional.of(env.state.memberships.get().last()).filter(last -> last.firstSequence() > sequence + 1);
     }
 
-    /** The first sequence of the newest configuration or service version, which may not have begun yet. */
+    /**
+     * The first sequence of the newest configuration or service version, which may not have begun yet. While an erasure
+     * needs checkpoints, each batch counts as such a change.
+     */
     public long changedAt() {
+        if (env.state.erasure.needsCheckpoints()) {
+            return sequence;
+        }
         return env.state.versions.table().byTag().values().stream()
                 .mapToLong(ServiceVersions.InForce::since)
                 .reduce(newestMembership().configuredAt(), Math::max);
@@ -395,6 +401,8 @@ public final class BatchExecutor {
         chainHead = execution.chainHead();
         env.state.endBatch(execution);
         followVersions();
+        env.state.erasure.advance(sequence, agreedTimeMicros(), env.services.maps());
+        env.journal.commit();
         flushedBytes = Compaction.afterBatch(env.services.maps(), pageBytes());
         return execution;
     }
@@ -598,7 +606,7 @@ public final class BatchExecutor {
     }
 
     private FrozenState freeze() {
-        FrozenState state = new FrozenState(sequence, chainHead);
+        FrozenState state = new FrozenState(sequence, chainHead).erasedAt(env.state.erasure.erasedAt());
         env.state.space.addTo(state);
         env.services.spaces().forEach(space -> space.addTo(state));
         return state;

@@ -323,6 +323,18 @@ final class ClientTable implements ReplicatedCollection {
         keepHistory(idle);
     }
 
+    /** For an erasure: all windows lose the results of this batch and the earlier ones. */
+    void forgetResultsUpTo(long batch) {
+        for (ClientWindow window : windows.values()) {
+            if (window.resultBytes() > 0) {
+                leave(window);
+                changing(window);
+                window.forgetResultsUpTo(batch);
+                enter(window);
+            }
+        }
+    }
+
     private void enter(ClientWindow closed) {
         bytes += closed.bytes();
         Holding holding = holdingOf(closed);

@@ -196,10 +196,19 @@ final class ClientWindow {
             if (resultBytes <= bytesLeft) {
                 return;
             }
-            bytes -= run.resultBytes();
-            resultBytes -= run.resultBytes();
-            run.forgetResults();
+            forgetResultsOf(run);
         }
+    }
+
+    /** Forgets the results of this batch and all earlier ones. */
+    void forgetResultsUpTo(long batch) {
+        runs.values().stream().filter(run -> run.sequence() <= batch).forEach(this::forgetResultsOf);
+    }
+
+    private void forgetResultsOf(ExecutedRun run) {
+        bytes -= run.resultBytes();
+        resultBytes -= run.resultBytes();
+        run.forgetResults();
     }
 
     /** Whether all operations in a range were executed or have expired. */

@@ -246,7 +246,7 @@ public final class CoreCommands {
                             : Reply.refused(CoreStatus.ACCUSATION_REFUSED, "expected the voter's latest operation");
                 case TAKE_OVER -> state.sanctions.takeOver(command, decoded.getTakeOver());
                 case RECALL -> checkRecall(command, decoded.getRecall());
-                case FAULT_RECORD, EVIDENCE_OF, PROPOSALS_AFTER, PERMITS_AFTER, PARTY_USAGE ->
+                case FAULT_RECORD, EVIDENCE_OF, PROPOSALS_AFTER, PERMITS_AFTER, PARTY_USAGE, ERASURE ->
                     query(command.client(), command.payload());
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
@@ -281,6 +281,7 @@ public final class CoreCommands {
             case PROPOSALS_AFTER ->
                 state.approvals.listAfter(
                         asked.getProposalsAfter(), client, state.time.get().nowMicros());
+            case ERASURE -> Reply.done(RecordCodec.of(Boolean.class).encode(state.erasure.isUnderWay()));
             case PERMITS_AFTER, PARTY_USAGE -> answerParty(client, asked);
             default -> Reply.refused(CoreStatus.UNKNOWN_SERVICE);
         };
@@ -359,6 +360,7 @@ public final class CoreCommands {
                 state.versions.order(
                         command.getUpgrade().getTag(), command.getUpgrade().getVersion(), ordered.sequence());
             case LIFT -> lift(ordered, command.getLift());
+            case ERASE -> state.erasure.order(ordered);
             case RESUME -> state.sanctions.resume();
             case ORDERED_BYTES_PER_DAY -> state.orderedBytes.limitTo(command.getOrderedBytesPerDay());
             case FREE_STORAGE -> state.sweeps.order(command.getFreeStorage(), services);

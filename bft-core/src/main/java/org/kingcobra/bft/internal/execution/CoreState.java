@@ -44,6 +44,7 @@ final class CoreState {
     private static final ImmutableSet<String> ADDED_LATER = ImmutableSet.<String>builder()
             .addAll(ServiceVersions.COLLECTIONS)
             .add(ID_FLOOR)
+            .add(Erasure.COLLECTION)
             .add(ReplicaStarts.COLLECTION)
             .addAll(Convictions.COLLECTIONS)
             .addAll(Sanctions.COLLECTIONS)
@@ -63,6 +64,7 @@ final class CoreState {
     final PermittedClients permitted;
     final OrderedBytes orderedBytes;
     final Sweeps sweeps;
+    final Erasure erasure;
     final Approvals approvals;
     final ServiceVersions versions;
     final ReplicaStarts starts;
@@ -91,6 +93,7 @@ final class CoreState {
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
         starts = new ReplicaStarts(space);
+        erasure = new Erasure(space, clients, rules);
         convictions = new Convictions(space, configurations);
         attendance = new Attendance(space);
         sanctions = new Sanctions(space, configurations, attendance);

@@ -236,6 +236,16 @@ public final class FileStorage implements Storage, AutoCloseable {
     }
 
     @Override
+    public void reuseNoPresentFile() {
+        lock.lock();
+        try {
+            queue.add(folder::reuseNoPresentFile);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
     public void discardSetAside(long sequence) {
         lock.lock();
         try {

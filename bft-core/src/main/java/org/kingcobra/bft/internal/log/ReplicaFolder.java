@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.util.FolderLock;
@@ -58,6 +59,10 @@ final class ReplicaFolder implements Closeable {
 
     private int syncsWithoutHints;
     private final ArrayDeque<GrowingFile> spares = new ArrayDeque<>();
+
+    /** The segments that have begun in this run, and after the last erasure. A reused file keeps its old end. */
+    private final Set<GrowingFile> reusable = new LinkedHashSet<>();
+
     private long sparesSoFar;
     private long writtenBytes;
 
@@ -140,8 +145,11 @@ final class ReplicaFolder implements Closeable {
         writtenBytes += garbage.isEmpty() ? 0 : piece.size();
         if (file.allocated() == 0) {
             hasUnsyncedNames = true;
-            if (file.isSegment() && !spares.isEmpty()) {
-                file.reuse(spares.remove());
+            if (file.isSegment()) {
+                reusable.add(file);
+                if (!spares.isEmpty()) {
+                    file.reuse(spares.remove());
+                }
             }
         }
         copy(file, piece);
@@ -187,7 +195,7 @@ final class ReplicaFolder implements Closeable {
         hasUnsyncedNames = true;
         unsynced.remove(file);
         hints.remove(file);
-        if (file.isSegment() && file.allocated() >= SPARE_FILE_BYTES_MIN && spares.size() < SPARES) {
+        if (reusable.remove(file) && file.allocated() >= SPARE_FILE_BYTES_MIN && spares.size() < SPARES) {
             file.moveTo(path.resolve(SPARE + sparesSoFar++));
             spares.add(file);
         } else if (file.allocated() > FREE_STEP_BYTES) {
@@ -198,8 +206,15 @@ final class ReplicaFolder implements Closeable {
         }
     }
 
+    void reuseNoPresentFile() {
+        reusable.clear();
+        garbage.addAll(spares);
+        spares.clear();
+    }
+
     /** The file is about to leave the folder. */
     void forget(GrowingFile file) throws IOException {
+        reusable.remove(file);
         unsynced.remove(file);
         hints.remove(file);
         file.close(false);

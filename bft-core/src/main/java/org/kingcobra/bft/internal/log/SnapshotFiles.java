@@ -62,6 +62,15 @@ final class SnapshotFiles {
     /** Later files are too young to be compacted. */
     private long lastOldFile;
 
+    /** The last erasure that a snapshot has named. */
+    private long erasedAt;
+
+    /** The files up to this one may hold pages from before that erasure. */
+    private long lastStaleFile;
+
+    /** The files up to this one are from earlier runs, so their ends are unknown. */
+    private final long lastFoundFile;
+
     /** Whether the last snapshot has found no space. The next one then compacts nothing. */
     private boolean isShortOfSpace;
 
@@ -70,6 +79,7 @@ final class SnapshotFiles {
         this.owner = owner;
         this.pages = new PageFiles(storage);
         this.lastOldFile = pages.endFile();
+        this.lastFoundFile = lastOldFile;
     }
 
     PageFiles pages() {
@@ -97,6 +107,11 @@ final class SnapshotFiles {
 
     /** Begins to write a snapshot. The one before must be finished or abandoned. */
     Writing begin(Recovered.Snapshot snapshot) {
+        if (snapshot.state().erasedAt() != erasedAt) {
+            erasedAt = snapshot.state().erasedAt();
+            lastStaleFile = pages.endFile();
+            storage.reuseNoPresentFile();
+        }
         return new Writing(snapshot);
     }
 
@@ -200,12 +215,15 @@ final class SnapshotFiles {
             TreeSet<Long> compacted = new TreeSet<>();
             for (Map.Entry<Long, Long> file : neededBytes().descendingMap().entrySet()) {
                 long size = pages.sizeOf(file.getKey());
-                if (file.getValue() < size / 3 || (size < SMALL_FILE_BYTES && file.getValue() <= newer)) {
+                boolean isWasteful =
+                        file.getValue() < size / 3 || (size < SMALL_FILE_BYTES && file.getValue() <= newer);
+                boolean mayHoldMore = file.getValue() < size || file.getKey() <= lastFoundFile;
+                if ((isWasteful && file.getKey() <= lastOldFile) || (mayHoldMore && file.getKey() <= lastStaleFile)) {
                     compacted.add(file.getKey());
                 }
                 newer += file.getValue();
             }
-            return compacted.headSet(lastOldFile, true);
+            return compacted;
         }
 
         private Storage.Outcome writeHead(Set<Long> files) {
@@ -217,6 +235,7 @@ final class SnapshotFiles {
                     .setSummary(snapshot.state().summary())
                     .setPages(snapshot.state().pages().size())
                     .addAllFiles(files)
+                    .setLastStaleFile(lastStaleFile)
                     .build();
             Frame frame = Chain.START.next(FrameKind.SNAPSHOT, header.toByteString());
             Storage.Outcome outcome = storage.append(file, frame.encode(Frame.OPENING));
@@ -262,6 +281,10 @@ final class SnapshotFiles {
                 chosen.lostPages().isEmpty() || !cut.equals(Recovered.Cut.NONE) || !leadsTo(chosen, 0, isDecided));
         best.ifPresent(chosen -> {
             newest = chosen.state().pages();
+            erasedAt = chosen.state().erasedAt();
+            lastStaleFile = header(storage, chosen.sequence())
+                    .map(SnapshotProto::getLastStaleFile)
+                    .orElse(0L);
             sequences()
                     .headSet(chosen.sequence(), true)
                     .forEach(sequence -> header(storage, sequence)

@@ -66,4 +66,7 @@ public interface Storage {
 
     /** The state after this batch is on disk. Files that were set aside and know of no later batch may be deleted now. */
     void discardSetAside(long sequence);
+
+    /** The files so far may hold erased data, so no later file may take over their bytes. */
+    default void reuseNoPresentFile() {}
 }

@@ -83,6 +83,7 @@ public final class Compaction {
     private boolean needsMerge(RunMap map, KeyRange range) {
         return !range.runs.isEmpty()
                 && (range.live().count() == 0
+                        || range.isStale()
                         || isSmall(map, range)
                         || isWasteful(range)
                         || outgrownRuns(range, 0) > 0);
@@ -126,7 +127,7 @@ public final class Compaction {
         } else if (isSmall(map, range)) {
             KeyRange next = map.neighbour(range, 1);
             rewrite(map, List.of(range, next != null ? next : requireNonNull(map.neighbour(range, -1))));
-        } else if (outgrown == range.runs.size() || isWasteful(range)) {
+        } else if (outgrown == range.runs.size() || range.isStale() || isWasteful(range)) {
             rewrite(map, List.of(range));
         } else {
             mergeNewest(map, range, outgrown);
@@ -144,7 +145,7 @@ public final class Compaction {
         writtenBytes += out.bytes();
         List<SortedRun> runs = new ArrayList<>(range.runs.subList(runCount, range.runs.size()));
         runs.add(0, out.finish());
-        map.replace(List.of(range), List.of(new KeyRange(range.lower, runs, range.live())));
+        map.replace(List.of(range), List.of(new KeyRange(range.lower, runs, range.live()).setStale(range.isStale())));
     }
 
     /** Writes the live entries of neighbouring ranges anew, as ranges of equal size with one run each. */

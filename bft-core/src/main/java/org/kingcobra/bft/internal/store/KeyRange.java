@@ -59,7 +59,8 @@ final class KeyRange {
             int gaps,
             List<RunHead> runs,
             ByteString buffer,
-            ByteString hides) {}
+            ByteString hides,
+            boolean isStale) {}
 
     private static final RecordCodec<Head> HEAD = RecordCodec.of(Head.class);
 
@@ -79,6 +80,7 @@ final class KeyRange {
 
     private Live live;
     private long bufferBytes;
+    private boolean isStale;
     private @Nullable Page head;
 
     KeyRange(SortKey lower, List<SortedRun> runs, Live live) {
@@ -89,6 +91,18 @@ final class KeyRange {
 
     Live live() {
         return live;
+    }
+
+    /** Whether an erasure waits for this range to be written anew. */
+    boolean isStale() {
+        return isStale;
+    }
+
+    /** Returns this range. */
+    KeyRange setStale(boolean stale) {
+        isStale = stale;
+        head = null;
+        return this;
     }
 
     /** The encoded size of the buffer. */
@@ -172,7 +186,8 @@ final class KeyRange {
                     live.gaps,
                     Lists.transform(runs, run -> new RunHead(run.pages().size(), run.bytes())),
                     UnsafeByteOperations.unsafeWrap(encodedBuffer()),
-                    ByteString.copyFrom(hides.toByteArray()))));
+                    ByteString.copyFrom(hides.toByteArray()),
+                    isStale)));
         }
         return head;
     }
@@ -190,7 +205,7 @@ final class KeyRange {
             runs.add(new SortedRun(own, run.bytes));
         }
         Live live = new Live(head.count, head.bytes, SortKey.of(head.first), SortKey.of(head.last), head.gaps);
-        KeyRange range = new KeyRange(SortKey.of(head.lower), runs, live);
+        KeyRange range = new KeyRange(SortKey.of(head.lower), runs, live).setStale(head.isStale);
         Block buffered = new Block(head.buffer.toByteArray());
         BitSet hides = BitSet.valueOf(head.hides.toByteArray());
         for (int entry = 0; entry < buffered.count(); entry++) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,12 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
      */
     public record RangeUsage(long liveBytes, long bufferBytes, long bufferHeapBytes, List<Long> runBytes) {}
 
+    /** Strips what an entry of the library repeats of a service's data. It may replace that entry. */
+    @FunctionalInterface
+    public interface Redactor {
+        void redact(SortKey key, ByteString value, long nowMicros);
+    }
+
     /** By their lower bounds. There is always one. */
     final TreeMap<SortKey, KeyRange> ranges = new TreeMap<>();
 
@@ -44,6 +51,7 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
 
     private final Journal journal;
     private final RunPage.Cache cache = new RunPage.Cache();
+    private Optional<Redactor> redactor = Optional.empty();
     private long size;
     private long bufferHeapBytes;
     private @Nullable List<Page> pages;
@@ -169,6 +177,31 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         if (ranges.isEmpty()) {
             ranges.put(SortKey.EMPTY, new KeyRange(SortKey.EMPTY, List.of(), Live.NONE));
         }
+    }
+
+    /** Lets each erasure pass over all entries. */
+    public void redactWith(Redactor own) {
+        redactor = Optional.of(own);
+    }
+
+    public Optional<Redactor> redactor() {
+        return redactor;
+    }
+
+    /** Between two batches: has {@link Compaction} rewrite each range that may hold a removed key or an old value. */
+    public void markStale() {
+        for (KeyRange range : ranges.values()) {
+            if (range.runs.size() + (range.buffer.isEmpty() ? 0 : 1) > 1) {
+                range.setStale(true);
+            }
+        }
+        pages = null;
+        isUnsettled = true;
+    }
+
+    /** Whether a range that {@link #markStale} has found still awaits its rewrite. */
+    public boolean isStale() {
+        return ranges.values().stream().anyMatch(KeyRange::isStale);
     }
 
     /** The sizes of the ranges, in the order of their keys. */

@@ -52,9 +52,12 @@ final class SnapshotServer {
     void keep(Snapshot snapshot, long nowMicros) {
         kept.put(snapshot.sequence(), snapshot);
         int old = kept.size() - TransferSettings.SNAPSHOTS_KEPT;
-        Iterator<Long> oldestFirst = kept.keySet().iterator();
+        Iterator<Snapshot> oldestFirst = kept.values().iterator();
         for (int i = 0; i < old; i++) {
-            if (!isBeingFetched(oldestFirst.next(), nowMicros)) {
+            Snapshot oldest = oldestFirst.next();
+            // A peer that keeps asking must not keep erased data on this disk.
+            if (!isBeingFetched(oldest.sequence(), nowMicros)
+                    || oldest.state().erasedAt() < snapshot.state().erasedAt()) {
                 oldestFirst.remove();
             }
         }

@@ -11,12 +11,15 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
+import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.state.ArchiveException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
 /** The pages of maps, on a disk that rots and fills. */
 class PageFilesTest extends LogScene {
+    private ByteString summary = ByteString.EMPTY;
+
     private Page stored(String text, int times) {
         Page page = log.pages().put(Page.of(ByteString.copyFromUtf8(text.repeat(times))));
         page.readOnDemand();
@@ -25,7 +28,7 @@ class PageFilesTest extends LogScene {
 
     private Outcome checkpoint(long sequence, Page... pages) {
         Outcome outcome = log.checkpoint(new Recovered.Snapshot(
-                Entries.snapshot(sequence).checkpoint(), new StateImage(ByteString.EMPTY, List.of(pages))));
+                Entries.snapshot(sequence).checkpoint(), new StateImage(summary, List.of(pages))));
         syncAll();
         return outcome;
     }
@@ -124,5 +127,23 @@ class PageFilesTest extends LogScene {
         checkpoint(40, small, large);
         checkpoint(50, small, large);
         assertEquals(9_000, pageBytes());
+    }
+
+    @Test
+    void anErasureRewritesAFileWhoseObsoleteEndARestartHasForgotten() {
+        live();
+        Page kept = stored("a", 100);
+        stored("b", 10);
+        checkpoint(10, kept);
+        kept = recover().snapshot().orElseThrow().state().pages().get(0);
+        checkpoint(20, kept);
+        assertEquals(110, pageBytes());
+        summary = StateSummary.newBuilder().setErasedAt(25).build().toByteString();
+        checkpoint(30, kept);
+        checkpoint(40, kept);
+        assertEquals(100, pageBytes());
+        String file = last(LogFiles.PAGES);
+        checkpoint(50, recover().snapshot().orElseThrow().state().pages().get(0));
+        assertEquals(file, last(LogFiles.PAGES), "a restart does not erase again");
     }
 }

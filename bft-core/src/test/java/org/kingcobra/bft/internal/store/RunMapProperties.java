@@ -203,4 +203,19 @@ class RunMapProperties {
             assertTrue(journal.work().stepsLeft() >= 0, "after " + taken);
         }
     }
+
+    @Property(tries = 100)
+    void anErasureLeavesOnlyLiveEntriesAlsoInARestoredCopy(@ForAll long seed) throws MalformedStateException {
+        Copy running = play(seed);
+        running.map.markStale();
+        Copy restored = new Copy();
+        restored.map.restore(running.map.pages());
+        for (int batch = 0; restored.map.isStale(); batch++) {
+            assertTrue(batch < 100, "the erasure never ends");
+            assertEquals(running.endBatch(), restored.endBatch());
+        }
+        for (KeyRange range : restored.map.ranges.values()) {
+            assertEquals(range.live().bytes(), range.bytesUpTo(range.runs.size()));
+        }
+    }
 }

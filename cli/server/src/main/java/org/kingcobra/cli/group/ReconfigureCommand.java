@@ -221,6 +221,23 @@ public final class ReconfigureCommand implements Callable<Integer> {
         return perform(authority -> authority.freeStorage(party, service, map));
     }
 
+    @Command(
+            name = "erase",
+            description = "Erases removed and overwritten data from the state and the replicas' folders.")
+    int erase(
+            @Option(names = "--check", description = "orders nothing, and says whether an erasure is under way")
+                    boolean checks)
+            throws UsageException {
+        return run(authority -> {
+            if (!checks) {
+                authority.erase();
+            }
+            return authority.isErasing()
+                    ? "an erasure is under way: 'kingcobra reconfigure erase --check' says when it has ended"
+                    : "no erasure is under way";
+        });
+    }
+
     private static OptionalInt optional(@Nullable Integer number) {
         return number == null ? OptionalInt.empty() : OptionalInt.of(number);
     }

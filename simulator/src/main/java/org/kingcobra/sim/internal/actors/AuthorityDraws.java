@@ -65,6 +65,7 @@ final class AuthorityDraws {
             case RETRACT -> command.setRetract(true);
             case UPGRADE -> command.setUpgrade(upgrade(group));
             case LIFT -> command.setLift(lift(group));
+            case ERASE -> command.setErase(true);
             case RESUME -> command.setResume(true);
             default -> command.clearCommand();
         }

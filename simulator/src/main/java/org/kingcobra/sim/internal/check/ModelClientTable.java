@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
@@ -57,6 +59,9 @@ final class ModelClientTable {
     private final Map<OperationId, Taken> taken = new HashMap<>(); // never iterated
     private long highestForgotten;
     private long takenCount;
+    private long erasureSequence;
+    private long erasureMicros;
+    private long erasedUpTo;
 
     ModelClientTable(ExecutionLimits rules, Predicate<ClientId> keepsEntry) {
         this.keepsEntry = keepsEntry;
@@ -124,7 +129,7 @@ final class ModelClientTable {
         }
         return taken(envelope.operationId(index))
                 .map(earlier -> earlier.operation().equals(envelope.operations().get(index))
-                        ? earlier.reply()
+                        ? remembered(earlier)
                         : Reply.refused(CoreStatus.CONFLICT));
     }
 
@@ -135,7 +140,7 @@ final class ModelClientTable {
         for (long number = first; number < first + count; number++) {
             Optional<Reply> known = number < of(envelope).floor
                     ? Optional.of(Reply.refused(CoreStatus.EXPIRED))
-                    : taken(new OperationId(envelope.sender(), number)).map(Taken::reply);
+                    : taken(new OperationId(envelope.sender(), number)).map(this::remembered);
             isCut |= known.isEmpty();
             replies.add(isCut ? Reply.refused(CoreStatus.AHEAD) : known.orElseThrow());
         }
@@ -159,6 +164,29 @@ final class ModelClientTable {
         taken.put(
                 envelope.operationId(index),
                 new Taken(envelope.operations().get(index), reply, sequence, takenCount++));
+    }
+
+    /** Thirty seconds after the authority's command, the results up to its batch are forgotten. */
+    void erase(long sequence, long nowMicros) {
+        erasureSequence = sequence;
+        erasureMicros = nowMicros;
+    }
+
+    void endBatch(long nowMicros) {
+        if (nowMicros - erasureMicros >= TimeUnit.SECONDS.toMicros(30)) {
+            erasedUpTo = erasureSequence;
+        }
+    }
+
+    /** The reply that a repeat gets now. */
+    private Reply remembered(Taken earlier) {
+        Reply reply = earlier.reply();
+        if (earlier.sequence() > erasedUpTo || reply.result().isEmpty()) {
+            return reply;
+        }
+        return reply.effective()
+                ? Reply.ended(CoreStatus.RESULT_FORGOTTEN, ByteString.EMPTY)
+                : Reply.refused(CoreStatus.RESULT_FORGOTTEN);
     }
 
     Optional<Taken> taken(OperationId operation) {

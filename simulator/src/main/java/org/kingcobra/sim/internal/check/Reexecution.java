@@ -156,6 +156,7 @@ final class Reexecution implements Check, Order {
             replayAll();
             if (!stopped) {
                 services.clock().endBatch(event);
+                windows.endBatch(services.clock().nowMicros());
                 services.core().endBatch(event.execution());
             }
             if (!stopped && event.executor().sequence() == event.sequence()) {
@@ -331,6 +332,8 @@ final class Reexecution implements Check, Order {
                         HostCommand.parseFrom(envelope.operations().get(index).payload());
                 if (core.hasRecall() && actual.effective()) {
                     expectRecalled(envelope, core.getRecall());
+                } else if (core.getAuthority().hasErase() && actual.isDone()) {
+                    windows.erase(event.sequence(), services.clock().nowMicros());
                 }
                 boolean advances = isOfReplica
                         && core.hasClockReading()

@@ -296,6 +296,7 @@ public final class CoreModel {
                         CoreRefusal.BUDGET_OUT_OF_RANGE);
                 yield () -> {};
             }
+            case ERASE -> () -> {}; // The model of the client table forgets the results.
             case RESUME -> convictions::resume;
             default -> throw new CoreRefusal.BrokenRule(CoreRefusal.APPROVAL_OF_NOTHING);
         };
