@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.RefusedException;
@@ -40,6 +41,7 @@ class ErasureTest {
     }
 
     @Test
+    @Tag("full")
     void anOldRequestIdLosesItsAnswerAndStillPreventsARepeat() {
         List<String> old = IntStream.range(0, 20)
                 .mapToObj(i -> i + "-ancient" + "x".repeat(150_000))
