@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import java.util.function.ToIntBiFunction;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.workload.consortium.FactoringApi.Access;
@@ -34,7 +35,7 @@ final class ModelBook {
     private record Entry(Invoice invoice, int version) {}
 
     /** The place at which the backfill towards a version continues. */
-    private record Pass(int target, InvoiceId next, int failures, long dueMicros) {}
+    private record Pass(int target, InvoiceId next) {}
 
     private final Book book;
     private final ModelJournal journal;
@@ -47,8 +48,8 @@ final class ModelBook {
         this.book = book;
         this.journal = journal;
         this.storage = storage;
-        this.reached = journal.cell(book == Book.CREDITS ? Factoring.NEWEST : 1);
-        this.pass = journal.cell(new Pass(1, LOWEST, 0, 0));
+        this.reached = journal.cell(book.since);
+        this.pass = journal.cell(new Pass(1, LOWEST));
     }
 
     List<InvoiceId> ids() {
@@ -77,23 +78,22 @@ final class ModelBook {
     void put(InvoiceId id, Invoice invoice, ModelCall call) {
         Optional<Entry> old = Optional.ofNullable(entries.get(id));
         requireShort(id);
-        if (call.version() >= book.byDebtSince) {
-            requireShort(invoice.debt());
-        }
-        if (call.version() >= book.byReferenceSince) {
+
+        if (isUnique(invoice, call.version())) {
             Predicate<Entry> hasReference = entry -> entry.invoice().reference().equals(invoice.reference());
             if (old.filter(hasReference).isEmpty()) {
                 RefusedException.unless(hasReached(book.byReferenceSince), CoreStatus.INDEX_NOT_READY);
                 RefusedException.unless(entries.values().stream().noneMatch(hasReference), Reason.TAKEN);
             }
-            if (old.filter(hasReference)
-                    .filter(entry -> entry.version() >= book.byReferenceSince)
-                    .isEmpty()) {
-                requireShort(invoice.reference());
-            }
         }
         storage.write(List.of(book, id), chargeFor(id, invoice, call.version()), call);
         store(id, invoice, call.version());
+    }
+
+    private boolean isUnique(Invoice invoice, int version) {
+        return version >= book.byReferenceSince
+                && (book != Book.CREDITS || version < 3)
+                && invoice.uniqueKey().text().isPresent();
     }
 
     private static void requireShort(Object key) {
@@ -112,11 +112,16 @@ final class ModelBook {
     private int chargeFor(InvoiceId id, Invoice invoice, int version) {
         int idBytes = ModelStorage.keyBytes(id);
         ToIntBiFunction<Integer, Object> posting =
-                (since, key) -> version < since ? 0 : ModelStorage.chargeFor(idBytes + ModelStorage.keyBytes(key));
+                (since, key) -> version < since ? 0 : ModelStorage.chargeFor(idBytes + indexKeyBytes(key));
         return ModelStorage.chargeFor(idBytes + CODEC.encode(invoice, version).size())
                 + posting.applyAsInt(2, invoice.isCostly())
                 + posting.applyAsInt(book.byDebtSince, invoice.debt())
-                + posting.applyAsInt(book.byReferenceSince, invoice.reference());
+                + (isUnique(invoice, version) ? posting.applyAsInt(book.byReferenceSince, invoice.uniqueKey()) : 0);
+    }
+
+    private static int indexKeyBytes(Object key) {
+        int bytes = ModelStorage.keyBytes(key);
+        return bytes > ServiceMap.KEY_BYTES_MAX ? ServiceMap.KEY_BYTES_MAX + Digest.BYTES : bytes;
     }
 
     void remove(InvoiceId id) {
@@ -157,37 +162,40 @@ final class ModelBook {
     }
 
     private Pass passTo(int version) {
-        return pass.get().target() == version ? pass.get() : new Pass(version, LOWEST, 0, 0);
+        return pass.get().target() == version ? pass.get() : new Pass(version, LOWEST);
     }
 
     long nextDueMicros(int version) {
-        return hasReached(version) ? Long.MAX_VALUE : passTo(version).dueMicros();
+        return hasReached(version) ? Long.MAX_VALUE : 0;
     }
 
-    /** Rewrites old entries up to a costly one, or to one that fails. Returns whether work is left for the next book. */
-    boolean backfill(int version, long nowMicros) {
-        if (nowMicros < nextDueMicros(version)) {
+    /** Rewrites old entries up to a costly one, and passes over those that fail. Returns whether work is left for the next book. */
+    boolean backfill(int version) {
+        if (hasReached(version)) {
             return true;
         }
-        int failures = passTo(version).failures();
+
         boolean hasWork = true;
         for (InvoiceId id : List.copyOf(entries.tailMap(passTo(version).next()).keySet())) {
             if (!hasWork) {
-                pass.set(new Pass(version, id, 0, 0));
+                pass.set(new Pass(version, id));
                 return false;
             } else if (requireNonNull(entries.get(id)).version() < version) {
-                try {
-                    Invoice migrated = get(id, version).orElseThrow();
-                    store(id, migrated, version);
-                    hasWork = !migrated.isCostly();
-                } catch (FactoringApi.PlannedFailure e) {
-                    pass.set(new Pass(version, id, failures + 1, nowMicros + ModelTimers.retryMicros(failures)));
-                    return true;
-                }
+                hasWork = !rewrite(id, version);
             }
-            failures = 0;
         }
         reached.set(version);
         return hasWork;
+    }
+
+    /** Returns whether the entry has used up the work of this clock reading. */
+    private boolean rewrite(InvoiceId id, int version) {
+        try {
+            Invoice migrated = get(id, version).orElseThrow();
+            store(id, migrated, version);
+            return migrated.isCostly();
+        } catch (FactoringApi.PlannedFailure e) {
+            return false;
+        }
     }
 }

@@ -2,6 +2,7 @@ package org.kingcobra.bft.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.primitives.Primitives;
 import com.google.protobuf.Message;
 import java.time.Duration;
 import java.util.List;
@@ -162,10 +163,21 @@ public final class Definition {
     }
 
     /**
+     * Ends an older index with this version. It then refuses no write, and cannot be read. The group removes its entries
+     * in bounded steps, and refunds their storage. Later releases keep both declarations.
+     *
+     * @throws IllegalArgumentException unless the index is older than this version, and is dropped only once
+     */
+    public void dropIndex(ServiceIndex<?, ?, ?> index) {
+        service.state().checkDefining();
+        index.dropIn(since);
+    }
+
+    /**
      * Converts each value that an earlier version has written. From the first batch of this version on, every read returns the
      * converted value, and no value is converted twice. The group rewrites the entries in bounded steps, while the service answers.
      *
-     * @param migration must depend on the value alone. If it throws, each read of that entry fails, and the rewriting waits there
+     * @param migration must depend on the value alone. If it throws, each read of that entry fails, and the rewriting leaves it out
      * @param changed the older indexes whose keys it changes. They are not {@link ServiceIndex#isReady ready} until the end
      * @throws IllegalArgumentException unless the map is older than this version, and has no other migration in it
      */
@@ -253,7 +265,8 @@ public final class Definition {
      * runs at the end of the command that caused the event. Its refusal or exception undoes that whole command.
      */
     public <E> void on(Class<E> type, BiConsumer<E, Invocation> listener) {
-        service.listen(type, since, (event, call) -> listener.accept(type.cast(event), call));
+        Class<E> boxed = Primitives.wrap(type);
+        service.listen(boxed, since, (event, call) -> listener.accept(boxed.cast(event), call));
     }
 
     /**
@@ -386,6 +399,7 @@ public final class Definition {
 
     private <T> void handle(
             Kind kind, Class<T> type, Optional<RecordCodec<?>> answer, BiFunction<T, Invocation, ?> handler) {
+        Class<T> boxed = Primitives.wrap(type);
         service.handle(new HandlerTable.Handler(
                 declaration(kind, type, answer),
                 (value, requester) -> {
@@ -393,7 +407,7 @@ public final class Definition {
                     if (kind == Kind.COMMAND) {
                         guard.accept(call);
                     }
-                    return handler.apply(type.cast(value), call);
+                    return handler.apply(boxed.cast(value), call);
                 },
                 isGoverned && kind == Kind.COMMAND));
     }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
@@ -16,12 +17,16 @@ import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.typed.KeyCodec;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
  * A secondary index of a {@link ServiceMap}, which every write of the map keeps up to date. {@link ServiceMap#index} makes it.
  * As a {@link MapRange}, it has each entry of the map under its index key. Entries with equal index keys sort by their own keys.
+ *
+ * <p>An index key may have any length. Keys that share their first {@link ServiceMap#KEY_BYTES_MAX} bytes sort by
+ * their digests.
  *
  * <p>While the index is not {@link #isReady ready}, a read is refused as {@link CoreStatus#INDEX_NOT_READY}.
  *
@@ -37,6 +42,14 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
      */
     record Change(int bytesBefore, int bytesAfter, Runnable write) {}
 
+    /** @param isExclusive whether no other entry may take this key */
+    private record IndexKey(SortKey stored, boolean isExclusive) {}
+
+    /** The value of a posting whose index key is {@link #cut}. */
+    private static final ByteString CUT = ByteString.copyFrom(new byte[1]);
+
+    private static final int CUT_KEY_BYTES = ServiceMap.KEY_BYTES_MAX + Digest.BYTES;
+
     private final ServiceMap<K, V> map;
     private final ServiceState state;
     private final String name;
@@ -45,13 +58,16 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     private final KeyCodec<I> keyCodec;
     private final Function<? super V, ? extends I> function;
 
-    /** The key of a posting is the index key followed by the key of the entry. Its value is empty. */
+    /** The key of a posting is the index key followed by the key of the entry. Its value is empty, or {@link #CUT}. */
     private final RunMap postings;
 
     /** The versions in which a backfill adds or moves postings. */
     private final TreeSet<Integer> builds = new TreeSet<>();
 
     private @Nullable Enum<?> duplicateReason;
+
+    /** The first version without this index. */
+    private int droppedIn = Integer.MAX_VALUE;
 
     ServiceIndex(
             ServiceMap<K, V> map, String name, int since, Class<I> type, Function<? super V, ? extends I> function) {
@@ -72,8 +88,9 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     /**
-     * Declares that no write may give an entry the index key of another one, and returns this index. An empty index key, such
-     * as "", counts like any other. Duplicates stay if they are older than the index, or if a migration makes them.
+     * Declares that no write may give an entry the index key of another one, and returns this index. As in SQL,
+     * a key with an empty {@code Optional} is no duplicate. If all its fields are such, the index leaves the entry out.
+     * An empty text counts like any other. Duplicates stay if they are older than the index, or if a migration makes them.
      *
      * @param reason refuses such a write
      * @throws IllegalStateException if the constructor has returned, or has filled the map already
@@ -105,7 +122,22 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
      * that changes its keys. Before its version it is not ready either, and reads find it empty.
      */
     public boolean isReady() {
-        return state.versionFor(map.since()) >= since && !isBuilding();
+        return state.versionFor(map.since()) >= since && !isDropped() && !isBuilding();
+    }
+
+    void dropIn(int version) {
+        checkArgument(
+                version > since && droppedIn == Integer.MAX_VALUE,
+                "expected to drop %s once, in a version after %s: declare it after service.since(...)",
+                name,
+                since);
+        state.settings().set("end of " + name, version, version);
+        droppedIn = version;
+        map.backfill().runIn(version);
+    }
+
+    private boolean isDropped() {
+        return state.versionFor(map.since()) >= droppedIn;
     }
 
     private boolean isBuilding() {
@@ -114,6 +146,11 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     private RunMap readyPostings() {
+        checkState(
+                !isDropped(),
+                "version %s has dropped the index %s: give that version a handler that does not read it",
+                droppedIn,
+                name);
         if (isBuilding()) {
             throw new RefusedException(
                     CoreStatus.INDEX_NOT_READY, "the group is still building the index " + name + ": ask again later");
@@ -130,38 +167,39 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         map.backfill().runIn(version);
     }
 
-    /** Checks a write of the map. Null stands for no entry. A backfill takes keys of any length, so that no entry blocks it. */
-    Change prepare(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next, boolean isBackfill) {
-        Optional<SortKey> before = indexKeyOf(old);
-        Optional<SortKey> after = indexKeyOf(next);
+    /** Checks a write of the map. Null stands for no entry.  */
+    Change prepare(SortKey key, @Nullable StoredValue<V> old, @Nullable StoredValue<V> next, boolean isRewrite) {
+        Optional<SortKey> before = indexKeyOf(old).map(IndexKey::stored);
+        Optional<IndexKey> wanted = indexKeyOf(next);
+        Optional<SortKey> after = wanted.map(IndexKey::stored);
         Optional<SortKey> removed = before.map(indexKey -> indexKey.followedBy(key));
         checkState(
                 removed.map(posting -> postings.get(posting) != null).orElse(true),
                 "the function of the index %s gives another key for a stored value than before: let it use the value alone",
                 name);
-        after.ifPresent(indexKey -> requireUnique(indexKey, old));
         boolean moves = !after.equals(before);
-        after.filter(indexKey -> moves && !isBackfill).ifPresent(indexKey -> ServiceMap.requireShort(indexKey, name));
+        if (!isRewrite && (moves || isBuilding())) {
+            wanted.filter(IndexKey::isExclusive).ifPresent(indexKey -> requireUnique(indexKey, old));
+        }
+
         return new Change(chargedBytes(before, key), chargedBytes(after, key), () -> {
             if (moves) {
-                removed.ifPresent(posting -> postings.write(posting, ByteString.EMPTY, null));
-                after.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), null, ByteString.EMPTY));
+                before.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), markOf(indexKey), null));
+                after.ifPresent(indexKey -> postings.write(indexKey.followedBy(key), null, markOf(indexKey)));
             }
         });
     }
 
-    /** An entry may always keep the index key that readers see. So the backfill is never refused. */
-    private void requireUnique(SortKey wanted, @Nullable StoredValue<V> old) {
-        if (duplicateReason == null) {
-            return;
-        }
+    /** An entry may always keep the index key that readers see.  */
+    private void requireUnique(IndexKey wanted, @Nullable StoredValue<V> old) {
         boolean isKept = old != null
-                && wanted.equals(indexKeyOf(isBuilding() ? map.valueOf(old) : old.value(), state.versionFor(since)));
+                && isBuilding()
+                && Optional.of(wanted).equals(indexKeyOf(map.valueOf(old), state.versionFor(since)));
         if (!isKept
                 && readyPostings()
-                        .entries(KeyBounds.ALL.under(wanted), /* isReversed= */ false)
+                        .entries(KeyBounds.ALL.under(wanted.stored()), /* isReversed= */ false)
                         .hasNext()) {
-            throw new RefusedException(duplicateReason);
+            throw new RefusedException(requireNonNull(duplicateReason));
         }
     }
 
@@ -170,6 +208,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         int version = stored.version();
         checkState(
                 version < since
+                        || isDropped()
                         || !builds.subSet(version, false, state.version(), true).isEmpty()
                         || indexKeyOf(stored.value(), version).equals(indexKeyOf(migrated, state.version())),
                 "a migration changes a key of the index %s: name that index in migrate(...)",
@@ -177,16 +216,39 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     /** An entry has a posting if it was written under a version that has the index. */
-    private Optional<SortKey> indexKeyOf(@Nullable StoredValue<V> stored) {
-        return stored == null || stored.version() < since
+    private Optional<IndexKey> indexKeyOf(@Nullable StoredValue<V> stored) {
+        return stored == null || stored.version() < since || stored.version() >= droppedIn
                 ? Optional.empty()
-                : Optional.of(indexKeyOf(stored.value(), stored.version()));
+                : indexKeyOf(stored.value(), stored.version());
     }
 
-    private SortKey indexKeyOf(V value, int version) {
+    private Optional<IndexKey> indexKeyOf(V value, int version) {
         I indexKey = state.readOnly(() -> function.apply(value));
         state.encode(indexKeys, indexKey, version); // A stored key may be long, and a refused write pays for it too.
-        return keyCodec.of(indexKey, version);
+        List<Boolean> presence = duplicateReason == null ? List.of() : keyCodec.presence(indexKey, since);
+        boolean hasAbsent = presence.contains(false);
+        return hasAbsent && !presence.contains(true)
+                ? Optional.empty()
+                : Optional.of(new IndexKey(cut(keyCodec.of(indexKey, version)), duplicateReason != null && !hasAbsent));
+    }
+
+    /** The heap holds some keys whole. A backfill cannot refuse a long one, so its digest stands for its end. */
+    private static SortKey cut(SortKey indexKey) {
+        ByteString whole = indexKey.toByteString();
+        return whole.size() <= ServiceMap.KEY_BYTES_MAX
+                ? indexKey
+                : SortKey.of(whole.substring(0, ServiceMap.KEY_BYTES_MAX)
+                        .concat(Digest.of(whole).bytes()));
+    }
+
+    private static ByteString markOf(SortKey indexKey) {
+        return indexKey.size() == CUT_KEY_BYTES ? CUT : ByteString.EMPTY;
+    }
+
+    private SortKey entryKeyOf(Map.Entry<SortKey, ByteString> posting) {
+        return posting.getValue().isEmpty()
+                ? keyCodec.second(posting.getKey())
+                : posting.getKey().second(CUT_KEY_BYTES);
     }
 
     private int chargedBytes(Optional<SortKey> indexKey, SortKey key) {
@@ -198,7 +260,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     private SortKey sortKey(I indexKey) {
-        return keyCodec.of(indexKey, Math.max(since, state.versionFor(since)));
+        return cut(keyCodec.of(indexKey, Math.max(since, state.versionFor(since))));
     }
 
     @Override
@@ -215,7 +277,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
         @Override
         public void remove(Map.Entry<SortKey, ByteString> posting) {
-            SortKey key = keyCodec.second(posting.getKey());
+            SortKey key = entryKeyOf(posting);
             if (map.admitsWrite()) {
                 map.delete(key, requireNonNull(map.find(key)));
             }
@@ -228,8 +290,8 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
         @Override
         public void verify(Map.Entry<SortKey, ByteString> posting) {
-            if (map.isBackfilling()) {
-                StoredValue<V> stored = requireNonNull(map.find(keyCodec.second(posting.getKey())));
+            if (map.hasOldEntries()) {
+                StoredValue<V> stored = requireNonNull(map.find(entryKeyOf(posting)));
                 if (map.awaitsMigration(stored)) {
                     checkUnmoved(stored, map.valueOf(stored));
                 }
@@ -251,17 +313,23 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
 
         @Override
         public KeyBounds prefixOf(List<?> firstFields) {
-            return keyCodec.prefix(firstFields);
+            KeyBounds bounds = keyCodec.prefix(firstFields);
+            ServiceMap.requireShort(bounds.lower(), name);
+            return bounds;
         }
 
         @Override
         public I readKey(Map.Entry<SortKey, ByteString> posting) {
-            return keyCodec.decode(posting.getKey());
+            if (posting.getValue().isEmpty()) {
+                return keyCodec.decode(posting.getKey());
+            }
+            V value = valueUnder(entryKeyOf(posting));
+            return indexKeys.readBack(state.encode(indexKeys, state.readOnly(() -> function.apply(value))));
         }
 
         @Override
         public Map.Entry<K, V> readValue(Map.Entry<SortKey, ByteString> posting) {
-            SortKey key = keyCodec.second(posting.getKey());
+            SortKey key = entryKeyOf(posting);
             return Map.entry(map.keyCodec().decode(key), valueUnder(key));
         }
     }

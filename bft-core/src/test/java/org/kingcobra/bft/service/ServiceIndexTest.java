@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -22,6 +24,8 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** Indexes and migrations, from the first version on and across upgrades. */
@@ -35,6 +39,20 @@ class ServiceIndexTest {
     record Put(long id, Invoice invoice) implements Command<Done> {}
 
     record Fill(long from, long to) implements Command<Done> {}
+
+    record Raise(long below) implements Command<Done> {}
+
+    record Numbers() implements Query<List<String>> {}
+
+    record WithNumber(String number) implements Query<List<Long>> {}
+
+    record Label(Optional<String> number) {
+        static Label of(Invoice invoice) {
+            return new Label(Optional.of(invoice.number()).filter(text -> !text.isEmpty()));
+        }
+    }
+
+    record Pair(long amount, Label label) {}
 
     record Clear() implements Command<Done> {}
 
@@ -221,7 +239,7 @@ class ServiceIndexTest {
     }
 
     @Test
-    void aBackfillWaitsAtAnEntryThatFailsUntilACommandReplacesIt() {
+    void anEntryThatFailsIsLeftOutUntilACommandReplacesIt() {
         upgrade((service, invoices) -> {
             invoices.index("number", String.class, Invoice::number).unique(Refusal.TAKEN);
             byAmount(service.since(2), invoices);
@@ -232,9 +250,9 @@ class ServiceIndexTest {
         });
         harness.expectingFailures();
         settle();
-        assertEquals(6, harness.failures().size());
+        assertEquals(1, harness.failures().size());
         assertTrue(harness.failures().get(0).during().startsWith("the backfill of invoices at 13"));
-        assertRefused(CoreStatus.INDEX_NOT_READY, new WithAmount(7));
+        assertEquals(List.of(MANY), call(new WithAmount(MANY)));
         call(new Put(13, new Invoice("n13", 7)));
         settle();
         assertEquals(List.of(7L, 13L), call(new WithAmount(7)));
@@ -329,13 +347,149 @@ class ServiceIndexTest {
         harness.switchTo(1, 1);
         call(new Put(1, new Invoice("n".repeat(500_000), 1)));
         call(new Put(2, new Invoice("taken", 1)));
-        harness.switchTo(1, 2); // Only a backfill takes so long a key.
+        harness.switchTo(1, 2);
         settle();
-        assertRefused(CoreStatus.KEY_TOO_LONG, new Put(3, new Invoice("n".repeat(ServiceMap.KEY_BYTES_MAX), 1)));
+        assertRefused(Refusal.TAKEN, new Put(3, new Invoice("n".repeat(500_000), 1)));
         var flood = Collections.nCopies(100, NamedRequest.payloadOf(new Put(1, new Invoice("taken", 1))));
         long executed = harness.executeTogether(ServiceHarness.identity("bob"), NamedRequest.TAG, flood).stream()
                 .filter(reply -> reply.is(Refusal.TAKEN))
                 .count();
         assertTrue(executed > 0 && executed < 20, executed + " were executed in one batch");
+    }
+
+    @Test
+    void aStreamMeetsAnEntryOnceAlthoughItsLoopMovesItForward() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+            var index = byAmount(service, invoices);
+            service.action(
+                    Raise.class,
+                    (raise, call) -> index.before(raise.below())
+                            .entries()
+                            .forEach(each -> invoices.put(
+                                    each.getValue().getKey(), new Invoice("raised", each.getKey() * 11 / 10))));
+        }));
+        LongStream.of(1, 2, 3).forEach(id -> call(new Put(id, new Invoice("", 1_000 * id))));
+        call(new Raise(2_500));
+        assertEquals(
+                List.of(1_100L, 2_200L, 3_000L),
+                LongStream.of(1, 2, 3).mapToObj(id -> call(new Amount(id))).toList());
+    }
+
+    private long storedBytes() {
+        return harness.unwrap(BatchExecutor.class).mapUsage().stream()
+                .flatMap(List::stream)
+                .mapToLong(RunMap.RangeUsage::liveBytes)
+                .sum();
+    }
+
+    @Test
+    void aLongIndexKeyIsStoredCutAndReadWhole() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+            var index = service.since(2).index(invoices, "number", String.class, Invoice::number);
+            service.query(Numbers.class, query -> index.keys().sorted().toList());
+            service.query(
+                    WithNumber.class,
+                    query -> index.withKey(query.number()).keys().toList());
+        }));
+        harness.switchTo(1, 1);
+        List<String> numbers = IntStream.of(-1, 0, 31, 50_000)
+                .mapToObj(more -> "n".repeat(ServiceMap.KEY_BYTES_MAX + more))
+                .toList();
+        numbers.forEach(number -> call(new Put(number.length(), new Invoice(number, 1))));
+        long before = storedBytes();
+        harness.switchTo(1, 2);
+        settle();
+        assertTrue(storedBytes() - before < 5L * ServiceMap.KEY_BYTES_MAX);
+        assertEquals(numbers, call(new Numbers()));
+        numbers.forEach(number -> assertEquals(List.of((long) number.length()), call(new WithNumber(number))));
+        call(new Clear());
+        assertEquals(List.of(), call(new Numbers()));
+    }
+
+    @Test
+    void anEmptyOptionalIsNoDuplicateAndWaitsForNoBuild() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+            var labels = service.since(2)
+                    .index(invoices, "label", Label.class, Label::of)
+                    .unique(Refusal.TAKEN);
+            var pairs = invoices.index("pair", Pair.class, each -> new Pair(each.amount(), Label.of(each)))
+                    .unique(Refusal.TAKEN);
+            service.query(
+                    Numbers.class,
+                    query -> labels.keys()
+                            .map(label -> label.number().orElse(""))
+                            .toList());
+            service.query(
+                    WithAmount.class,
+                    query -> pairs.withPrefix(query.amount())
+                            .values()
+                            .map(Map.Entry::getKey)
+                            .toList());
+        }));
+        harness.switchTo(1, 1);
+        call(new Put(1, new Invoice("", 7)));
+        harness.switchTo(1, 2);
+        call(new Put(2, new Invoice("", 7)));
+        settle();
+        call(new Put(3, new Invoice("a", 7)));
+        assertRefused(Refusal.TAKEN, new Put(2, new Invoice("a", 8)));
+        assertEquals(List.of("a"), call(new Numbers()));
+        assertEquals(List.of(1L, 2L, 3L), call(new WithAmount(7)));
+    }
+
+    @Test
+    void aValueThatAUniqueIndexRejectsBlocksOnlyItselfAndTheNextVersionTriesItAgain() {
+        harness = ServiceHarness.with(release((service, invoices) -> {
+                    var index = service.since(2)
+                            .index(invoices, "amount", Long.class, each -> {
+                                RefusedException.unless(each.amount() > 0 || service.version() == 3, Refusal.TAKEN);
+                                return each.amount();
+                            })
+                            .unique(Refusal.TAKEN);
+                    service.since(3)
+                            .query(
+                                    WithAmount.class,
+                                    query -> index.from(query.amount()).keys().toList());
+                }))
+                .expectingFailures();
+        harness.switchTo(1, 1);
+        call(new Fill(-1, 2));
+        harness.switchTo(1, 2);
+        settle();
+        call(new Fill(2, 3));
+        call(new Put(0, new Invoice("mended", 3)));
+        harness = harness.restoredCopy();
+        harness.switchTo(1, 3);
+        settle();
+        assertEquals(List.of(-1L, 1L, 2L, 3L), call(new WithAmount(-1)));
+    }
+
+    @Test
+    void aMigrationStoresNoValueThatNoCommandCouldRemove() {
+        harness = ServiceHarness.with(release((service, invoices) ->
+                service.since(2).migrate(invoices, old -> new Invoice("n".repeat(9 << 20), 1))));
+        harness.switchTo(1, 1);
+        call(new Fill(0, 1));
+        harness.switchTo(1, 2);
+        assertFails("too large for a command", this::settle);
+        assertTrue(storedBytes() < 1_000);
+    }
+
+    @Test
+    void aDroppedIndexRefusesNothingAndFreesItsBytes() {
+        harness = ServiceHarness.with(release((service, invoices) ->
+                service.since(3).dropIndex(byAmount(service.since(2), invoices).unique(Refusal.TAKEN))));
+        harness.switchTo(1, 1);
+        call(new Fill(1, 9));
+        long withoutIndex = storedBytes();
+        harness.switchTo(1, 2);
+        settle();
+        Put twin = new Put(1, new Invoice("n1", 2));
+        assertRefused(Refusal.TAKEN, twin);
+        harness.switchTo(1, 3);
+        call(twin);
+        settle();
+        assertEquals(withoutIndex, storedBytes());
+        assertFails("has dropped the index", () -> call(new WithAmount(2)));
     }
 }
