@@ -130,7 +130,13 @@ final class Forger {
                         sequence,
                         digest,
                         group.machines);
-            case OTHER_HISTORY -> signed(membership().inHistory(digest), kind, sequence, digest, group.machines);
+            case OTHER_HISTORY ->
+                signed(
+                        membership().inHistory(Digest.of(group.history().bytes())),
+                        kind,
+                        sequence,
+                        digest,
+                        group.machines);
             case RETIRED_SIGNER ->
                 expelled.map(old -> signed(
                                 membership().numbered(0),
