@@ -1,8 +1,8 @@
 # A KingCobra group (docs/network.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 5e9aa0c87876f1cc8d2b02e2554b7a48a40703c06b304266f3b80af3edfd64d9
+group: 0aa323945f834cfa76d548f72336b1ea7b1632fbdf5ae116ca1efeaa7c062295
 replicas:
-  0: localhost:18501
+  0: localhost:22501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: d03978caba6b044aa44db1ca9e1065c37a43aae3ce2306d36880d104de203e9d
-  authority: 3d5a6887cf6580a649e11db15186824e5fb6aff2007d7568db317779e50d4e72
+  nonce: e9254ff44a9ba91c545679b50144c9937a43aae3ce2306d36880d104de203e9d
+  authority: ec50067fe7cc3b02962524bf063fdab22ce4c6795d15e14241dc308de7719948
   keys:
-    0: 853e2696740b499b11e63b6edeefa5286de5909349aaad1214adee71418c1531
+    0: 20b5de674dc7660e15e11607862a6a7a395ffc913b13c282cf67959be48a3cf0
   parties: acme
   operators: acme
 rules:

@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.common.base.Joiner;
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Table;
 import com.google.common.collect.TreeBasedTable;
@@ -34,7 +35,7 @@ public record Split(
      */
     public record Trace(Map<Long, Long> heads, Map<Long, Long> states) {
         /** The trace of a replica without a checkpoint or a difference. */
-        public static final Trace NONE = new Trace(Map.of(), Map.of());
+        public static final Trace NONE = new Trace(ImmutableMap.of(), ImmutableMap.of());
 
         /** The part of a digest that a trace holds. */
         public static long prefixOf(Digest digest) {

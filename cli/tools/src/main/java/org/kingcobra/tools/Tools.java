@@ -12,7 +12,7 @@ import org.kingcobra.cli.legacy.EventNetCommand;
 import org.kingcobra.cli.legacy.ImportLedgerCommand;
 import org.kingcobra.cli.legacy.ImportQueueCommand;
 import org.kingcobra.cli.merit.MeritCommand;
-import org.kingcobra.cli.parquet.TabledHistoryCommand;
+import org.kingcobra.cli.warehouse.TabledHistoryCommand;
 import org.kingcobra.server.KingCobra;
 
 /** The server's commands, plus the demo and the analysis tools. */

@@ -48,8 +48,6 @@ import org.kingcobra.bft.state.StateImage;
  */
 public final class BackupFile {
     private static final byte[] MAGIC = "KingCobra backup 2\n".getBytes(StandardCharsets.US_ASCII);
-    /** The same layout. Its chain heads rest on an earlier Merkle tree, so a replay cannot be compared with them. */
-    private static final byte[] MAGIC_1 = "KingCobra backup 1\n".getBytes(StandardCharsets.US_ASCII);
 
     /** The name without the version. */
     private static final int NAME_BYTES = MAGIC.length - 2;
@@ -154,7 +152,7 @@ public final class BackupFile {
 
     /** Reads a backup. Its pages and archive files stay in the file. */
     static StoredHistory read(Path file) throws IOException {
-        boolean hasComparableHeads = Arrays.equals(verify(file), MAGIC);
+        verify(file);
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
             Reader reader = new Reader(file);
             long end = in.length() - Digest.BYTES;
@@ -165,14 +163,13 @@ public final class BackupFile {
                 checkArgument(length >= 0 && length <= end - in.getFilePointer(), "an entry reaches beyond its end");
                 reader.entry(kind, length, in);
             }
-            return reader.result(hasComparableHeads);
+            return reader.result();
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             throw new IOException(file + " is malformed (" + e.getMessage() + "): use another backup", e);
         }
     }
 
-    /** Returns the first line. */
-    private static byte[] verify(Path file) throws IOException {
+    private static void verify(Path file) throws IOException {
         MessageDigest sha256 = Digest.newSha256();
         long left = Files.size(file) - Digest.BYTES - MAGIC.length;
         try (InputStream in = Files.newInputStream(file)) {
@@ -186,10 +183,9 @@ public final class BackupFile {
             if (!Arrays.equals(sha256.digest(), in.readNBytes(Digest.BYTES))) {
                 throw new IOException(
                         file + " is damaged, cut short or no backup: its checksum does not match. Use another copy");
-            } else if (!Arrays.equals(magic, MAGIC) && !Arrays.equals(magic, MAGIC_1)) {
+            } else if (!Arrays.equals(magic, MAGIC)) {
                 throw new IOException(file + " is a backup of another format: read it with the release that wrote it");
             }
-            return magic;
         }
     }
 
@@ -229,12 +225,11 @@ public final class BackupFile {
             in.seek(end);
         }
 
-        StoredHistory result(boolean hasComparableHeads) {
+        StoredHistory result() {
             SetMultimap<Long, Digest> heads =
                     MultimapBuilder.treeKeys().treeSetValues().build();
-            if (hasComparableHeads) {
-                header.getHeadsList().forEach(head -> heads.put(head.getSequence(), new Digest(head.getChainHead())));
-            }
+
+            header.getHeadsList().forEach(head -> heads.put(head.getSequence(), new Digest(head.getChainHead())));
             StoredHistory.Contents contents = new StoredHistory.Contents(
                     checkpoint.map(certificate -> new Recovered.Snapshot(certificate, new StateImage(summary, pages))),
                     decisions,

@@ -1,7 +1,5 @@
 package org.kingcobra.cli.history;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -19,12 +17,12 @@ import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.history.HistoryReplay;
-import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.verify.Proven;
+import org.kingcobra.cli.group.OrderedRequest;
 
 /**
  * One executed request, without the request id, ordered read or approval around it.
@@ -133,17 +131,7 @@ public record AuditedCall(
 
     /** The request as a command of the core; one without a case for any other request. */
     HostCommand core() {
-        return coreOf(request);
-    }
-
-    static HostCommand coreOf(RequestedOperation request) {
-        try {
-            return HostCommand.parseFrom(Wire.bounded(
-                    HostCommand.getDefaultInstance(),
-                    request.service() == CoreCommands.TAG ? request.payload() : ByteString.EMPTY));
-        } catch (InvalidProtocolBufferException e) {
-            return HostCommand.getDefaultInstance();
-        }
+        return OrderedRequest.coreOf(request);
     }
 
     public Instant time() {

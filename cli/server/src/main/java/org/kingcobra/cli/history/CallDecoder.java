@@ -1,7 +1,6 @@
 package org.kingcobra.cli.history;
 
 import com.google.common.base.Ascii;
-import com.google.common.base.CharMatcher;
 import com.google.protobuf.ByteString;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -23,6 +22,7 @@ import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.cli.group.OrderedRequest;
 import org.kingcobra.http.internal.JsonDecoder;
 
 /** Turns requests and answers into JSON, by the services' newest schema. Any client may have written the bytes. */
@@ -48,8 +48,8 @@ public final class CallDecoder {
             return call.batch() + " " + TIME.format(call.time()) + " "
                     + caller.party().map(party -> party + "/").orElse("")
                     + caller.client().abbreviated()
-                    + " " + word(type) + " " + request + " -> "
-                    + word(call.reply().statusName())
+                    + " " + OrderedRequest.word(type) + " " + request + " -> "
+                    + OrderedRequest.word(call.reply().statusName())
                     + (answer.equals(NULL) ? "" : " " + answer)
                     + call.requestId()
                             .map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + quoted(id) + ")")
@@ -73,10 +73,6 @@ public final class CallDecoder {
     static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     public static final String NULL = "null";
-    private static final CharMatcher NAME = CharMatcher.inRange('a', 'z')
-            .or(CharMatcher.inRange('A', 'Z'))
-            .or(CharMatcher.anyOf("0123456789._-"))
-            .precomputed();
 
     /** The group may have refused a request unread. A larger one stays bytes, because a long number takes quadratic time. */
     private static final int REFUSED_BYTES_MAX = 64 << 10;
@@ -155,10 +151,6 @@ public final class CallDecoder {
         return bytes.isValidUtf8() && SafeText.isHarmless(bytes.toStringUtf8())
                 ? SafeText.json(bytes)
                 : JsonDecoder.undecoded(bytes);
-    }
-
-    static String word(String text) {
-        return NAME.matchesAllOf(text) && !text.isEmpty() ? text : quoted(text);
     }
 
     static String quoted(String text) {

@@ -12,6 +12,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.group.OrderedRequest;
 import picocli.CommandLine.Option;
 
 /** The options that choose commands. A command must match each option that is given, in one of its values. */

@@ -38,6 +38,7 @@ import org.kingcobra.cli.ServiceOptions;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.client.VerifyCommand;
 import org.kingcobra.cli.group.GroupFileOptions;
+import org.kingcobra.cli.group.OrderedRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

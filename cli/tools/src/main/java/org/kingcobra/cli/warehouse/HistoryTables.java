@@ -1,11 +1,11 @@
-package org.kingcobra.cli.parquet;
+package org.kingcobra.cli.warehouse;
 
 import static java.util.Objects.requireNonNull;
-import static org.kingcobra.cli.parquet.RecordColumns.NUMBER;
-import static org.kingcobra.cli.parquet.RecordColumns.TEXT;
-import static org.kingcobra.cli.parquet.RecordColumns.TIME;
-import static org.kingcobra.cli.parquet.RecordColumns.TRUTH;
-import static org.kingcobra.cli.parquet.RecordColumns.column;
+import static org.kingcobra.cli.warehouse.RecordColumns.NUMBER;
+import static org.kingcobra.cli.warehouse.RecordColumns.TEXT;
+import static org.kingcobra.cli.warehouse.RecordColumns.TIME;
+import static org.kingcobra.cli.warehouse.RecordColumns.TRUTH;
+import static org.kingcobra.cli.warehouse.RecordColumns.column;
 
 import com.google.common.base.Splitter;
 import com.google.common.io.Closer;

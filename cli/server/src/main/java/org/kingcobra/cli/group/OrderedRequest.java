@@ -1,6 +1,7 @@
-package org.kingcobra.cli.history;
+package org.kingcobra.cli.group;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Multimaps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -16,6 +17,8 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.HostCommand;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
@@ -28,9 +31,13 @@ import org.kingcobra.bft.internal.wire.SignedEnvelope;
  */
 public record OrderedRequest(String caller, String type, ByteString body, boolean isCore) {
     private static final int SUMMARIZED_MAX = 12;
+    private static final CharMatcher NAME = CharMatcher.inRange('a', 'z')
+            .or(CharMatcher.inRange('A', 'Z'))
+            .or(CharMatcher.anyOf("0123456789._-"))
+            .precomputed();
 
     /** It verifies no signature, because a quorum has. */
-    static List<OrderedRequest> allIn(Batch batch) {
+    public static List<OrderedRequest> allIn(Batch batch) {
         List<OrderedRequest> all = new ArrayList<>();
         for (ByteString envelope : batch.envelopes()) {
             try {
@@ -48,7 +55,7 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
     }
 
     private static OrderedRequest of(String caller, RequestedOperation signed) {
-        HostCommand core = AuditedCall.coreOf(signed);
+        HostCommand core = coreOf(signed);
         RequestedOperation request = signed;
         if (core.hasRead() && core.getRead().getService() != CoreCommands.TAG) {
             request = new RequestedOperation(
@@ -73,13 +80,13 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
     }
 
     /** The types of a batch's requests with their first callers, the rarest first. */
-    public static String summaryOf(Batch batch) {
+    static String summaryOf(Batch batch) {
         return batch.isEmpty()
                 ? "no request"
                 : Multimaps.asMap(Multimaps.index(allIn(batch), OrderedRequest::type)).values().stream()
                         .sorted(Comparator.comparingInt(List::size))
                         .limit(SUMMARIZED_MAX)
-                        .map(same -> CallDecoder.word(same.get(0).type()) + " by "
+                        .map(same -> word(same.get(0).type()) + " by "
                                 + same.get(0).shortCaller()
                                 + (same.size() > 1 ? " and " + (same.size() - 1) + " more" : ""))
                         .collect(Collectors.joining(", "));
@@ -89,12 +96,29 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
         return Ascii.truncate(caller, 8, "");
     }
 
-    String text(long batch) {
-        return batch + " " + shortCaller() + " " + CallDecoder.word(type) + " (" + body.size() + " bytes)";
+    public String text(long batch) {
+        return batch + " " + shortCaller() + " " + word(type) + " (" + body.size() + " bytes)";
     }
 
-    String json(long batch) {
-        return "{\"batch\":" + batch + ",\"caller\":\"" + caller + "\",\"type\":" + CallDecoder.quoted(type)
-                + ",\"base64\":\"" + Base64.getEncoder().encodeToString(body.toByteArray()) + "\"}";
+    public String json(long batch) {
+        return "{\"batch\":" + batch + ",\"caller\":\"" + caller + "\",\"type\":"
+                + SafeText.json(ByteString.copyFromUtf8(type)) + ",\"base64\":\""
+                + Base64.getEncoder().encodeToString(body.toByteArray()) + "\"}";
+    }
+
+    /** A command of the core; one without a case for any other request. */
+    public static HostCommand coreOf(RequestedOperation request) {
+        try {
+            return HostCommand.parseFrom(Wire.bounded(
+                    HostCommand.getDefaultInstance(),
+                    request.service() == CoreCommands.TAG ? request.payload() : ByteString.EMPTY));
+        } catch (InvalidProtocolBufferException e) {
+            return HostCommand.getDefaultInstance();
+        }
+    }
+
+    /** A name that any client may have chosen, in quotes unless it is plain. */
+    public static String word(String text) {
+        return NAME.matchesAllOf(text) && !text.isEmpty() ? text : SafeText.json(ByteString.copyFromUtf8(text));
     }
 }

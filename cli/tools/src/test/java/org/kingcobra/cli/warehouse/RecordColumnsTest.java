@@ -1,4 +1,4 @@
-package org.kingcobra.cli.history;
+package org.kingcobra.cli.warehouse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

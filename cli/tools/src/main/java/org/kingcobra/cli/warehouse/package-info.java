@@ -1,5 +1,5 @@
 /** Writes a replayed history as Parquet files. */
 @NullMarked
-package org.kingcobra.cli.parquet;
+package org.kingcobra.cli.warehouse;
 
 import org.jspecify.annotations.NullMarked;

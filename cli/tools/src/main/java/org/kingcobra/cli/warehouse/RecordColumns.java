@@ -1,4 +1,4 @@
-package org.kingcobra.cli.parquet;
+package org.kingcobra.cli.warehouse;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;

@@ -1,4 +1,4 @@
-package org.kingcobra.cli.parquet;
+package org.kingcobra.cli.warehouse;
 
 import java.io.IOException;
 import java.nio.file.Files;
