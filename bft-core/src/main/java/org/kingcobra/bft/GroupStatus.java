@@ -132,7 +132,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
                         .computeIfAbsent(report.history(), unused -> new TreeMap<>())
                         .put(voter.id(), report)));
         return byHistory.values().stream()
-                .flatMap(reports -> Split.among(reports, size().f()).stream())
+                .flatMap(reports -> Split.among(reports, size()).stream())
                 .findFirst();
     }
 

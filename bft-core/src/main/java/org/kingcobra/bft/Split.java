@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
 
 /**
  * Voters that report different results of the same batches. Their reports are testimony, and convict nobody.
@@ -20,10 +21,18 @@ import org.kingcobra.bft.model.Digest;
  * @param isExact whether they agree on the batch before it. Otherwise the cause may be earlier
  * @param isOfStates whether only their states differ, which shows at a checkpoint
  * @param sides the ids of the voters that agree with each other, the largest side first
- * @param isOfTheService whether more than f voters contradict each side. Then correct replicas differ, and no party is to blame
  */
-public record Split(
-        long batch, boolean isExact, boolean isOfStates, List<List<Integer>> sides, boolean isOfTheService) {
+public record Split(long batch, boolean isExact, boolean isOfStates, List<List<Integer>> sides, Cause cause) {
+    /** What the sizes of the sides show. */
+    public enum Cause {
+        /** More than f voters contradict each side. So correct replicas differ, and no party is to blame. */
+        SERVICE,
+        /** A quorum agrees. */
+        MINORITY,
+        /** Too few voters have reported that batch. */
+        UNKNOWN
+    }
+
     /** The page to which every message about a split points. */
     public static final String PAGE = "docs/how-to/repair-a-split.md";
 
@@ -44,7 +53,7 @@ public record Split(
     }
 
     /** A faulty replica can claim an earlier difference, so one that the service must have caused comes first. */
-    static Optional<Split> among(Map<Integer, GroupStatus.SelfReport> voters, int f) {
+    static Optional<Split> among(Map<Integer, GroupStatus.SelfReport> voters, GroupSize size) {
         Table<Long, Integer, Long> heads = TreeBasedTable.create();
         Table<Long, Integer, Long> states = TreeBasedTable.create();
         voters.forEach((id, report) -> {
@@ -52,7 +61,8 @@ public record Split(
             heads.put(report.sequence(), id, Trace.prefixOf(report.chainHead()));
             states.column(id).putAll(report.trace().states());
         });
-        List<Split> all = Stream.concat(in(heads, /* isOfStates= */ false, f), in(states, /* isOfStates= */ true, f))
+        List<Split> all = Stream.concat(
+                        in(heads, /* isOfStates= */ false, size), in(states, /* isOfStates= */ true, size))
                 .toList();
         return all.stream()
                 .filter(Split::isOfTheService)
@@ -60,7 +70,7 @@ public record Split(
                 .or(() -> all.stream().findFirst());
     }
 
-    private static Stream<Split> in(Table<Long, Integer, Long> digests, boolean isOfStates, int f) {
+    private static Stream<Split> in(Table<Long, Integer, Long> digests, boolean isOfStates, GroupSize size) {
         return digests.rowKeySet().stream().filter(batch -> batch > 0).flatMap(batch -> {
             List<List<Integer>> sides = sidesOf(digests.row(batch));
             boolean isExact = sidesOf(digests.row(batch - 1)).stream()
@@ -75,7 +85,7 @@ public record Split(
                             isExact,
                             isOfStates,
                             sides,
-                            digests.row(batch).size() - sides.get(0).size() > f));
+                            causeOf(sides.get(0).size(), digests.row(batch).size(), size)));
         });
     }
 
@@ -88,14 +98,28 @@ public record Split(
                 .toList();
     }
 
+    private static Cause causeOf(int largestSide, int reports, GroupSize size) {
+        return reports - largestSide > size.f()
+                ? Cause.SERVICE
+                : largestSide >= size.quorum() ? Cause.MINORITY : Cause.UNKNOWN;
+    }
+
+    /** Whether the convictions that each side records mean nothing. */
+    public boolean isOfTheService() {
+        return cause == Cause.SERVICE;
+    }
+
     /** The split and the next step, in a few sentences. */
     public String describe() {
         return (isOfStates ? "The states" : "The results") + " differ from batch " + batch
                 + (isExact ? " on" : " on, or from an earlier one") + ". The replicas that agree are "
                 + Joiner.on(" against ").join(sides) + ". "
-                + (isOfTheService
-                        ? "That is too many for faulty replicas, so a service is to blame, and no party."
-                        : "The minority has another release, a service that depends on its host, or was tampered with.")
+                + switch (cause) {
+                    case SERVICE -> "That is too many for faulty replicas, so a service is to blame, and no party.";
+                    case MINORITY ->
+                        "The minority has another release, a service that depends on its host, or was tampered with.";
+                    case UNKNOWN -> "Too few have reported to blame anybody.";
+                }
                 + " Follow " + PAGE + ".";
     }
 }

@@ -1,7 +1,6 @@
 package org.kingcobra.bft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
 
 class SplitTest {
     /** Each word is one replica's trace, with a letter for each batch from 1 on. A dot is a batch that it does not report. */
@@ -39,14 +39,20 @@ class SplitTest {
                             new TreeMap<>(),
                             areStates ? new Split.Trace(Map.of(), digests) : new Split.Trace(digests, Map.of())));
         }
-        return Split.among(reports, 1);
+        return Split.among(reports, new GroupSize(4));
     }
 
     @Test
     void aLiarNeitherBlamesTheServiceNorHidesItsBatch() {
-        assertFalse(among(false, "aaa", "aaa", "aaa", "xxx").orElseThrow().isOfTheService());
         assertEquals(
-                Optional.of(new Split(3, true, false, List.of(List.of(1, 2), List.of(0), List.of(3)), true)),
+                Split.Cause.MINORITY,
+                among(false, "aaa", "aaa", "aaa", "xxx").orElseThrow().cause());
+        assertEquals(
+                Split.Cause.UNKNOWN,
+                among(false, "aaa", "aaa", "aab").orElseThrow().cause());
+        assertEquals(
+                Optional.of(
+                        new Split(3, true, false, List.of(List.of(1, 2), List.of(0), List.of(3)), Split.Cause.SERVICE)),
                 among(false, "aabb", "aaaa", "aaaa", "xxxx"));
     }
 
@@ -54,7 +60,7 @@ class SplitTest {
     void aDifferenceOfStatesShowsAtACheckpoint() {
         assertEquals(Optional.empty(), among(true, "a.b", "a", "a.b", ""));
         assertEquals(
-                Optional.of(new Split(3, false, true, List.of(List.of(0, 1), List.of(2, 3)), true)),
+                Optional.of(new Split(3, false, true, List.of(List.of(0, 1), List.of(2, 3)), Split.Cause.SERVICE)),
                 among(true, "a.b", "a.b", "a.c", "a.c"));
     }
 }

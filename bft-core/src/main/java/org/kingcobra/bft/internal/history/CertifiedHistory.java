@@ -93,12 +93,25 @@ public final class CertifiedHistory {
     }
 
     /** After the newest checkpoint, a quorum has signed only the requests. A recovery settles all batches before it. */
+    public long signedAnswersUntil() {
+        return newest().checkpoint()
+                .map(SignedHead::point)
+                .orElse(ChainPoint.startOf(trusted))
+                .sequence();
+    }
+
     boolean hasSignedAnswers(long batch) {
-        return batch
-                <= newest().checkpoint()
-                        .map(SignedHead::point)
-                        .orElse(ChainPoint.startOf(trusted))
-                        .sequence();
+        return batch <= signedAnswersUntil();
+    }
+
+    /** Whether a replay of these batches passes a certified state, which would expose a false one at its start. */
+    public boolean certifiesAState() {
+        return spans.size() > 1
+                || newest().checkpoint()
+                        .filter(each -> !each.roots().isEmpty()
+                                && each.point().sequence() >= first
+                                && each.point().sequence() <= last)
+                        .isPresent();
     }
 
     /** The last of the wanted batches that is proven. */
@@ -115,8 +128,9 @@ public final class CertifiedHistory {
                 : read(pieces.get(pieces.size() - 1)).end().head();
     }
 
-    /** Returns this history, unless it ends before a batch that was named. */
+    /** Returns this history, unless it ends with damage, or before a batch that was named. */
     public CertifiedHistory requireReached() throws HistoryException {
+        newest().requireFlawless();
         long named = last == HistoryReplay.TO_THE_END ? first - 1 : last;
         if (lastBatch() < named) {
             throw new HistoryException("the history is proven only up to batch " + lastBatch()
@@ -128,8 +142,8 @@ public final class CertifiedHistory {
     /** Why the history must be longer than what the files prove. */
     public Optional<String> shortfall() {
         HistoryProof.Span span = newest();
-        if (last != HistoryReplay.TO_THE_END) {
-            return Optional.empty();
+        if (last != HistoryReplay.TO_THE_END || span.flaw().isPresent()) {
+            return span.flaw();
         } else if (span.stored() > lastBatch()) {
             return Optional.of(
                     "no quorum of current keys covers batches " + (lastBatch() + 1) + " to " + span.stored()

@@ -103,8 +103,15 @@ record HistoryFolder(Path path, Digest history) {
 
     /** Moves a file into the same subfolder under {@code cold}, which no replica reads. */
     void moveToCold(Path file) throws IOException {
-        Path cold = Files.createDirectories(path.resolveSibling("cold").resolve(name(path)));
-        Files.move(file, cold.resolve(name(file)), StandardCopyOption.REPLACE_EXISTING);
+        new HistoryFolder(path.resolveSibling("cold").resolve(name(path)), history).take(file);
+    }
+
+    /** Moves a file here. It may come from another disk, so the copy is synced first. */
+    void take(Path file) throws IOException {
+        Files.createDirectories(path);
+        sync(path.resolve(".."));
+        write(path.resolve(name(file)), UnsafeByteOperations.unsafeWrap(Files.readAllBytes(file)));
+        Files.delete(file);
     }
 
     /** Syncs a file, or the names in a folder. Windows can do neither without the right to write. */

@@ -43,6 +43,7 @@ final class HistoryProof {
      * @param checkpoint the one that covers them, but for the last
      * @param stored the last batch in the files, proven or not
      * @param configuration the newest one that these batches show
+     * @param flaw of the files after the last proven batch
      */
     record Span(
             GroupConfig group,
@@ -50,7 +51,15 @@ final class HistoryProof {
             List<Piece<Path>> pieces,
             Optional<SignedHead> checkpoint,
             long stored,
-            long configuration) {
+            long configuration,
+            Optional<String> flaw) {
+        Span requireFlawless() throws HistoryException {
+            if (flaw.isPresent()) {
+                throw new HistoryException(flaw.get());
+            }
+            return this;
+        }
+
         ChainPoint end() {
             return pieces.isEmpty()
                     ? checkpoint.map(SignedHead::point).orElse(ChainPoint.startOf(group))
@@ -141,7 +150,8 @@ final class HistoryProof {
                 route(new ChainPoint(succession.sequence(), succession.chainHead())),
                 Optional.empty(),
                 index.last(),
-                group.chain().newest().number());
+                group.chain().newest().number(),
+                Optional.empty());
     }
 
     /** The batches of the trusted group itself. It looks no further than the proof of the batch {@code last} needs. */
@@ -156,10 +166,15 @@ final class HistoryProof {
                 .findFirst();
         ChainPoint end = checkpoint.map(SignedHead::point).orElse(start);
         List<Piece<Path>> pieces = new ArrayList<>(route(end));
+        Optional<String> flaw = Optional.empty();
         while (end.sequence() < last) {
             Optional<Piece<Path>> next = decidedAfter(end);
             if (next.isEmpty()) {
-                requireCleanEnd(end);
+                try {
+                    requireCleanEnd(end);
+                } catch (HistoryException e) {
+                    flaw = Optional.ofNullable(e.getMessage());
+                }
                 break;
             }
             pieces.add(next.get());
@@ -181,7 +196,8 @@ final class HistoryProof {
                 index.last(),
                 newest.mapToLong(each -> Membership.configurationOf(each.slot().membership()))
                         .max()
-                        .orElse(0));
+                        .orElse(0),
+                flaw);
     }
 
     private List<Piece<Path>> route(ChainPoint trusted) throws HistoryException {

@@ -86,11 +86,11 @@ public final class HistoryWriter {
         ChainPoint before = new ChainPoint(execution.sequence() - 1, previousHead);
         ChainPoint after = new ChainPoint(execution.sequence(), execution.chainHead());
         boolean isStored = recentHeads.remove(after.head());
-        if (isStored || !executed.equals(Optional.of(before))) {
+        if (isStored || after.sequence() == firstBatch || !executed.equals(Optional.of(before))) {
             closeFile();
         }
         executed = Optional.of(after);
-        if (!isStored && after.sequence() >= firstBatch) {
+        if (!isStored) {
             write(
                     before,
                     StretchCodec.entry(

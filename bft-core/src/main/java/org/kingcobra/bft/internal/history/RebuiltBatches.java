@@ -1,6 +1,5 @@
 package org.kingcobra.bft.internal.history;
 
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +26,6 @@ public final class RebuiltBatches implements StoredGroup.Witness {
     private final List<Stretch> files = new ArrayList<>();
     private long fileBytes;
     private OptionalLong firstDifference = OptionalLong.empty();
-    private boolean isDisputed;
 
     @Override
     public void executed(Digest previousHead, Batch batch, Execution execution, Set<Digest> recordedHeads) {
@@ -40,9 +38,7 @@ public final class RebuiltBatches implements StoredGroup.Witness {
         }
         files.get(files.size() - 1).steps().add(Stretch.Step.of(batch, execution, Optional.empty()));
         fileBytes += batch.bytes();
-        boolean differs = recordedHeads.stream().anyMatch(head -> !head.equals(execution.chainHead()));
-        isDisputed |= differs;
-        if (differs && firstDifference.isEmpty() && !recordedHeads.contains(execution.chainHead())) {
+        if (!recordedHeads.isEmpty() && firstDifference.isEmpty() && !recordedHeads.contains(execution.chainHead())) {
             firstDifference = OptionalLong.of(execution.sequence());
         }
     }
@@ -52,9 +48,9 @@ public final class RebuiltBatches implements StoredGroup.Witness {
         return firstDifference;
     }
 
-    /** Writes the batches into a new replica's folder, unless all files have agreed with them. */
+    /** Writes the batches into a new replica's folder. Even if the source has agreed with them, another replica's history may not. */
     public void leaveIn(Path replica, Digest group, Digest history) throws IOException {
-        if (isDisputed) {
+        if (!files.isEmpty()) {
             HistoryFolder folder = HistoryFolder.in(replica.resolve(FOLDER), group, history);
             Files.createDirectories(folder.path());
             for (Stretch stretch : files) {
@@ -63,18 +59,17 @@ public final class RebuiltBatches implements StoredGroup.Witness {
         }
     }
 
-    /** Moves what a recovery has left in a replica's folder into its history folder. */
-    public static void adopt(Path replica, Path historyFolder, GroupConfig predecessor) throws IOException {
+    /** Moves what a recovery has left in a replica's folder into its history folder. A replica that keeps no history drops it. */
+    public static void adopt(Path replica, Optional<Path> historyFolder, GroupConfig predecessor) throws IOException {
         Digest group = predecessor.genesis().groupId();
         HistoryFolder left = HistoryFolder.in(
                 replica.resolve(FOLDER), group, predecessor.history().orElseThrow());
-        HistoryFolder kept = HistoryFolder.in(historyFolder, group, left.history());
         for (Path file : Files.isDirectory(left.path()) ? left.files() : List.<Path>of()) {
-            Files.createDirectories(kept.path());
-            HistoryFolder.sync(historyFolder);
-            kept.write(
-                    kept.path().resolve(left.path().relativize(file)), ByteString.copyFrom(Files.readAllBytes(file)));
-            Files.delete(file);
+            if (historyFolder.isPresent()) {
+                HistoryFolder.in(historyFolder.get(), group, left.history()).take(file);
+            } else {
+                Files.delete(file);
+            }
         }
     }
 }

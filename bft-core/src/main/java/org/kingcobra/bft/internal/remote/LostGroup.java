@@ -126,7 +126,9 @@ final class LostGroup {
             successor.seed(id, votes, files);
             GroupFolder.write(replica, files, () -> Storage.Outcome.WRITTEN);
         }
-        rebuilt.leaveIn(replica, stored.group().genesis().groupId(), stored.history());
+        if (chain().newest().authority().isPresent()) {
+            rebuilt.leaveIn(replica, stored.group().genesis().groupId(), stored.history());
+        }
     }
 
     Backups.Recovery report(Genesis genesis) {

@@ -177,9 +177,9 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         ReplicaSetup setup = ReplicaSetup.networked(config, options, data, mounts);
         TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity());
         try {
-            if (options.history().isPresent() && config.succession().isPresent()) {
+            if (config.succession().isPresent()) {
                 RebuiltBatches.adopt(
-                        data, options.history().get(), config.succession().get().predecessor());
+                        data, options.history(), config.succession().get().predecessor());
             }
             NetworkReplica server = new NetworkReplica(
                     config,

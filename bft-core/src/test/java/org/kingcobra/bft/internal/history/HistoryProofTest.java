@@ -46,7 +46,10 @@ class HistoryProofTest {
     }
 
     private ChainPoint proven(ByteString... files) throws IOException {
-        return read(MadeHistory.TODAY, files).upTo(HistoryReplay.TO_THE_END).end();
+        return read(MadeHistory.TODAY, files)
+                .upTo(HistoryReplay.TO_THE_END)
+                .requireFlawless()
+                .end();
     }
 
     private void assertRefused(String beginning, ByteString... files) {

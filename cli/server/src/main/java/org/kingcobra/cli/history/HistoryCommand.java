@@ -157,7 +157,12 @@ public class HistoryCommand implements Callable<Integer> {
             }
             return executes() ? replay(config) : list(config);
         } catch (HistoryException e) {
-            return report(List.of(new Verdict(Finding.REFUSED, String.valueOf(e.getMessage()))), "", List.of());
+            return report(
+                    List.of(new Verdict(
+                            receiptFile.isPresent() ? Finding.UNPROVEN : Finding.REFUSED,
+                            String.valueOf(e.getMessage()))),
+                    "",
+                    List.of());
         } catch (IOException | UncheckedIOException e) {
             throw new UsageException(
                     SafeText.line("cannot read or write a file (" + e + "): check its path, and the free space"));
@@ -181,8 +186,9 @@ public class HistoryCommand implements Callable<Integer> {
     private int replay(GroupConfig config) throws IOException, UsageException {
         List<Mount> mounts = services.mounts(config.services(), config.genesis());
         Predicate<AuditedCall> wanted = filter.of(config);
-        Optional<BatchExecutor> start =
+        Optional<StoredGroup.Restored> restored =
                 backup.isPresent() ? Optional.of(stateIn(backup.get(), config, mounts)) : Optional.empty();
+        Optional<BatchExecutor> start = restored.map(StoredGroup.Restored::executor);
         firstBatch = start.map(BatchExecutor::sequence).orElse(0L) + 1;
         if (lastBatch < firstBatch - 1) {
             throw new UsageException("the backup is newer than --to-batch: name an older one");
@@ -191,6 +197,9 @@ public class HistoryCommand implements Callable<Integer> {
             Listing listing = new Listing(mounts, wanted, Optional.ofNullable(tables));
             CertifiedHistory history = CertifiedHistory.prove(folders, config, firstBatch, lastBatch, listing)
                     .requireReached();
+            if (restored.isPresent() && firstBatch > 1 && !history.certifiesAState()) {
+                requireCurrentKeys(restored.get(), config);
+            }
             BatchExecutor end;
             try {
                 end = HistoryReplay.run(history, start, mounts, listing).executor();
@@ -224,14 +233,24 @@ public class HistoryCommand implements Callable<Integer> {
         }
     }
 
-    private static BatchExecutor stateIn(Path file, GroupConfig trusted, List<Mount> mounts) throws UsageException {
+    private static StoredGroup.Restored stateIn(Path file, GroupConfig trusted, List<Mount> mounts)
+            throws UsageException {
         try {
             GroupConfig group = groupOf(new StoredGroup(file).group().genesis().groupId(), trusted);
-            return new StoredGroup(file, Optional.of(GroupRecord.of(group)), group.history())
-                    .restoreCertified(mounts)
-                    .executor();
+            return new StoredGroup(file, Optional.of(GroupRecord.of(group)), group.history()).restoreCertified(mounts);
         } catch (IOException | MalformedStateException e) {
             throw new UsageException(SafeText.line("cannot use the backup: " + e.getMessage()));
+        }
+    }
+
+    private static void requireCurrentKeys(StoredGroup.Restored state, GroupConfig trusted) throws UsageException {
+        if (!state.executor()
+                        .configurations()
+                        .groupId()
+                        .equals(trusted.genesis().groupId())
+                || state.configuration() < trusted.chain().newest().number()) {
+            throw new UsageException(
+                    "retired keys may have signed this backup, and no later checkpoint confirms it: replay a longer history, or use a newer backup");
         }
     }
 
@@ -303,7 +322,10 @@ public class HistoryCommand implements Callable<Integer> {
             throws HistoryException {
         Digest head = history.chainHead();
         String certified = "the group has certified batches " + firstBatch + " to " + history.lastBatch()
-                + ", which lead to the chain head " + head;
+                + (history.signedAnswersUntil() >= history.lastBatch()
+                        ? ""
+                        : ", but their answers only up to batch " + history.signedAnswersUntil())
+                + ". The files lead to the chain head " + head;
         Verdict first = history.shortfall()
                 .map(reason -> new Verdict(Finding.UNPROVEN, certified + ". But " + reason))
                 .orElse(new Verdict(Finding.VALID, certified));

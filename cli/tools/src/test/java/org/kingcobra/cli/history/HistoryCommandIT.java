@@ -530,7 +530,16 @@ class HistoryCommandIT {
                         && calls.get(calls.size() - 1).contains(Long.toString(total)),
                 calls::toString);
 
-        Backups.OldGroup old = Backups.OldGroup.of(lost).withHistories(List.of(folder.resolve("history-0")));
+        Path torn = Files.createDirectories(folder.resolve("torn")
+                .resolve(lost.genesis().groupId().toString().substring(0, 16) + "-"
+                        + config.succession()
+                                .orElseThrow()
+                                .predecessor()
+                                .history()
+                                .orElseThrow()));
+        Files.writeString(torn.resolve("000000000009999999-00000000.batches"), "torn");
+        Backups.OldGroup old =
+                Backups.OldGroup.of(lost).withHistories(List.of(folder.resolve("history-0"), folder.resolve("torn")));
         assertTrue(Backups.rebuild(folder.resolve("backup"), old, cards("later"), lost.rules(), IDS, BOOKS)
                         .recovery()
                         .sequence()
