@@ -279,8 +279,9 @@ final class BackupChecks {
 
     /** Puts the folder that a recovery has written onto a simulated disk. */
     static void load(Path folder, SimDisk disk) throws IOException {
-        for (Path file : ImmutableSortedSet.copyOf(
-                Iterables.filter(MoreFiles.fileTraverser().breadthFirst(folder), Files::isRegularFile))) {
+        for (Path file : ImmutableSortedSet.copyOf(Iterables.filter(
+                MoreFiles.fileTraverser().breadthFirst(folder),
+                each -> Files.isRegularFile(each) && !each.startsWith(folder.resolve("rebuilt"))))) {
             String name = String.valueOf(file.getFileName());
             ByteString bytes = ByteString.copyFrom(Files.readAllBytes(file));
             var unused = folder.equals(file.getParent()) ? disk.append(name, bytes) : disk.archive(name, bytes);
