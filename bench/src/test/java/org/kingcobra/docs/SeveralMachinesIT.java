@@ -65,7 +65,7 @@ class SeveralMachinesIT {
         assertTrue(refusal.contains("CLIENT_NOT_PERMITTED"), refusal);
         assertTrue(expect(1, folder, reconfigure + "withdraw").contains("no replacement waits"));
         expect(0, folder, reconfigure + "await 3");
-        expect(0, folder, reconfigure + "key next");
+        expect(0, folder, "client --config group/group.yaml key next");
         assertTrue(expect(2, folder, reconfigure + "authority 3 alice bob").contains("a threshold from 1 to 2"));
         assertTrue(
                 expect(0, folder, reconfigure + "authority 2 alice bob gateway").contains("governed by 2 of the keys"));
