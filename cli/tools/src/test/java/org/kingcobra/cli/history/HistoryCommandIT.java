@@ -262,6 +262,10 @@ class HistoryCommandIT {
         renewReceipts(clerk);
         droppedBatch = save("dropped.cbor", clerk.receipt(book(5_000))).sequence();
         stopAfter(droppedBatch);
+        recover(rules);
+    }
+
+    private void recover(GroupConfig.Rules rules) throws IOException, InterruptedException {
 
         Backups.Rebuilt rebuilt = Backups.rebuild(folder.resolve("backup"), lost, cards("new"), rules, IDS, BOOKS);
         List<Consent> consents = IntStream.range(0, 4)
