@@ -34,6 +34,11 @@ final class AccountModel {
         static Paid of(Payment payment) {
             return new Paid(payment.number(), payment.from(), payment.to(), payment.amount(), payment.reference());
         }
+
+        Paid shownTo(ClientId reader) {
+            return new Paid(
+                    number, from, to, amount, reference.filter(text -> reader.equals(from) || reader.equals(to)));
+        }
     }
 
     private record Line(long line, Paid paid, long balance) {}
@@ -81,8 +86,8 @@ final class AccountModel {
                             signer,
                             -ledger.value(new CoinId(retire.coins().get(0).serial()))));
             NamedRequest.decode(payload, StatementOf.class)
-                    .ifPresent(query ->
-                            compare(query, NamedRequest.answer(query, reply).orThrow()));
+                    .ifPresent(query -> compare(
+                            signer, query, NamedRequest.answer(query, reply).orThrow()));
         }
     }
 
@@ -104,12 +109,13 @@ final class AccountModel {
         }
     }
 
-    private void compare(StatementOf query, Statement answer) {
+    private void compare(ClientId reader, StatementOf query, Statement answer) {
         expect(
                 "the answer to " + query,
                 statements.getOrDefault(query.account(), List.of()).stream()
                         .filter(line -> line.paid.number > query.after())
                         .limit(LedgerQueries.PAGE_PAYMENTS)
+                        .map(line -> new Line(line.line, line.paid.shownTo(reader), line.balance))
                         .toList(),
                 answer.lines().stream()
                         .map(line -> new Line(line.line(), Paid.of(line.payment()), line.balance()))

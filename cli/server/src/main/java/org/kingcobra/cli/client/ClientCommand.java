@@ -322,6 +322,9 @@ public final class ClientCommand implements Callable<Integer> {
             if (named == null && !config.keys().has(name)) {
                 config.saveIdentity(name, Identities.generate());
                 spec.commandLine().getErr().println("wrote " + config.keyFile(name));
+                config.keys()
+                        .passwordWarning(name)
+                        .ifPresent(warning -> spec.commandLine().getErr().println("kingcobra: " + warning));
             }
             Identity identity = ConnectionOptions.identity(config, name);
             ClientId key = identity.id();

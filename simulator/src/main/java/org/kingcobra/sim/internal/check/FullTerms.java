@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
@@ -22,6 +24,14 @@ public final class FullTerms implements Check {
     /** When the leader sent its SYNC. No replica's term begins earlier. */
     private long sinceMicros;
 
+    /** How far each replica has executed, from its state transfer until it has caught up. */
+    private final Map<Integer, Long> catchingUp = new TreeMap<>();
+
+    private long newestSequence;
+
+    /** Whether the leader was still catching up at its SYNC. Rule 7 counts it as silent. */
+    private boolean beganBehind;
+
     public FullTerms(RunContext context, FaultFreePeriod calm, Violations findings) {
         this.context = context;
         this.calm = calm;
@@ -32,6 +42,11 @@ public final class FullTerms implements Check {
     public void on(SimEvent event) {
         if (event instanceof Executed executed) {
             batchStepsMax = Math.max(batchStepsMax, FaultFreePeriod.steps(executed.execution()));
+            newestSequence = Math.max(newestSequence, executed.sequence());
+            catchingUp.replace(executed.replicaId(), executed.sequence());
+            catchingUp.remove(executed.replicaId(), newestSequence);
+        } else if (event instanceof SimEvent.Restored restored) {
+            catchingUp.put(restored.replicaId(), restored.sequence());
         } else if (event instanceof Sent sent && sent.message() instanceof SimMessage.Ordering ordering) {
             onSent(sent.atMicros(), sent.from(), ordering.message());
         }
@@ -44,11 +59,13 @@ public final class FullTerms implements Check {
             judge(atMicros, replicaId, sync.slot());
             regency = sync.slot().regency();
             sinceMicros = atMicros;
+            beganBehind = newestSequence - catchingUp.getOrDefault(replicaId, newestSequence)
+                    >= context.settings().window();
         }
     }
 
     private void judge(long atMicros, int replicaId, Slot next) {
-        long termsMicros = LongStream.range(regency, next.regency())
+        long termsMicros = LongStream.range(beganBehind ? regency + 1 : regency, next.regency())
                         .filter(turn -> !mayBePassedOver(new Slot(next.membership(), turn, 0)))
                         .count()
                 * context.settings().termMicros();

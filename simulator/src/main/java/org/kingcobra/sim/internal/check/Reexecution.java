@@ -197,6 +197,7 @@ final class Reexecution implements Check, Order {
             EnvelopeReply.Builder again = EnvelopeReply.newBuilder()
                     .setClient(envelope.client().key())
                     .setInstance(envelope.sender().id())
+                    .setParty(services.core().partyOf(envelope.client()))
                     .setFirstOperation(recall.getFirstOperation());
             windows.recall(envelope, recall.getFirstOperation(), recall.getOperations())
                     .forEach(reply -> again.addResults(result(reply)));
