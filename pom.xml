@@ -46,6 +46,7 @@
         <netty.version>4.2.21.Final</netty.version>
         <bouncycastle.version>1.87</bouncycastle.version>
         <accp.version>2.5.0</accp.version>
+        <accp.classifier>linux-x86_64</accp.classifier>
         <bftsmart.version>0.0.8.RELEASE</bftsmart.version>
         <commons-codec.version>1.23.0</commons-codec.version>
         <commons-csv.version>1.14.1</commons-csv.version>
@@ -219,7 +220,7 @@
                 <groupId>software.amazon.cryptools</groupId>
                 <artifactId>AmazonCorrettoCryptoProvider</artifactId>
                 <version>${accp.version}</version>
-                <classifier>linux-x86_64</classifier>
+                <classifier>${accp.classifier}</classifier>
             </dependency>
             <dependency>
                 <groupId>com.jd.blockchain</groupId>
@@ -759,6 +760,31 @@
     </build>
 
     <profiles>
+        <!-- Each jar of Corretto's provider holds one system's library. These profiles also apply in a user's Maven build. -->
+        <profile>
+            <id>linux-aarch_64</id>
+            <activation>
+                <os>
+                    <name>linux</name>
+                    <arch>aarch64</arch>
+                </os>
+            </activation>
+            <properties>
+                <accp.classifier>linux-aarch_64</accp.classifier>
+            </properties>
+        </profile>
+        <profile>
+            <id>osx-aarch_64</id>
+            <activation>
+                <os>
+                    <name>mac os x</name>
+                    <arch>aarch64</arch>
+                </os>
+            </activation>
+            <properties>
+                <accp.classifier>osx-aarch_64</accp.classifier>
+            </properties>
+        </profile>
         <profile>
             <!-- A new JVM spends much time on page faults. Only Linux knows this option. -->
             <id>huge-pages</id>

@@ -29,11 +29,5 @@
             <groupId>org.kingcobra</groupId>
             <artifactId>brooks-iyengar</artifactId>
         </dependency>
-        <dependency>
-            <groupId>software.amazon.cryptools</groupId>
-            <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-            <classifier>linux-x86_64</classifier>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
 </project>

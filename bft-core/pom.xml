@@ -64,8 +64,8 @@
         <dependency>
             <groupId>software.amazon.cryptools</groupId>
             <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-            <classifier>linux-x86_64</classifier>
-            <optional>true</optional>
+            <classifier>${accp.classifier}</classifier>
+            <scope>runtime</scope>
         </dependency>
         <dependency>
             <groupId>io.micrometer</groupId>

@@ -21,11 +21,5 @@
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-core</artifactId>
         </dependency>
-        <dependency>
-            <groupId>software.amazon.cryptools</groupId>
-            <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-            <classifier>linux-x86_64</classifier>
-            <scope>test</scope>
-        </dependency>
     </dependencies>
 </project>

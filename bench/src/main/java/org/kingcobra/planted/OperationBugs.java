@@ -61,7 +61,7 @@ final class OperationBugs {
                 bug(
                         "read-waits-for-too-low-a-mark",
                         "a fast read waits for the (f+1)-th smallest mark, not for the Q-th",
-                        new Edit(INTERNAL + "client.FastRead", ".skip(quorum - 1L)", ".skip(size.f())")),
+                        new Edit(INTERNAL + "client.FastRead", "marks[size.quorum() - 1]", "marks[size.f()]")),
                 bug(
                         "amnesiac-answers-reads",
                         "a replica that has lost its votes reports marks before it has rejoined",

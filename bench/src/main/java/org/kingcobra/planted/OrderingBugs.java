@@ -184,8 +184,7 @@ final class OrderingBugs {
                 bug(
                         "read-without-marks",
                         "a fast read takes f+1 equal answers however old they are",
-                        new Edit(
-                                "org.kingcobra.bft.internal.client.FastRead", ".skip(quorum - 1L)", ".map(any -> 0L)")),
+                        new Edit("org.kingcobra.bft.internal.client.FastRead", "marks[size.quorum() - 1]", "0")),
                 bug(
                         "read-mark-without-accepts",
                         "a replica reports to a reader its last executed sequence, and not its last vote",

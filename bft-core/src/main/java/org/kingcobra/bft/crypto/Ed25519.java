@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The signature scheme of every client and replica. A signature is valid by the same rule on every provider. It uses
- * Amazon Corretto's provider if its native library loads, which verifies about twice as fast. Otherwise it uses
+ * Amazon Corretto's provider if its native library loads, which verifies about five times as fast. Otherwise it uses
  * BouncyCastle.
  */
 public final class Ed25519 implements SignatureCheck {
@@ -71,6 +71,11 @@ public final class Ed25519 implements SignatureCheck {
         return provider.name();
     }
 
+    /** Whether the native provider did not load, so that each verification takes several times as long. */
+    public boolean isFallback() {
+        return provider instanceof BouncyCastleProvider;
+    }
+
     /** How many signatures this object has verified. For {@link #fastest()} that covers all replicas and clients of the JVM. */
     public long verifications() {
         return verifications.sum();
@@ -105,7 +110,7 @@ public final class Ed25519 implements SignatureCheck {
         return key;
     }
 
-    /** Corretto's provider is optional. It is found by name, so that a missing jar or native library breaks nothing. */
+    /** A user may exclude Corretto's provider. It is found by name, so that a missing jar or native library breaks nothing. */
     static Optional<SignatureProvider> correttoProvider() {
         try {
             Field instance = Class.forName(CORRETTO).getField("INSTANCE");

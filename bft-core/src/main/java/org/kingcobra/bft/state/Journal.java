@@ -40,6 +40,7 @@ public final class Journal {
 
     private final int pageBytes;
     private final Archive archive;
+    private final BlockCache blockCache;
     private Undoable[] collections = new Undoable[INITIAL_CHANGES];
     private long[] indexes = new long[INITIAL_CHANGES];
     private long[] oldNumbers = new long[INITIAL_CHANGES];
@@ -71,6 +72,12 @@ public final class Journal {
                 pageBytes);
         this.pageBytes = pageBytes;
         this.archive = new Archive(pageBytes);
+        this.blockCache = new BlockCache(pageBytes);
+    }
+
+    /** The cache that the maps among these collections share. */
+    public BlockCache blockCache() {
+        return blockCache;
     }
 
     /** The archive in which the logs among these collections keep their old blocks. */

@@ -127,6 +127,7 @@ public final class ClientCore<C> {
     private final InFlight<C> sent = new InFlight<>();
     private final UnorderedReads<C> reads;
     private final Backoff<C> backoff;
+    private final Gathering gathering = new Gathering();
     private final ReplicaChoice choice;
     private final List<ClientEffect<C>> effects = new ArrayList<>();
     /** By the number of the operation. */
@@ -142,8 +143,8 @@ public final class ClientCore<C> {
     /** Whether the group has forgotten this client: it continues with a fresh number once nothing is in flight. */
     private boolean forgotten;
 
-    /** Positive if one of the last envelopes was full: how many partial ones may follow until that is forgotten. */
-    private int bulkEnvelopesLeft;
+    /** When the operations that {@link Gathering} holds back leave. */
+    private long heldUntilMicros = Long.MAX_VALUE;
 
     /** Positive if one of the last envelopes was large: how many small ones may follow until that is forgotten. */
     private int smallUntilRouted;
@@ -151,7 +152,6 @@ public final class ClientCore<C> {
     /** The latest agreed time that a refusal has named. */
     private long refusedAtMicros;
 
-    private long lastPartial;
     private Configuration configuration;
 
     /**
@@ -185,6 +185,7 @@ public final class ClientCore<C> {
 
     /** Adds an operation, which leaves with the next {@link #flush}. */
     public void add(RequestedOperation operation, C caller) {
+        gathering.onCall();
         queue.add(new Asked<>(operation, caller));
     }
 
@@ -244,24 +245,6 @@ public final class ClientCore<C> {
         return sent.inFlight() <= 1 && queue.isEmpty();
     }
 
-    /** Whether a {@link #flush} may send something. */
-    public boolean canSend() {
-        return !queue.isEmpty()
-                && sent.inFlight() < (forgotten ? 1 : backoff.window())
-                && (queue.isFull() || !shouldGather());
-    }
-
-    /**
-     * A client that fills envelopes keeps one partial envelope in flight at most (Minshall's variant of Nagle's rule).
-     * Otherwise a burst of answers would refill the window with envelopes of one operation, each with its signature.
-     */
-    private boolean shouldGather() {
-        return bulkEnvelopesLeft > 0
-                && sent.awaited(lastPartial)
-                        .filter(envelope -> !envelope.isOverdue())
-                        .isPresent();
-    }
-
     /** The lowest unanswered operation, and the time at which it was sent. */
     public Optional<Oldest> oldest() {
         return sent.oldest().map(envelope -> new Oldest(envelope.firstOperation(), envelope.sentMicros()));
@@ -287,15 +270,19 @@ public final class ClientCore<C> {
     /** Sends envelopes while operations are queued and both the in-flight limit and the client's window allow it. */
     public void flush(long nowMicros) {
         follow();
-        while (canSend()) {
+        heldUntilMicros = Long.MAX_VALUE;
+        while (!queue.isEmpty() && sent.inFlight() < (forgotten ? 1 : backoff.window())) {
+            long dueMicros = queue.isSmall() ? gathering.holdUntilMicros(sent.inFlight(), nowMicros) : nowMicros;
+            if (nowMicros < dueMicros) {
+                heldUntilMicros = dueMicros;
+                return;
+            }
             long first = nextNumberToSend();
-            boolean isFull = queue.isFull();
             List<Asked<C>> operations = queue.take(sent.floor(first));
             if (operations.isEmpty()) {
                 return;
             }
-            bulkEnvelopesLeft = isFull ? settings.envelopesInFlight() : Math.max(0, bulkEnvelopesLeft - 1);
-            lastPartial = isFull ? lastPartial : first;
+            gathering.onSent(nowMicros);
             send(first, operations, nowMicros, nowMicros);
         }
     }
@@ -682,6 +669,7 @@ public final class ClientCore<C> {
         }
         sent.finish(envelope, replies, hasExpired);
         backoff.answered(envelope);
+        gathering.onAnswer(replies.size(), nowMicros - envelope.sentMicros(), nowMicros);
         forgotten |= hasExpired;
         long first = envelope.firstOperation();
         List<C> callers = Lists.transform(asked, Asked::caller);
@@ -740,10 +728,14 @@ public final class ClientCore<C> {
         return Math.min(nextShortWakeMicros(), sent.nextWakeMicros(settings.timeoutMicros()));
     }
 
-    /** As {@link #nextWakeMicros}, for reads, BUSY and the named replicas. A shell that ticks periodically needs only this. */
+    /** As {@link #nextWakeMicros}, for held operations, reads, BUSY and the named replicas. A shell that ticks periodically needs only this. */
     public long nextShortWakeMicros() {
         return Longs.min(
-                backoff.nextWakeMicros(), reads.nextWakeMicros(), nextWaitEndMicros(), accusations.nextWakeMicros());
+                heldUntilMicros,
+                backoff.nextWakeMicros(),
+                reads.nextWakeMicros(),
+                nextWaitEndMicros(),
+                accusations.nextWakeMicros());
     }
 
     /** Resends unanswered envelopes, and times out those that have waited too long. */

@@ -2,16 +2,16 @@ package org.kingcobra.bft.internal.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.message.ReadResponse;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
@@ -36,6 +36,7 @@ public final class FastRead {
     private final GroupSize size;
     private final List<Integer> voters;
     private long membership;
+    private long minimum;
     /** The latest answer of each replica, under any membership. */
     private final TreeMap<Integer, ReadResponse> newest = new TreeMap<>();
     /** The mark in each replica's first answer. With later marks, new commands could raise the minimum for ever. */
@@ -58,7 +59,9 @@ public final class FastRead {
         checkArgument(voters.contains(replica), "expected one of the voters %s, got %s", voters, replica);
         if (answer.isSound()) {
             newest.put(replica, answer);
-            followMemberships();
+            if (answer.mark().membership() > membership) {
+                followMemberships();
+            }
             count(replica, answer);
         }
     }
@@ -74,6 +77,7 @@ public final class FastRead {
         if (reached > membership) {
             membership = reached;
             accepted.clear();
+            minimum = 0;
             newest.forEach(this::count);
         }
     }
@@ -81,6 +85,11 @@ public final class FastRead {
     private void count(int replica, ReadResponse answer) {
         if (answer.mark().membership() == membership) {
             accepted.putIfAbsent(replica, answer.mark().accepted());
+            if (hasQuorum()) {
+                long[] marks = Longs.toArray(accepted.values());
+                Arrays.sort(marks);
+                minimum = marks[size.quorum() - 1];
+            }
         }
     }
 
@@ -89,21 +98,20 @@ public final class FastRead {
         return membership;
     }
 
-    private Collection<ReadResponse> counted() {
-        return newest.values().stream()
-                .filter(answer -> answer.mark().membership() == membership)
-                .toList();
+    private boolean isRecent(ReadResponse answer) {
+        return answer.mark().membership() == membership && answer.mark().executed() >= minimum;
     }
 
     /** The replicas that have not answered from a state at {@link #minimum()} or later. The client asks them again. */
     public List<Integer> behind() {
-        long minimum = minimum();
-        return voters.stream()
-                .filter(replica -> Optional.ofNullable(newest.get(replica))
-                        .map(ReadResponse::mark)
-                        .filter(mark -> mark.membership() == membership && mark.executed() >= minimum)
-                        .isEmpty())
-                .toList();
+        List<Integer> behind = new ArrayList<>();
+        for (int replica : voters) {
+            ReadResponse answer = newest.get(replica);
+            if (answer == null || !isRecent(answer)) {
+                behind.add(replica);
+            }
+        }
+        return behind;
     }
 
     /** Whether the replica has answered, and will do so again from a state at {@link #minimum()} or later, unasked. */
@@ -117,14 +125,7 @@ public final class FastRead {
 
     /** The sequence whose effects the result must show; 0 before a quorum has answered. */
     public long minimum() {
-        int quorum = size.quorum();
-        return accepted.size() < quorum
-                ? 0
-                : accepted.values().stream()
-                        .sorted()
-                        .skip(quorum - 1L)
-                        .findFirst()
-                        .orElseThrow();
+        return minimum;
     }
 
     public Next next() {
@@ -134,27 +135,29 @@ public final class FastRead {
         if (accepted.size() < size.quorum()) {
             return Next.WAIT;
         }
-        long minimum = minimum();
-        if (counted().stream().anyMatch(answer -> answer.mark().executed() < minimum)) {
+        List<ReadResponse> counted = newest.values().stream()
+                .filter(answer -> answer.mark().membership() == membership)
+                .toList();
+        if (!counted.stream().allMatch(this::isRecent)) {
             return Next.ASK_AGAIN;
         }
-        return counted().size() < size.n() ? Next.WAIT : Next.FALL_BACK;
+        return counted.size() < size.n() ? Next.WAIT : Next.FALL_BACK;
     }
 
     /** The replicas whose result differs from that of f+1 others that have executed the same batches. */
     List<Integer> outvoted() {
-        Collection<ReadResponse> all = newest.values();
-        if (all.stream().map(ReadResponse::digest).distinct().count() <= 1) {
-            return List.of();
-        }
-        return newest.entrySet().stream()
-                .filter(own -> all.stream()
-                        .filter(other ->
-                                other.mark().executed() == own.getValue().mark().executed()
-                                        && !other.digest().equals(own.getValue().digest()))
-                        .anyMatch(other -> supporters(other) >= size.oneCorrect()))
-                .map(Map.Entry::getKey)
-                .toList();
+        List<Integer> outvoted = new ArrayList<>();
+        newest.forEach((replica, own) -> {
+            for (ReadResponse other : newest.values()) {
+                if (other.mark().executed() == own.mark().executed()
+                        && !other.digest().equals(own.digest())
+                        && supporters(other) >= size.oneCorrect()) {
+                    outvoted.add(replica);
+                    return;
+                }
+            }
+        });
+        return outvoted;
     }
 
     private long supporters(ReadResponse answer) {
@@ -169,14 +172,17 @@ public final class FastRead {
         if (accepted.size() < size.quorum()) {
             return Optional.empty();
         }
-        long minimum = minimum();
-        TreeMap<Digest, Integer> votes = new TreeMap<>();
-        counted().stream()
-                .filter(answer -> answer.mark().executed() >= minimum)
-                .forEach(answer -> votes.merge(answer.digest(), 1, Integer::sum));
-        return counted().stream()
-                .filter(answer -> votes.getOrDefault(answer.digest(), 0) >= size.oneCorrect())
-                .flatMap(answer -> answer.result().stream())
-                .findFirst();
+        for (ReadResponse answer : newest.values()) {
+            int votes = 0;
+            for (ReadResponse other : newest.values()) {
+                votes += isRecent(other) && other.digest().equals(answer.digest()) ? 1 : 0;
+            }
+            if (votes >= size.oneCorrect()
+                    && answer.mark().membership() == membership
+                    && answer.result().isPresent()) {
+                return answer.result();
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -23,6 +23,9 @@ final class OperationQueue<C> {
     /** How far queued operations go beyond the floor. The rest of the window is for recalls of lost answers. */
     static final int OPERATIONS_AHEAD_MAX = Limits.WINDOW_OPERATIONS - 256;
 
+    private static final int LARGE_OPERATIONS = 128;
+    private static final int LARGE_BYTES = 16 << 10;
+
     private final ClientCore.Settings settings;
     private final ArrayDeque<Asked<C>> waiting = new ArrayDeque<>();
     private long nextNumber;
@@ -70,6 +73,14 @@ final class OperationQueue<C> {
     /** Whether waiting for more would only delay a full envelope. */
     boolean isFull() {
         return waiting.size() >= settings.envelopeOperations() || waitingBytes >= settings.envelopeBytes();
+    }
+
+    /** Whether more operations could join the next envelope, and would lower the cost of each. It must not be empty. */
+    boolean isSmall() {
+        return !isFull()
+                && waiting.size() < LARGE_OPERATIONS
+                && waitingBytes < LARGE_BYTES
+                && !waiting.element().wantsReceipt();
     }
 
     /** The next envelope's operations, as many as its limits and the client's window allow; may be none. */

@@ -58,6 +58,9 @@ final class UnorderedReads<C> {
     private long lastNumber = Long.MIN_VALUE;
     private long membership;
 
+    /** No open read wakes earlier. A finished read does not raise it, so the next tick may find nothing due. */
+    private long earliestMicros = Long.MAX_VALUE;
+
     UnorderedReads(
             Configuration configuration,
             ClientCore.Settings settings,
@@ -82,6 +85,7 @@ final class UnorderedReads<C> {
         // Numbers follow the clock, so a restarted client ignores answers to its predecessor.
         lastNumber = Math.max(lastNumber + 1, nowMicros);
         Open read = new Open(lastNumber, asked, nowMicros);
+        earliestMicros = nextWakeMicros();
         open.put(read.number, read);
         tryAgain(read, nowMicros);
     }
@@ -119,10 +123,12 @@ final class UnorderedReads<C> {
                     read.wakeMicros, nowMicros + Math.max(nowMicros - read.askedMicros, tryMicros / GRACE_DIVISOR));
             send(read, read.answers::willAnswerAgain);
         } else if (next == FastRead.Next.WAIT
+                && read.answers.hasQuorum()
                 && size.n() - read.answers.behind().size() >= size.quorum()) {
             read.triesLeft = 0;
             read.wakeMicros = Math.min(read.wakeMicros, nowMicros + tryMicros / GRACE_DIVISOR);
         }
+        earliestMicros = Math.min(earliestMicros, read.wakeMicros);
     }
 
     /** On a new configuration: order the open reads, because their answers count towards the old quorum. */
@@ -138,6 +144,8 @@ final class UnorderedReads<C> {
                 tryAgain(read, nowMicros);
             }
         }
+        earliestMicros =
+                open.values().stream().mapToLong(read -> read.wakeMicros).min().orElse(Long.MAX_VALUE);
     }
 
     private void tryAgain(Open read, long nowMicros) {
@@ -147,6 +155,7 @@ final class UnorderedReads<C> {
         } else {
             read.triesLeft--;
             read.wakeMicros = nowMicros + tryMicros;
+            earliestMicros = Math.min(earliestMicros, read.wakeMicros);
             send(read, replica -> false);
         }
     }
@@ -184,11 +193,7 @@ final class UnorderedReads<C> {
     }
 
     long nextWakeMicros() {
-        long next = Long.MAX_VALUE;
-        for (Open read : open.values()) {
-            next = Math.min(next, read.wakeMicros);
-        }
-        return next;
+        return open.isEmpty() ? Long.MAX_VALUE : earliestMicros;
     }
 
     boolean remove(C caller) {

@@ -146,6 +146,12 @@ public final class BatchExecutor {
         return this;
     }
 
+    /** Sets the heap for the cached blocks of all maps. It changes no answer and no counted work. */
+    public BatchExecutor withBlockCache(long heapBytes) {
+        env.journal.blockCache().limitTo(heapBytes);
+        return this;
+    }
+
     public ExecutionLimits rules() {
         return env.rules;
     }

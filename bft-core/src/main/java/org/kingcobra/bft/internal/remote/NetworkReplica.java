@@ -38,6 +38,7 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.backup.LogOwner;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -143,6 +144,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             BootFile boots,
             UnaryOperator<Links> wrapper,
             ReplicaOptions options) {
+        warnOfSlowSignatures();
         this.historyFolder = options.history();
         this.historyFrom = options.historyFrom();
         this.wrapper = wrapper;
@@ -209,6 +211,13 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                 setup.order(),
                 TimeUnit.MICROSECONDS.convert(WITNESS_GRACE),
                 config.history());
+    }
+
+    private static void warnOfSlowSignatures() {
+        if (Ed25519.fastest().isFallback()) {
+            LOG.warn(
+                    "signatures take about five times as long, because no native library has loaded: use AmazonCorrettoCryptoProvider with this system's classifier, and a temporary folder that may hold programs");
+        }
     }
 
     private static ConnectionLimits affordable(int id, ConnectionLimits wanted) {

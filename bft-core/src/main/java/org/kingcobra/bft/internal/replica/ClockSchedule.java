@@ -17,18 +17,26 @@ public final class ClockSchedule {
     /** The others step in when agreed time is older than this. A leader proposes commands up to an age of 15 periods. */
     private static final int STEP_IN_PERIODS = 14;
 
+    /** Under load the f+1 replicas with the latest readings report every f periods, but at least this often. */
+    private static final int BUSY_PERIODS_MAX = 5;
+
     /**
      * The times of a state, in microseconds since the epoch.
      *
      * @param sequence its last batch
      * @param agreedMicros 0 until the group has agreed on a time
      * @param nextDueMicros the earliest timer or deadline of its services; {@link Long#MAX_VALUE} if there is none
+     * @param faultyMax the f of its group
      */
-    public record StateTime(long sequence, long agreedMicros, long nextDueMicros) {
-        public static final StateTime NONE = new StateTime(0, 0, Long.MAX_VALUE);
+    public record StateTime(long sequence, long agreedMicros, long nextDueMicros, int faultyMax) {
+        public static final StateTime NONE = new StateTime(0, 0, Long.MAX_VALUE, 0);
 
         public static StateTime of(BatchExecutor executor) {
-            return new StateTime(executor.sequence(), executor.agreedTimeMicros(), executor.nextDueMicros());
+            return new StateTime(
+                    executor.sequence(),
+                    executor.agreedTimeMicros(),
+                    executor.nextDueMicros(),
+                    executor.configuration().size().f());
         }
     }
 
@@ -45,7 +53,7 @@ public final class ClockSchedule {
     }
 
     /**
-     * A reading is due after a client's command, once a timer is due, and after the idle periods. It is also due if the
+     * A reading is due in turn after a client's command, once a timer is due, and after the idle periods. It is also due if the
      * wall clock alone has passed those periods, as after a restart or a suspended machine. A resting group orders only
      * the readings that keep agreed time fresh, because a history keeps each one for ever.
      */
@@ -54,11 +62,23 @@ public final class ClockSchedule {
         servedAtMicros = hasServedClient ? nowMicros : servedAtMicros;
         boolean isResting = nowMicros - servedAtMicros >= REST_PERIODS * periodMicros;
         int restPeriods = reportedEpochMicros >= state.agreedMicros() ? CARRY_PERIODS : REST_PERIODS;
-        return hasServedClient
+        return (hasServedClient && isTurnUnderLoad(nowMicros, epochMicros, state))
                 || epochMicros >= state.nextDueMicros()
                 || nowMicros - reportedAtMicros >= (isResting ? restPeriods : IDLE_PERIODS) * periodMicros
                 || LongMath.saturatedSubtract(epochMicros, knownMicros)
                         > (isResting ? STEP_IN_PERIODS : IDLE_PERIODS) * periodMicros;
+    }
+
+    /**
+     * Each reading is verified and voted on by all, so readings of all n replicas in each period would crowd out a large group's clients.
+     * f+1 readings move agreed time. The others step in when it is two periods late.
+     */
+    private boolean isTurnUnderLoad(long nowMicros, long epochMicros, StateTime state) {
+        long periods = Math.min(state.faultyMax(), BUSY_PERIODS_MAX);
+        return periods <= 1
+                || (reportedEpochMicros >= state.agreedMicros()
+                        ? nowMicros - reportedAtMicros >= periods * periodMicros
+                        : LongMath.saturatedSubtract(epochMicros, state.agreedMicros()) > (periods + 2) * periodMicros);
     }
 
     public void reported(long nowMicros, long epochMicros) {

@@ -73,6 +73,9 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
     /** A larger reply would keep a replica's thread too long. */
     private static final int INLINE_BYTES_MAX = 4 << 10;
 
+    /** The heap of an answer to a read, beside its result. */
+    private static final int READ_REPLY_BYTES = 256;
+
     static final SecureRandom RANDOM = new SecureRandom();
 
     private final GroupAccess group;
@@ -435,9 +438,7 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
 
     private void flushOrLinger() {
         if (options.lingerMicros() == 0 || core.isFull()) {
-            if (core.canSend()) {
-                core.flush(nowMicros());
-            }
+            core.flush(nowMicros());
         } else if (!lingering) {
             lingering = true;
             group.later(() -> act(this::endLinger), TimeUnit.MICROSECONDS.toNanos(options.lingerMicros()));
@@ -581,9 +582,16 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
 
     @Override
     public void notice(int replica, Notice notice) {
-        deliver(
-                () -> core.receive(replica, notice, nowMicros()),
-                notice instanceof Notice.Leader ? 1 : 1 + INLINE_BYTES_MAX);
+        deliver(() -> core.receive(replica, notice, nowMicros()), bytes(notice));
+    }
+
+    /** A refusal may lead to a signature, so it counts as too large for the delivering thread. */
+    private static int bytes(Notice notice) {
+        if (notice instanceof Notice.ReadReply read) {
+            return READ_REPLY_BYTES
+                    + read.answer().result().map(ByteString::size).orElse(0);
+        }
+        return notice instanceof Notice.Leader ? 1 : 1 + INLINE_BYTES_MAX;
     }
 
     @Override

@@ -492,7 +492,8 @@ public final class RunningReplica implements ReplicaHandle {
                     Membership.first(setup.group().chain(), counted).inHistory(replies.history());
             Supplier<BatchExecutor> newExecutor = () -> BatchExecutor.upgradable(
                             genesis, envelopes.decided(), setup.mounts(), setup.limits(), setup.signatures())
-                    .inHistory(membership.history());
+                    .inHistory(membership.history())
+                    .withBlockCache(HeapShares.ofThisMachine(1).blocks());
 
             config = new ReplicaConfig(
                     new Replica(membership, replicaId, replies.identity()),

@@ -17,6 +17,7 @@ final class Block {
     private static final int VARINT_BITS = 7;
     private static final int VARINT_MASK = 0x7F;
     private static final int OFFSETS = 3;
+    private static final int HEADER_BYTES = 128;
 
     final byte[] bytes;
 
@@ -78,6 +79,11 @@ final class Block {
             out.put((byte) (rest | ~VARINT_MASK));
         }
         out.put((byte) rest);
+    }
+
+    /** The heap that it takes in a cache. */
+    int heapBytes() {
+        return HEADER_BYTES + bytes.length + Integer.BYTES * offsets.length;
     }
 
     int count() {

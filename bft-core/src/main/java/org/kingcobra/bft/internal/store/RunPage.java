@@ -11,7 +11,7 @@ final class RunPage {
     private static final int BLOCK_STEPS = 8;
     private static final int BLOCK_BYTES_PER_STEP = 32;
 
-    /** The last few blocks that one map has read. They serve queues and hot keys, and the operating system caches the rest. */
+    /** The last few blocks that one map has read. They decide which reads a command pays for. */
     static final class Cache {
         private static final int SLOTS = 32;
         private static final int BLOCK_BYTES_MAX = 16 << 10;
@@ -28,7 +28,7 @@ final class RunPage {
             if (hit != null && hit.command == work.command()) {
                 return hit.block;
             }
-            Block block = hit != null ? hit.block : page.read(number);
+            Block block = hit != null ? hit.block : page.kept(number);
             work.count((long) BLOCK_STEPS + block.bytes.length / BLOCK_BYTES_PER_STEP);
             slots[slot] =
                     block.bytes.length <= BLOCK_BYTES_MAX ? new Cached(page, number, block, work.command()) : null;
@@ -43,6 +43,9 @@ final class RunPage {
 
     /** It is null until a page that the disk has lost is read again. */
     private @Nullable PageIndex index;
+
+    /** The blocks that are in the replica's cache, by their numbers. */
+    private @Nullable Block @Nullable [] kept;
 
     private RunPage(Journal journal, Cache cache, Page page) {
         this.journal = journal;
@@ -85,6 +88,19 @@ final class RunPage {
     /** Reads a block, and counts the work. */
     Block block(int number) {
         return cache.get(this, number, journal.work());
+    }
+
+    private Block kept(int number) {
+        if (kept == null) {
+            kept = new @Nullable Block[index().blocks()];
+        }
+        Block block = kept[number];
+        if (block == null) {
+            block = read(number);
+            kept[number] = block;
+            journal.blockCache().admit(kept, number, block.heapBytes());
+        }
+        return block;
     }
 
     /** On a wrong checksum: read the whole page, which throws unless it has its digest. */

@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.GroupSize;
 
 class ClockScheduleTest {
     private static final long NOON = 1_000_000;
-    private static final StateTime IDLE = new StateTime(1, NOON, Long.MAX_VALUE);
+    private static final StateTime IDLE = new StateTime(1, NOON, Long.MAX_VALUE, 1);
 
     private final ClockSchedule schedule = new ClockSchedule(100, 0);
 
@@ -27,7 +27,7 @@ class ClockScheduleTest {
 
     @Test
     void aTimerCountsAsWorkOnceItIsDue() {
-        StateTime state = new StateTime(1, NOON, NOON + 300);
+        StateTime state = new StateTime(1, NOON, NOON + 300, 1);
         assertFalse(schedule.isDue(200, NOON + 200, state, false));
         assertTrue(schedule.isDue(300, NOON + 300, state, false));
     }
@@ -54,7 +54,9 @@ class ClockScheduleTest {
             if (replica == crashing && now > hour + hour / 2) {
                 continue;
             }
-            if (schedules.get(replica).isDue(now, epoch, new StateTime(1, time.nowMicros(), Long.MAX_VALUE), false)) {
+            if (schedules
+                    .get(replica)
+                    .isDue(now, epoch, new StateTime(1, time.nowMicros(), Long.MAX_VALUE, 1), false)) {
                 schedules.get(replica).reported(now, epoch);
                 time = time.after(replica, epoch);
                 readings += now >= hour ? 1 : 0;
@@ -62,5 +64,30 @@ class ClockScheduleTest {
             assertTrue(now < hour || 24 * hour + now - time.nowMicros() < 3_000_000, "a leader may propose");
         }
         assertTrue(24 * readings < 76_000, readings + " readings in an hour");
+    }
+
+    /** Without turns, the groups would order 35 and 50 readings a second. The first f replicas crash after a minute. */
+    @ParameterizedTest
+    @CsvSource({"7, 1000000", "10, 1200000"})
+    void aLargeBusyGroupKeepsItsTimeFreshWithTwelveReadingsASecond(int replicas, long ageMicrosMax) {
+        GroupSize size = new GroupSize(replicas);
+        List<ClockSchedule> schedules = Stream.generate(() -> new ClockSchedule(200_000, 0))
+                .limit(replicas)
+                .toList();
+        AgreedTime time = AgreedTime.none(size);
+        long minute = 60_000_000;
+        int readings = 0;
+        for (int look = 0; look < 600 * replicas; look++) {
+            long now = 200_000L * look / replicas;
+            int replica = look % replicas;
+            StateTime state = new StateTime(1, time.nowMicros(), Long.MAX_VALUE, size.f());
+            if ((now < minute || replica >= size.f()) && schedules.get(replica).isDue(now, minute + now, state, true)) {
+                schedules.get(replica).reported(now, minute + now);
+                time = time.after(replica, minute + now);
+                readings += now < minute ? 1 : 0;
+            }
+            assertTrue(look < replicas || minute + now - time.nowMicros() <= ageMicrosMax, "the age at " + now);
+        }
+        assertTrue(readings <= 12 * 60, readings + " readings in a minute");
     }
 }

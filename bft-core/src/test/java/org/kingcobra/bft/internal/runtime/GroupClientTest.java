@@ -73,16 +73,12 @@ class GroupClientTest {
     }
 
     @Test
-    void aClientThatFillsEnvelopesKeepsOnePartialEnvelopeInFlight() {
-        GroupClient client = client(OPTIONS);
-        submit(client, 6);
-        answer(client, 1, "a");
-        answer(client, 2, "b");
-        answer(client, 3, results(4));
-        submit(client, 6);
-        assertEquals(List.of(1, 1, 4, 1, 4), sizes());
-        answer(client, 7, "c");
-        assertEquals(List.of(1, 1, 4, 1, 4, 1), sizes());
+    void smallEnvelopesGatherFromFourInFlightUntilTheirTimer() {
+        GroupClient client = client(ClientOptions.DEFAULT);
+        submit(client, 9);
+        assertEquals(List.of(1, 1, 1, 1), sizes());
+        List.copyOf(group.timers).forEach(Runnable::run);
+        assertEquals(List.of(1, 1, 1, 1, 5), sizes());
     }
 
     private List<Long> numbers() {

@@ -9,6 +9,8 @@ import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -24,6 +27,7 @@ import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
 
 /** A map equals a {@link TreeMap}, and a restored copy keeps the same pages and counts the same work. */
 class RunMapProperties {
@@ -217,5 +221,30 @@ class RunMapProperties {
         for (KeyRange range : restored.map.ranges.values()) {
             assertEquals(range.live().bytes(), range.bytesUpTo(range.runs.size()));
         }
+    }
+
+    @Example
+    void theBlockCacheSavesReadsWithinItsBoundAndChangesNoWork() {
+        List<Long> steps = new ArrayList<>();
+        List<Integer> reads = new ArrayList<>();
+        for (long cacheBytes : List.of(0L, 400_000L, 4_000_000L)) {
+            Journal journal = new Journal();
+            journal.blockCache().limitTo(cacheBytes);
+            AtomicInteger count = new AtomicInteger();
+            journal.archive()
+                    .keepPagesIn(page -> Page.from(() -> {
+                        count.incrementAndGet();
+                        return page.bytes();
+                    }));
+            RunMap map = new RunMap(journal);
+            IntStream.range(0, 8_000).forEach(i -> map.write(SortKey.of(i), null, ByteString.copyFrom(new byte[200])));
+            journal.commit();
+            Compaction.afterBatch(List.of(map), Journal.PAGE_BYTES);
+            new Random(1).ints(5_000, 0, 8_000).forEach(i -> map.get(SortKey.of(i)));
+            steps.add(journal.work().stepsLeft());
+            reads.add(count.get());
+        }
+        assertEquals(Collections.nCopies(3, steps.get(0)), steps);
+        assertTrue(reads.get(1) > reads.get(0) / 2 && reads.get(2) < reads.get(0) / 5, reads.toString());
     }
 }
