@@ -1,6 +1,7 @@
 package org.kingcobra.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
@@ -67,6 +69,7 @@ import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionService;
 import picocli.CommandLine;
 
@@ -179,7 +182,11 @@ public final class MqttBridgeIT {
 
     private void shell(Mosquitto broker, String script) throws IOException {
         String publish = "mosquitto_pub() { command mosquitto_pub -h 127.0.0.1 -p " + broker.port + " -q 1 \"$@\"; }\n";
-        Process bash = new ProcessBuilder("bash", "-ec", publish + script)
+        shell(publish + script);
+    }
+
+    private void shell(String script) throws IOException {
+        Process bash = new ProcessBuilder("bash", "-ec", script)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .start();
@@ -240,6 +247,71 @@ public final class MqttBridgeIT {
         bridge(site, "--mqtt=mqtts://127.0.0.1:" + port, trusted).started().join();
     }
 
+    @Test
+    void aBrokerThatDemandsACertificateAndAnIdGetsBoth() throws IOException, UsageException {
+        assumeOpenSsl();
+        shell("""
+                openssl ecparam -genkey -name prime256v1 -out ec.key
+                openssl genrsa -traditional -out rsa.key 2048
+                for name in ec rsa; do
+                  openssl req -x509 -key $name.key -out $name.pem -subj /CN=$name -addext subjectAltName=IP:127.0.0.1
+                done
+                cat ec.pem rsa.pem >ca.pem
+                """);
+        Mosquitto broker = broker(
+                "require_certificate true",
+                "use_identity_as_username true",
+                "clientid_prefixes plant-",
+                "cafile " + folder.resolve("ca.pem"),
+                "certfile " + folder.resolve("ec.pem"),
+                "keyfile " + folder.resolve("ec.key"));
+        Site site = embedded();
+        create(site, 0, List.of(new Sensor(BRIDGE.id(), "door")));
+        String url = "--mqtt=mqtts://127.0.0.1:" + broker.port;
+        String trusted = "--mqtt-ca=" + folder.resolve("ca.pem");
+        for (String name : List.of("ec", "rsa")) {
+            String certificate = "--mqtt-cert=" + folder.resolve(name + ".pem");
+            String key = "--mqtt-key=" + folder.resolve(name + ".key");
+            assertThrows(
+                    CompletionException.class,
+                    bridge(site, url, trusted, certificate, key).started()::join);
+            bridge(site, url, trusted, certificate, key, "--mqtt-client-id=plant-" + name)
+                    .started()
+                    .join();
+            await(() -> Files.readString(folder.resolve("mosquitto.log")).contains("as plant-" + name + "Out "));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"retain_available false", "max_qos 0"})
+    void readingsFuseAlthoughTheBrokerRefusesTheResults(String rule) throws IOException, UsageException {
+        Mosquitto broker = broker("allow_anonymous true", rule);
+        Site site = embedded();
+        create(site, 0, List.of(new Sensor(BRIDGE.id(), "door")));
+        bridge(site, "--mqtt=mqtt://127.0.0.1:" + broker.port).started().join();
+        await(() -> log.toString().contains("write kingcobra/lab/counts, retained and at QoS 1"));
+        shell(broker, "mosquitto_pub -q 0 -t sensors/lab/door -m 20");
+        await(() ->
+                !site.client().call(new GetLatest("lab", 1, Optional.empty())).isEmpty());
+        assertFalse(log.toString().contains("readings are lost"), log::toString);
+    }
+
+    @Test
+    void equalIdsShareOneConnection() throws IOException, UsageException {
+        Mosquitto broker = broker("allow_anonymous true");
+        Site site = embedded();
+        create(site, 0, List.of(new Sensor(BRIDGE.id(), "door")));
+        String url = "--mqtt=mqtt://127.0.0.1:" + broker.port;
+        assertThrows(UsageException.class, () -> bridge(site, url, "--mqtt-sensor=lab/dor=x"));
+        bridge(site, url, "--mqtt-client-id=only,only").started().join();
+        shell(broker, "mosquitto_sub -h 127.0.0.1 -t kingcobra/lab/counts -C 1 -W 60 -p " + broker.port);
+        assertEquals(
+                1,
+                Files.readAllLines(folder.resolve("mosquitto.log")).stream()
+                        .filter(line -> line.contains(" as only"))
+                        .count());
+    }
+
     /** The only user is "gateway", with the password "pässword". */
     private Mosquitto brokerWithLogin(String rights) throws IOException {
         Path users = Files.writeString(
@@ -270,7 +342,7 @@ public final class MqttBridgeIT {
         Site site = embedded();
         create(site, 0, List.of(new Sensor(BRIDGE.id(), "door")));
         bridge(site, "--mqtt=mqtt://127.0.0.1:" + broker.port).started().join();
-        List<String> filters = List.of("sensors/lab/+", "kingcobra/lab/counts");
+        List<String> filters = List.of("sensors/lab/door", "kingcobra/lab/counts");
         for (String filter : filters) {
             await(() -> log.stream().anyMatch(line -> line.startsWith("no message arrives on " + filter)));
         }

@@ -25,6 +25,7 @@ final class RoundModel {
     private record RoundKey(long epoch, long round) {}
 
     private final Map<Digest, Long> epochs = new HashMap<>(); // never iterated
+    private final Map<Long, Integer> sensorCounts = new HashMap<>(); // never iterated
     private final Map<RoundKey, Integer> readings = new HashMap<>(); // never iterated
 
     void answered(ByteString payload, Reply reply) {
@@ -42,6 +43,7 @@ final class RoundModel {
 
     private void begin(FusionConfig config) {
         epochs.put(config.digest(), config.epoch());
+        sensorCounts.put(config.epoch(), config.rules().sensors().size());
     }
 
     private void submitted(SubmitReadings submission, List<FusionStatus> statuses) {
@@ -60,6 +62,10 @@ final class RoundModel {
         if (present.isPresent() && present.getAsInt() != signed) {
             return Optional.of(closed + " is made of " + present.getAsInt() + " readings, and " + signed
                     + " were signed under its rules");
+        }
+        int silent = sensorCounts.getOrDefault(closed.epoch(), 0) - signed;
+        if (closed.watch().silent().size() != silent) {
+            return Optional.of(closed + " should name " + silent + " silent sensors");
         }
         boolean isTrue = !(closed.result() instanceof Fused fused)
                 || fused.bounds().contains(SensorActivity.truth(closed.round()));

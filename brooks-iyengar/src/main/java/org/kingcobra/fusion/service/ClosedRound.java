@@ -15,14 +15,17 @@ public record ClosedRound(String channel, long round, Instant time, long epoch, 
      * The state of the sensors after the round, for the owner of the channel.
      *
      * @param drifting sensors that have leaned to one side for a while, by index ({@link org.kingcobra.fusion.DriftCusum})
-     * @param alarmed sensors that counted as silent in this round because of an alarm, by ascending index ({@link ContractScore})
+     * @param alarmed sensors that did not count in this round because of an alarm, by ascending index ({@link ContractScore})
+     * @param silent sensors that had no reading within the limits in this round, by ascending index
      * @param tauOrWidthIsWrong more than tau sensors are alarmed, or those that reported in this round did not agree. Then tau is too
      *     small, or the intervals are too narrow for these sensors. New rules clear all alarms
      */
-    public record Watch(List<Integer> drifting, List<Integer> alarmed, boolean tauOrWidthIsWrong) {
+    public record Watch(
+            List<Integer> drifting, List<Integer> alarmed, List<Integer> silent, boolean tauOrWidthIsWrong) {
         public Watch {
             drifting = List.copyOf(drifting);
             alarmed = List.copyOf(alarmed);
+            silent = List.copyOf(silent);
         }
     }
 

@@ -10,10 +10,10 @@ final class FusionLimits {
     private static final long DAY_MICROS = 86_400_000_000L;
 
     /**
-     * At most 256 channels, and 32 for each owner. A channel lapses after 30 days without use. After one day without
-     * use, an owner with as much at stake may displace it.
+     * At most 256 channels, and 32 for each owner. A channel never lapses. In a full table, an owner with as much at
+     * stake may displace one after 30 days without use.
      */
-    static final Leases.Terms CHANNEL_LEASES = new Leases.Terms(256, 32, 30 * DAY_MICROS, DAY_MICROS);
+    static final Leases.Terms CHANNEL_LEASES = new Leases.Terms(256, 32, Long.MAX_VALUE, 30 * DAY_MICROS);
 
     static final int SENSORS_PER_CHANNEL_MAX = 1_024;
     static final int NAME_LENGTH_MAX = 64;
@@ -24,7 +24,7 @@ final class FusionLimits {
 
     static final long ROUND_MAX = 1L << 62;
 
-    /** The longest period, and the longest grace. A round must end before its channel lapses. */
+    /** The longest period, and the longest grace. A round must end before its channel counts as unused. */
     static final Duration SPAN_MAX = Duration.ofDays(7);
 
     /** A round takes readings this long before it begins, because agreed time may lag so far behind a correct clock. */

@@ -158,7 +158,7 @@ public final class FusionRequests {
     /** The record of a sensor, and the newest evidence against it, proofs first. */
     public record SensorFile(SensorRecord record, List<SensorEvidence> evidence) {}
 
-    /** A channel has lapsed or was displaced. The event's subject is the owner's key in hexadecimal. */
+    /** A channel was displaced from the full table. The event's subject is the owner's key in hexadecimal. */
     public record ChannelRemoved(String channel) {
         static String subject(ClientId owner) {
             return HexFormat.of().formatHex(owner.key().toByteArray());

@@ -52,14 +52,17 @@ final class SensorStatistics {
                 (int) readings.values().stream().filter(KeptReading::counts).count();
         Outcome agreement = fuseReported(reported, readings.values());
         SortedMap<Integer, ContractEvidence> raised = new TreeMap<>();
+        List<Integer> silent = new ArrayList<>();
         for (int sensor = 0; sensor < records.size(); sensor++) {
             KeptReading reading = readings.get(sensor);
             if (reading == null) {
                 add(sensor, Counts.OMITTED);
+                silent.add(sensor);
                 continue;
             }
             if (!reading.counts()) {
                 add(sensor, Counts.REFUSED);
+                silent.add(sensor);
             }
             if (agreement == Outcome.FUSED && Interval.check(reading.lo(), reading.hi()) == Interval.Status.LEGAL) {
                 Interval interval = new Interval(reading.lo(), reading.hi());
@@ -76,6 +79,7 @@ final class SensorStatistics {
         return new Watch(
                 matching(record -> record.drift().isDrifting()),
                 alarmed,
+                silent,
                 isTauExceeded || agreement == Outcome.NO_QUORUM);
     }
 

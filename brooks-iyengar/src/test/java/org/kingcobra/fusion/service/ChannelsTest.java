@@ -34,7 +34,6 @@ import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetChannel;
 import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
-import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 class ChannelsTest {
     private static final long DAY_MICROS = 86_400_000_000L;
@@ -100,33 +99,30 @@ class ChannelsTest {
 
     /** Keys cost nothing, so many of them must not keep other owners out permanently. */
     @Test
-    void aFullTableDisplacesAChannelThatWasUnusedForADay() {
+    void aFullTableDisplacesAChannelThatWasUnusedFor30Days() {
         rig.harness.advanceTo(DAY_MICROS);
         for (int i = 0; i < FusionLimits.CHANNEL_LEASES.places(); i++) {
             Identity owner = ServiceHarness.identity("owner " + i / FusionLimits.CHANNEL_LEASES.placesPerOwner());
             assertTrue(rig.execute(owner, new CreateChannel("channel-" + i, rules(1, 0)))
                     .isDone());
         }
+        rig.harness.advanceTo(30 * DAY_MICROS);
         assertTrue(create("one-more", rules(1, 0)).is(FusionStatus.NO_PLACE_FOR_A_CHANNEL));
-        rig.harness.advanceTo(2 * DAY_MICROS);
+        rig.useConfig(rig.service().config("channel-0").orElseThrow());
+        assertAccepted(rig.submit(1, 0, 1, 2));
+        rig.harness.advanceTo(31 * DAY_MICROS);
         assertTrue(create("one-more", rules(1, 0)).isDone());
-        assertEquals(Optional.empty(), rig.service().config("channel-0"));
-        assertTrue(rig.service().config("channel-1").isPresent());
+        assertTrue(rig.service().config("channel-0").isPresent());
+        assertEquals(Optional.empty(), rig.service().config("channel-1"));
     }
 
     @Test
-    void aChannelThatNobodyUsesLapsesAndOneThatTakesReadingsStays() {
-        create(ROOM, rules(1, 0));
-        FusionConfig attic = configOf(create("attic", rules(1, 0)));
-        long idle = FusionLimits.CHANNEL_LEASES.idleMicros();
-        rig.harness.advanceTo(idle); // The group did not know the time before.
-        rig.harness.advanceTo(idle + idle / 2);
-        rig.execute(sensor(1), new SubmitReadings(attic, List.of(new Reading(0, 1, 2))));
-        rig.harness.advanceTo(2 * idle - 1);
-        assertTrue(rig.service().config(ROOM).isPresent());
-        rig.harness.advanceTo(2 * idle);
-        assertEquals(Optional.empty(), rig.service().config(ROOM));
-        assertTrue(rig.service().config("attic").isPresent());
+    void aSilentChannelStaysWhileThereIsRoom() {
+        rig.harness.advanceTo(DAY_MICROS);
+        rig.useConfig(configOf(create(ROOM, rules(1, 0))));
+        rig.harness.advance(Duration.ofDays(3_650));
+        assertTrue(create("attic", rules(1, 0)).isDone());
+        assertAccepted(rig.submit(1, 0, 1, 2));
     }
 
     @Test

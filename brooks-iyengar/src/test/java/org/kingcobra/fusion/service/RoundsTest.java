@@ -256,4 +256,13 @@ class RoundsTest {
                 rig.client(OWNER).sensors(ROOM).join().orThrow().records().size());
         assertTrue(rig.client(OWNER).delete(ROOM).join().isDone());
     }
+
+    @Test
+    void aResultNamesTheSensorsWithoutAReadingThatCounts() {
+        FusionRig three = FusionRig.of(3, 1);
+        three.submit(2, 0, 1, 2);
+        three.submit(3, 0, 1, 999);
+        three.close(0L);
+        assertEquals(List.of(0, 2), three.watch(0).silent());
+    }
 }

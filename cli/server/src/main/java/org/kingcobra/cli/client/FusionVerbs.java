@@ -97,11 +97,15 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
         String accused = round.result().accused().stream()
                 .map(one -> config.sensor(one.sensor()).name())
                 .collect(Collectors.joining(","));
-        String alarmed = round.watch().alarmed().stream()
-                .map(one -> config.sensor(one).name())
-                .collect(Collectors.joining(","));
+
         return Plan.answered("round=" + round.round() + " time=" + round.time() + " outcome="
-                + round.result().outcome() + values + " accused=" + accused + " alarmed=" + alarmed);
+                + round.result().outcome() + values + " accused=" + accused + " alarmed="
+                + named(round.watch().alarmed(), config) + " silent="
+                + named(round.watch().silent(), config));
+    }
+
+    private static String named(List<Integer> sensors, FusionConfig config) {
+        return sensors.stream().map(one -> config.sensor(one).name()).collect(Collectors.joining(","));
     }
 
     private static BigDecimal decimal(String text) {

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -159,8 +160,8 @@ public final class GatewayCommand implements Callable<Integer> {
         try {
             CompletableFuture.anyOf(bridge.started(), client.ended()).join();
         } catch (CompletionException e) {
-            throw new UsageException(SafeText.line("cannot use the MQTT broker, so check KINGCOBRA_MQTT_USER,"
-                    + " KINGCOBRA_MQTT_PASSWORD, that user's rights and --mqtt-ca: " + e.getCause()));
+            throw new UsageException(SafeText.line("cannot use the MQTT broker: "
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         }
         if (bridge.started().isDone()) {
             announce("gateway takes readings from MQTT");

@@ -1,7 +1,5 @@
 package org.kingcobra.cli.mqtt;
 
-import com.hivemq.client.mqtt.mqtt3.message.publish.Mqtt3Publish;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -15,6 +13,7 @@ import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.events.PositionLostException;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.fusion.service.AlarmRaised;
+import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
@@ -28,79 +27,94 @@ final class ChannelBridge {
     /** Their checks take a third of the work that one command may have. */
     private static final int SIGNATURES_PER_COMMAND = 64;
 
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-    private static final int SILENT_ROUNDS_MAX = 3;
-
     /** A message to publish. The broker keeps the last one of its topic. */
     record Output(String topic, String json) {}
 
-    private final Route route;
+    interface Publisher {
+        void send(List<Output> messages) throws InterruptedException;
+    }
+
+    private final ChannelRoutes routes;
     private final FusionClient fusion;
     private final InstantSource clock;
     private final Consumer<String> log;
     private final Intake intake;
+    private final SilenceWatch echo;
     private final EventFollower<Record> follower;
 
     /** At most one page, which stays until the broker has taken it. */
     private List<EventPage.Event<Record>> unpublished = List.of();
 
     /** Results are published from now on. */
-    ChannelBridge(Route route, Client client, InstantSource clock, Consumer<String> log)
+    ChannelBridge(ChannelRoutes routes, Client client, InstantSource clock, Consumer<String> log)
             throws UsageException, InterruptedException {
-        this.route = route;
+        this.routes = routes;
         this.fusion = new FusionClient(client);
         this.clock = clock;
         this.log = log;
-        Answer<FusionConfig> answer = fusion.config(route.channel()).join();
+        Answer<FusionConfig> answer = fusion.config(routes.channel()).join();
         FusionConfig config = answer.value()
                 .filter(found -> found.rules().takesValues())
-                .orElseThrow(() -> new UsageException("the channel " + route.channel() + " cannot be bridged ("
+                .orElseThrow(() -> new UsageException("the channel " + routes.channel() + " cannot be bridged ("
                         + (answer.isDone()
                                 ? FusionStatus.TAKES_NO_VALUES.name()
                                 : answer.status().name())
                         + "): create it with kingcobra client channel"));
+        List<String> names =
+                config.rules().sensors().stream().map(ChannelRules.Sensor::name).toList();
+        for (String sensor : routes.named()) {
+            if (!names.contains(sensor)) {
+                throw new UsageException("the channel " + routes.channel() + " has no sensor " + sensor
+                        + ": correct --mqtt-sensor or --mqtt-hold");
+            }
+        }
         long own = config.rules().sensors().stream()
                 .filter(sensor -> sensor.key().equals(client.id()))
                 .count();
-        log.accept("channel " + route.channel() + ": this gateway signs for " + own + " of "
+        log.accept("channel " + routes.channel() + ": this gateway signs for " + own + " of "
                 + config.rules().sensors().size() + " sensors"
                 + (own > config.rules().tau()
                         ? ", which is more than tau. So the results trust it and its broker"
                         : ""));
-        intake = new Intake(route, config, log);
-        follower = EventFollower.of(client, FusionService.NAME, route.channel(), ClosedRound.class, AlarmRaised.class);
+        intake = new Intake(routes, config, log);
+        echo = new SilenceWatch(
+                routes.output("counts"),
+                Duration.ZERO,
+                "the broker may be dropping the results, so let this user write and read " + routes.output("#"),
+                log);
+        follower = EventFollower.of(client, FusionService.NAME, routes.channel(), ClosedRound.class, AlarmRaised.class);
         follower.seekToNewest();
         var unusedAndEmpty = follower.next();
     }
 
-    Route route() {
-        return route;
+    ChannelRoutes routes() {
+        return routes;
     }
 
-    /** The sensors' topics, and the bridge's own counts, whose return shows that it may publish. */
-    List<WatchedFilter> filters() {
-        return List.of(
-                new WatchedFilter(
-                        route.filter(),
-                        SILENCE_MAX.plus(
-                                intake.config().rules().closeRule().period().multipliedBy(SILENT_ROUNDS_MAX)),
-                        "check the devices' topics, and that the broker lets this user read them",
-                        this::receive,
-                        log),
-                new WatchedFilter(
-                        route.output("counts"),
-                        SILENCE_MAX,
-                        "the broker may be dropping the results, so let this user write and read " + route.output("#"),
-                        unused -> {},
-                        log));
+    Intake intake() {
+        return intake;
     }
 
-    private void receive(Mqtt3Publish message) {
-        intake.receive(
-                message.getTopic().toString(),
-                message.getPayload().orElseGet(() -> ByteBuffer.allocate(0)),
-                message.isRetain(),
-                clock.instant());
+    /** The return of the bridge's own counts shows that it may publish. */
+    SilenceWatch echo() {
+        return echo;
+    }
+
+    /** The sensors' topics under the current rules. */
+    List<BrokerSession.Subscription> inputs() {
+        return intake.filters().stream()
+                .map(filter -> new BrokerSession.Subscription(
+                        routes.channel(), filter, message -> intake.receive(filter, message, clock.instant())))
+                .toList();
+    }
+
+    BrokerSession.Subscription ownCounts() {
+        return new BrokerSession.Subscription(
+                routes.channel(), routes.output("counts"), message -> echo.receive(message.isRetain()));
+    }
+
+    void repeatHeld() {
+        intake.repeatHeld(clock.instant());
     }
 
     /** Submits all waiting values. Those without an answer wait again: they have times, so a repetition does no harm. */
@@ -126,7 +140,7 @@ final class ChannelBridge {
             count++;
         }
         Answer<List<FusionStatus>> answer =
-                fusion.submit(route.channel(), values.subList(0, count)).join();
+                fusion.submit(routes.channel(), values.subList(0, count)).join();
         if (answer.is(CoreStatus.TOO_MUCH_WORK) && count > 1) {
             return submitFirst(values.subList(0, count / 2));
         }
@@ -142,16 +156,16 @@ final class ChannelBridge {
     }
 
     /** Waits for results and alarms, and passes them on. If the broker throws, the next call repeats them. */
-    void publish(Consumer<List<Output>> broker) throws InterruptedException {
+    void publish(Publisher broker) throws InterruptedException {
         if (unpublished.isEmpty()) {
             try {
                 unpublished = follower.next().events();
             } catch (PositionLostException e) {
-                log.accept("channel " + route.channel() + " skips results that the group no longer retains");
+                log.accept("channel " + routes.channel() + " skips results that the group no longer retains");
                 follower.seekToOldest();
             }
         }
-        broker.accept(unpublished.stream()
+        broker.send(unpublished.stream()
                 .flatMap(event -> output(event.value()).stream())
                 .toList());
         unpublished = List.of();
@@ -159,27 +173,27 @@ final class ChannelBridge {
 
     private Optional<Output> output(Record event) {
         if (!(event instanceof ClosedRound round)) {
-            return Optional.of(new Output(route.output("alarm"), Reports.alarm((AlarmRaised) event)));
+            return Optional.of(new Output(routes.output("alarm"), Reports.alarm((AlarmRaised) event)));
         }
         if (round.epoch() > intake.config().epoch()) {
             readRules();
         }
         FusionConfig config = intake.config();
         if (round.epoch() != config.epoch()) {
-            log.accept("channel " + route.channel() + " skips the result of " + round.time()
+            log.accept("channel " + routes.channel() + " skips the result of " + round.time()
                     + ", whose rules were replaced");
             return Optional.empty();
         }
-        return Optional.of(new Output(route.output("fused"), Reports.fused(round, config)));
+        return Optional.of(new Output(routes.output("fused"), Reports.fused(round, config)));
     }
 
     /** If the channel is gone, the old rules stay, and the refusal of each value is counted. */
     void readRules() {
-        fusion.config(route.channel()).join().value().ifPresent(config -> intake.update(config, clock.instant()));
+        fusion.config(routes.channel()).join().value().ifPresent(config -> intake.update(config, clock.instant()));
     }
 
     Output counts() {
-        return new Output(route.output("counts"), intake.report(clock.instant()));
+        return new Output(routes.output("counts"), intake.report(clock.instant()));
     }
 
     /** Call it once no thread publishes. */

@@ -1,36 +1,36 @@
 package org.kingcobra.cli.mqtt;
 
 import com.google.common.base.Throwables;
+import com.google.common.primitives.Ints;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
-import com.hivemq.client.mqtt.datatypes.MqttQos;
-import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3ClientBuilder;
 import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3ConnAckException;
 import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3SubAckException;
 import com.hivemq.client.mqtt.mqtt3.message.connect.connack.Mqtt3ConnAckReturnCode;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.cli.mqtt.ChannelBridge.Output;
+import org.kingcobra.cli.mqtt.BrokerSession.BrokerFailure;
 
 /**
- * The threads and the connection that bridge an MQTT broker and sensor channels (docs/how-to/bridge-mqtt.md).
+ * The threads and the connections that bridge an MQTT broker and sensor channels (docs/how-to/bridge-mqtt.md).
  *
- * <p>Each session is clean: a message that a broker has queued would get the time of its arrival, and so be a false reading.
+ * <p>A broker may close a connection over a message that it forbids. So results have their own connection, and readings never wait for it.
  */
 public final class MqttBridge implements AutoCloseable {
     /** Values gather for this long. So the group's cost depends little on the number of messages. */
@@ -39,16 +39,24 @@ public final class MqttBridge implements AutoCloseable {
     private static final Duration RETRY_PERIOD = Duration.ofSeconds(1);
     private static final Duration COUNTS_PERIOD = Duration.ofSeconds(2);
     private static final Duration RULES_PERIOD = Duration.ofSeconds(10);
-    private static final int KEEP_ALIVE_SECONDS = 15;
-    private static final int BROKER_TIMEOUT_SECONDS = 60;
+
+    /** The longest pause between two connections for results, in retries. */
+    private static final int PUBLISHER_PAUSE_MAX = 32;
+
+    /**
+     * How to connect. With equal ids, readings and results share one connection.
+     *
+     * @param builders gives a new builder at each call
+     */
+    record Broker(Supplier<Mqtt3ClientBuilder> builders, String readerId, String publisherId) {}
 
     private interface Step {
         void run() throws InterruptedException;
     }
 
-    private final Mqtt3AsyncClient broker;
+    private final Broker broker;
     private final List<ChannelBridge> channels;
-    private final List<WatchedFilter> filters;
+
     private final Consumer<String> log;
     private final ExecutorService threads = Executors.newCachedThreadPool(new ThreadFactoryBuilder()
             .setDaemon(true)
@@ -57,44 +65,60 @@ public final class MqttBridge implements AutoCloseable {
     private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final CompletableFuture<ClientException> ended = new CompletableFuture<>();
 
-    /** No session starts within a burst of messages. Otherwise its first ones would be refused, and come after the others. */
-    private final Object sessionStart = new Object();
+    private volatile Optional<BrokerSession> reader = Optional.empty();
+    private volatile Optional<BrokerSession> publisher = Optional.empty();
 
-    /** How many filters this session has subscribed to. For the connecting thread only. */
-    private int subscribed;
+    /** The retries since the last connection for results began, and how many must pass. For its connecting thread only. */
+    private long publisherAge;
 
-    private MqttBridge(Mqtt3AsyncClient broker, List<ChannelBridge> channels, Consumer<String> log) {
+    private int publisherPause;
+
+    private MqttBridge(Broker broker, List<ChannelBridge> channels, Consumer<String> log) {
         this.broker = broker;
         this.channels = channels;
-        this.filters =
-                channels.stream().flatMap(channel -> channel.filters().stream()).toList();
+
         this.log = log;
     }
 
     static MqttBridge start(
-            Mqtt3ClientBuilder broker, List<Route> routes, Client client, InstantSource clock, Consumer<String> log)
+            Broker broker, List<ChannelRoutes> routes, Client client, InstantSource clock, Consumer<String> log)
             throws UsageException {
         List<ChannelBridge> channels = new ArrayList<>();
         try {
-            for (Route route : routes) {
+            for (ChannelRoutes route : routes) {
                 channels.add(new ChannelBridge(route, client, clock, log));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UsageException("the start of the MQTT bridge was interrupted");
         }
-        MqttBridge bridge = new MqttBridge(broker.buildAsync(), channels, log);
-        bridge.repeat("reach the MQTT broker", RETRY_PERIOD, bridge::connect);
+        MqttBridge bridge = new MqttBridge(broker, channels, log);
+        bridge.repeat("reach the MQTT broker", RETRY_PERIOD, bridge::connectReader);
+        bridge.repeat("hold values", FEED_PERIOD, bridge::repeatHeld);
+        bridge.repeat("watch the topics", COUNTS_PERIOD, bridge::watchTopics);
         bridge.repeat("read the channels' rules", RULES_PERIOD, () -> channels.forEach(ChannelBridge::readRules));
-        bridge.repeat("publish its counts", COUNTS_PERIOD, bridge::sendCounts);
-        for (ChannelBridge channel : channels) {
-            bridge.repeat("feed " + channel.route().channel(), FEED_PERIOD, channel::feed);
-            bridge.repeat("publish " + channel.route().channel(), FEED_PERIOD, () -> channel.publish(bridge::send));
-        }
+        channels.forEach(channel -> bridge.repeat("feed " + channel.routes().channel(), FEED_PERIOD, channel::feed));
+        var unused = bridge.started.thenRun(bridge::startPublishing);
         return bridge;
     }
 
-    /** Completes once all topics are subscribed. It fails if a login, a certificate or a topic is refused before that. */
+    private void startPublishing() {
+        String topics = channels.size() == 1 ? channels.get(0).routes().output("#") : "kingcobra/#";
+        repeat("write and read " + topics, RETRY_PERIOD, this::connectPublisher);
+        repeat(
+                "publish its counts",
+                COUNTS_PERIOD,
+                () -> awaitPublisher()
+                        .publish(channels.stream().map(ChannelBridge::counts).toList()));
+        for (ChannelBridge channel : channels) {
+            repeat(
+                    "publish " + channel.routes().channel(),
+                    FEED_PERIOD,
+                    () -> channel.publish(messages -> awaitPublisher().publish(messages)));
+        }
+    }
+
+    /** Completes once all sensors' topics are subscribed. It fails if a login, a certificate or a topic is refused before that. */
     public CompletableFuture<Void> started() {
         return started;
     }
@@ -107,7 +131,7 @@ public final class MqttBridge implements AutoCloseable {
     @SuppressWarnings("IllegalCatch") // a thread's boundary: the failure is logged, and the step is repeated
     private void repeat(String purpose, Duration period, Step step) {
         threads.execute(() -> {
-            Class<?> failing = null;
+            String failing = null;
             while (!threads.isShutdown()) {
                 try {
                     try {
@@ -118,10 +142,14 @@ public final class MqttBridge implements AutoCloseable {
                         failing = null;
                     } catch (RuntimeException e) {
                         Throwable cause = Throwables.getRootCause(e);
-                        if (!endsTheBridge(e) && !cause.getClass().equals(failing)) {
-                            log.accept("the bridge cannot " + purpose + ", and keeps trying: " + cause);
+                        String kind = e instanceof BrokerFailure
+                                ? e.toString()
+                                : cause.getClass().getName();
+                        if (!endsTheBridge(e) && !kind.equals(failing)) {
+                            log.accept("the bridge cannot " + purpose + ", and keeps trying: "
+                                    + (e instanceof BrokerFailure ? e.getMessage() : cause));
                         }
-                        failing = cause.getClass();
+                        failing = kind;
                     }
                     // All channels wake together, so their commands can share a batch.
                     TimeUnit.NANOSECONDS.sleep(period.toNanos() - Math.floorMod(System.nanoTime(), period.toNanos()));
@@ -140,61 +168,80 @@ public final class MqttBridge implements AutoCloseable {
                     || cause instanceof SSLHandshakeException
                     || (cause instanceof Mqtt3ConnAckException refusal
                             && refusal.getMqttMessage().getReturnCode() != Mqtt3ConnAckReturnCode.SERVER_UNAVAILABLE)) {
-                started.completeExceptionally(cause);
+                started.completeExceptionally(failure);
             }
         }
         return ended.isDone() || started.isCompletedExceptionally() || threads.isShutdown();
     }
 
-    private void connect() {
-        if (!broker.getState().isConnected()) {
-            if (subscribed > 0) {
-                log.accept("the connection to the MQTT broker has ended, so readings are lost until it is back");
+    private void connectReader() throws InterruptedException {
+        if (!isOpen(reader)) {
+            if (reader.isPresent()) {
+                log.accept("the connection to the MQTT broker has ended, so readings are lost until it is back"
+                        + (isOpen(publisher)
+                                ? ". If the broker allows one connection for each login, use --mqtt-client-id ID,ID"
+                                : ""));
             }
-            subscribed = 0;
-            synchronized (sessionStart) {
-                await(broker.connectWith()
-                        .cleanSession(true)
-                        .keepAlive(KEEP_ALIVE_SECONDS)
-                        .send());
-            }
+            reader = Optional.empty();
+            channels.forEach(channel -> channel.intake().forgetHeld());
+            reader = Optional.of(BrokerSession.open(broker.builders().get(), broker.readerId()));
         }
-        for (; subscribed < filters.size(); subscribed++) {
-            WatchedFilter watched = filters.get(subscribed);
-            await(broker.subscribeWith()
-                    .topicFilter(watched.filter())
-                    .qos(MqttQos.AT_MOST_ONCE) // A clean session never repeats a message, whatever its QoS.
-                    .callback(watched::receive)
-                    .executor(MoreExecutors.directExecutor()) // So TCP slows the broker, and no queue grows here.
-                    .send());
-        }
+        reader.orElseThrow()
+                .subscribe(channels.stream()
+                        .flatMap(channel -> channel.inputs().stream())
+                        .toList());
         started.complete(null);
     }
 
-    private void sendCounts() {
-        if (broker.getState().isConnected()) {
-            send(channels.stream().map(ChannelBridge::counts).toList());
-            filters.forEach(watched -> watched.advance(COUNTS_PERIOD));
+    /** The reader goes first, and connections that end soon become rare. So readings flow even if a broker allows only one. */
+    private void connectPublisher() throws InterruptedException {
+        publisherAge++;
+        while (!isOpen(publisher)) {
+            if (!isOpen(reader) || publisherAge < publisherPause) {
+                TimeUnit.NANOSECONDS.sleep(RETRY_PERIOD.toNanos());
+                publisherAge++;
+            } else {
+                publisherPause = publisherAge > 2L * PUBLISHER_PAUSE_MAX
+                        ? 1
+                        : Ints.constrainToRange(2 * publisherPause, 1, PUBLISHER_PAUSE_MAX);
+                publisherAge = 0;
+                publisher = broker.publisherId().equals(broker.readerId())
+                        ? reader
+                        : Optional.of(BrokerSession.open(broker.builders().get(), broker.publisherId()));
+            }
+        }
+        publisher
+                .orElseThrow()
+                .subscribe(channels.stream().map(ChannelBridge::ownCounts).toList());
+    }
+
+    private static boolean isOpen(Optional<BrokerSession> session) {
+        return session.filter(BrokerSession::isOpen).isPresent();
+    }
+
+    private void repeatHeld() {
+        if (isOpen(reader)) {
+            channels.forEach(ChannelBridge::repeatHeld);
         }
     }
 
-    private void send(List<Output> messages) {
-        CompletableFuture<?>[] acknowledgements;
-        synchronized (sessionStart) {
-            acknowledgements = messages.stream()
-                    .map(message -> broker.publishWith()
-                            .topic(message.topic())
-                            .payload(message.json().getBytes(StandardCharsets.UTF_8))
-                            .qos(MqttQos.AT_LEAST_ONCE)
-                            .retain(true)
-                            .send())
-                    .toArray(CompletableFuture<?>[]::new);
+    private void watchTopics() {
+        if (isOpen(reader)) {
+            channels.forEach(channel -> channel.intake().advance(COUNTS_PERIOD));
         }
-        await(CompletableFuture.allOf(acknowledgements));
+        if (isOpen(publisher)) {
+            channels.forEach(channel -> channel.echo().advance(COUNTS_PERIOD));
+        }
     }
 
-    private static void await(CompletableFuture<?> answer) {
-        answer.orTimeout(BROKER_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+    /** Waits for a connection, whose failures another thread logs. */
+    private BrokerSession awaitPublisher() throws InterruptedException {
+        Optional<BrokerSession> session = publisher;
+        while (!isOpen(session)) {
+            TimeUnit.NANOSECONDS.sleep(FEED_PERIOD.toNanos());
+            session = publisher;
+        }
+        return session.orElseThrow();
     }
 
     @Override
@@ -203,6 +250,7 @@ public final class MqttBridge implements AutoCloseable {
         if (MoreExecutors.shutdownAndAwaitTermination(threads, RETRY_PERIOD)) {
             channels.forEach(ChannelBridge::close);
         }
-        var unused = broker.disconnect(); // It fails only if there is no connection.
+        reader.ifPresent(BrokerSession::close);
+        publisher.ifPresent(BrokerSession::close);
     }
 }

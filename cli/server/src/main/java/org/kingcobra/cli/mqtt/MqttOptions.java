@@ -2,26 +2,20 @@ package org.kingcobra.cli.mqtt;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Splitter;
 import com.hivemq.client.mqtt.MqttClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3ClientBuilder;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Identities;
@@ -43,10 +37,29 @@ public final class MqttOptions {
 
     @Option(
             names = "--mqtt-channel",
-            paramLabel = "NAME[=FILTER][#FIELD]",
+            paramLabel = "NAME[=FILTER][#FIELD[#TIME]]",
             description =
-                    "a channel, its topics with + for the sensor (default: sensors/NAME/+), and its JSON field or SenML name. Repeatable")
+                    "a channel, its topics with a last + for the sensor (default: sensors/NAME/+), and the JSON Pointers of value and time, or a SenML name. Repeatable")
     private List<String> channels = new ArrayList<>();
+
+    @Option(
+            names = "--mqtt-sensor",
+            paramLabel = "CHANNEL/SENSOR=TOPIC[#FIELD[#TIME]]",
+            description = "one sensor's own topic and fields. Repeatable")
+    private List<String> sensors = new ArrayList<>();
+
+    @Option(
+            names = "--mqtt-hold",
+            paramLabel = "CHANNEL[/SENSOR]=AGE",
+            description = "repeat a sensor's last value in each round, up to an age such as 65m. Repeatable")
+    private List<String> holds = new ArrayList<>();
+
+    @Option(
+            names = "--mqtt-client-id",
+            paramLabel = "ID[,ID]",
+            description =
+                    "the client ids for readings (default: random) and results (default: the first with Out appended). Equal ids share one connection")
+    private @Nullable String clientIds;
 
     @Option(
             names = "--mqtt-ca",
@@ -54,12 +67,24 @@ public final class MqttOptions {
             description = "the certificates to trust for mqtts, as PEM (default: those of Java)")
     private @Nullable Path authorities;
 
+    @Option(
+            names = "--mqtt-cert",
+            paramLabel = "FILE",
+            description = "the client's certificate chain for mqtts, as PEM")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--mqtt-key",
+            paramLabel = "FILE",
+            description = "the private key of --mqtt-cert, as PEM without a password")
+    private @Nullable Path key;
+
     /** Checked options. */
     public interface Starter {
         /**
          * Starts the bridge, which keeps trying to reach its broker.
          *
-         * @throws UsageException if a channel is missing, or takes no values
+         * @throws UsageException if a channel or a sensor is missing, or a channel takes no values
          */
         MqttBridge start(Client client, InstantSource clock, Consumer<String> log) throws UsageException;
     }
@@ -75,19 +100,41 @@ public final class MqttOptions {
      * @throws IllegalArgumentException with what to change
      */
     public Optional<Starter> check(Map<String, String> environment) {
+        List<ChannelRoutes> routes = ChannelRoutes.parse(channels, sensors, holds);
+        checkArgument((certificate == null) == (key == null), "expected --mqtt-cert and --mqtt-key together");
         if (url == null) {
-            checkArgument(channels.isEmpty() && authorities == null, "the broker is missing: add --mqtt mqtt://HOST");
+            checkArgument(
+                    routes.isEmpty() && !needsTls() && clientIds == null,
+                    "the broker is missing: add --mqtt mqtt://HOST");
             return Optional.empty();
         }
-        List<Route> routes = channels.stream().map(Route::parse).toList();
         checkArgument(
-                !routes.isEmpty()
-                        && routes.size() <= CHANNELS_MAX
-                        && routes.stream().map(Route::channel).distinct().count() == routes.size(),
-                "expected --mqtt-channel for 1 to %s different channels",
+                !routes.isEmpty() && routes.size() <= CHANNELS_MAX,
+                "expected --mqtt-channel or --mqtt-sensor for 1 to %s channels",
                 CHANNELS_MAX);
-        Mqtt3ClientBuilder broker = withLogin(broker(url), environment);
+        String address = url;
+        Map<String, String> login = Map.copyOf(environment);
+        // Each connection reads the files again, so a renewed certificate needs no restart.
+        Supplier<Mqtt3ClientBuilder> builders = () -> withLogin(broker(address), login);
+        var unusedButChecked = builders.get();
+        List<String> ids = ids();
+        MqttBridge.Broker broker = new MqttBridge.Broker(builders, ids.get(0), ids.get(1));
         return Optional.of((client, clock, log) -> MqttBridge.start(broker, routes, client, clock, log));
+    }
+
+    private boolean needsTls() {
+        return authorities != null || certificate != null;
+    }
+
+    /** The default ids have at most 23 letters and digits, which each broker must accept. */
+    private List<String> ids() {
+        String text = clientIds == null
+                ? "kingcobra" + Digest.of(Identities.nonce()).toString().substring(0, 11)
+                : clientIds;
+        checkArgument(
+                text.matches("[^,]{1,256}(,[^,]{1,256})?"),
+                "invalid --mqtt-client-id: expected one id, or two with a comma");
+        return text.contains(",") ? Splitter.on(',').splitToList(text) : List.of(text, text + "Out");
     }
 
     private Mqtt3ClientBuilder broker(String text) {
@@ -96,17 +143,17 @@ public final class MqttOptions {
         checkArgument(
                 parts.matches(), "invalid --mqtt: expected mqtt://HOST[:PORT] or mqtts://HOST[:PORT], without a login");
         boolean hasTls = !parts.group(1).isEmpty();
-        checkArgument(hasTls || authorities == null, "--mqtt-ca needs TLS: use mqtts://");
+        checkArgument(hasTls || !needsTls(), "--mqtt-ca and --mqtt-cert need TLS: use mqtts://");
         int usualPort = hasTls ? MqttClient.DEFAULT_SERVER_PORT_SSL : MqttClient.DEFAULT_SERVER_PORT;
         Mqtt3ClientBuilder broker = MqttClient.builder()
                 .useMqttVersion3()
-                .identifier(
-                        "kingcobra" + Digest.of(Identities.nonce()).toString().substring(0, 14))
                 .serverHost(parts.group(2))
                 .serverPort(parts.group(3) == null ? usualPort : Integer.parseInt(parts.group(3)));
         return hasTls
                 ? broker.sslConfig()
-                        .trustManagerFactory(authorities == null ? null : trust(authorities))
+                        .trustManagerFactory(authorities == null ? null : PemFiles.trust(authorities))
+                        .keyManagerFactory(
+                                certificate == null || key == null ? null : PemFiles.identity(certificate, key))
                         .applySslConfig()
                 : broker;
     }
@@ -121,22 +168,5 @@ public final class MqttOptions {
                         .username(user)
                         .password(password.getBytes(StandardCharsets.UTF_8))
                         .applySimpleAuth();
-    }
-
-    private static TrustManagerFactory trust(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry("authority-" + store.size(), certificate);
-            }
-            checkArgument(store.size() > 0, "%s holds no certificate: check --mqtt-ca", file);
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            return trust;
-        } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalArgumentException("cannot read certificates (" + e + "): check --mqtt-ca", e);
-        }
     }
 }

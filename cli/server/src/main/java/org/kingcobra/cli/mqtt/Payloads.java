@@ -5,7 +5,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.common.base.CharMatcher;
@@ -22,6 +21,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,9 +32,12 @@ import java.util.regex.Pattern;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.fusion.service.SensorValue;
 
-/** Reads the values in a device's message: a plain number, a JSON object, or a SenML pack in JSON (RFC 8428). */
+/** Reads the values in a device's message: a plain number, a field of JSON, or a SenML pack in JSON (RFC 8428). */
 final class Payloads {
     static final int BYTES_MAX = 16 << 10;
+
+    private static final int LISTED_MAX = 20;
+    private static final int POINTER_LENGTH_MAX = 256;
 
     /** Its bounds keep all arithmetic short. */
     private static final Pattern NUMBER =
@@ -43,24 +46,34 @@ final class Payloads {
     /** A smaller SenML time is relative to now. */
     private static final BigDecimal ABSOLUTE_SECONDS_MIN = BigDecimal.valueOf(1L << 28);
 
+    private static final Instant TIME_MAX = Instant.parse("9999-01-01T00:00:00Z");
+
     private static final CharMatcher SEPARATORS = CharMatcher.anyOf(":/.");
 
     private static final JsonFactory JSON = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(8)
+                    .maxNestingDepth(16)
                     .maxNameLength(128)
                     .build())
             .build();
 
+    /** The message is about something else, so it says nothing against the sensor's last value. */
+    static final class FieldMissingException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        FieldMissingException(String field, Set<String> found) {
+            super("expected a number under " + field + ": set the route's #FIELD to one of " + listed(found));
+        }
+    }
+
     private final String sensor;
-    private final Optional<String> field;
+    private final Route route;
     private final Instant arrival;
 
-    /** @param field as in {@link Route} */
-    Payloads(String sensor, Optional<String> field, Instant arrival) {
+    Payloads(String sensor, Route route, Instant arrival) {
         this.sensor = sensor;
-        this.field = field;
+        this.route = route;
         this.arrival = arrival;
     }
 
@@ -71,67 +84,121 @@ final class Payloads {
         String text =
                 StandardCharsets.UTF_8.decode(payload).toString().trim(); // C programs often send their final NUL.
         if (!text.startsWith("{") && !text.startsWith("[")) {
-            return List.of(SensorValue.of(sensor, number(text)).at(arrival));
+            checkArgument(route.time().isEmpty(), "expected JSON with a time, got %s", SafeText.of(text));
+            return List.of(SensorValue.of(sensor, number(CharMatcher.is('"').trimFrom(text)))
+                    .at(arrival));
         }
-        try (JsonParser json = JSON.createParser(text)) {
-            List<SensorValue> values =
-                    json.nextToken() == JsonToken.START_ARRAY ? senml(json) : List.of(object(fields(json)));
-            checkArgument(json.nextToken() == null, "expected nothing after the JSON value");
-            return values;
+        try {
+            Map<String, String> scalars = scalars(text);
+            String pointer = pointer(route.field().orElse("/value"));
+            String value = scalars.get(pointer);
+            if (value != null) {
+                return List.of(
+                        route.field().isPresent() ? named(number(value), scalars) : ofOwnForm(number(value), scalars));
+            }
+            if (route.time().isEmpty()
+                    && text.startsWith("[")
+                    && scalars.keySet().stream().anyMatch(key -> key.endsWith("/v"))) {
+                return senml(scalars);
+            }
+            throw new FieldMissingException(
+                    pointer,
+                    Maps.filterValues(scalars, each -> NUMBER.matcher(each).matches())
+                            .keySet());
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException("expected JSON: " + e.getOriginalMessage(), e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException(
-                    "expected a time in seconds since 1970, or in ISO 8601 with an offset", e);
+                    "expected a time in seconds since 1970, or in ISO 8601 with an offset: end the route with #FIELD#TIME#ms"
+                            + " for milliseconds, or with #FIELD for the time of arrival",
+                    e);
         }
     }
 
-    /** The scalars of an object as text, by their paths. */
-    private static Map<String, String> fields(JsonParser json) throws IOException {
-        checkArgument(json.currentToken() == JsonToken.START_OBJECT, "expected a SenML record in the array");
-        Map<String, String> fields = new TreeMap<>();
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String name = json.currentName();
-            switch (json.nextToken()) {
-                case START_OBJECT -> fields(json).forEach((inner, text) -> fields.put(name + "." + inner, text));
-                case START_ARRAY, VALUE_NULL -> json.skipChildren();
-                default -> fields.put(name, json.getText());
-            }
+    /** The scalars of a document as text, by their JSON Pointers (RFC 6901), in their order. */
+    private static Map<String, String> scalars(String text) throws IOException {
+        Map<String, String> scalars = new LinkedHashMap<>();
+        try (JsonParser json = JSON.createParser(text)) {
+            do {
+                if (json.nextToken().isScalarValue()) {
+                    String pointer = json.getParsingContext().pathAsPointer().toString();
+                    checkArgument(
+                            pointer.length() <= POINTER_LENGTH_MAX,
+                            "expected paths of at most %s characters",
+                            POINTER_LENGTH_MAX);
+                    scalars.put(pointer, json.getText());
+                }
+            } while (!json.getParsingContext().inRoot());
+            checkArgument(json.nextToken() == null, "expected nothing after the JSON value");
         }
-        return fields;
+        return scalars;
     }
 
-    private SensorValue object(Map<String, String> fields) {
-        String name = field.orElse("value");
-        String value = fields.get(name);
-        if (value == null) {
-            throw new IllegalArgumentException(
-                    "expected the field " + name + ": name another with #FIELD in --mqtt-channel");
-        }
-        Optional<Instant> time = Optional.ofNullable(fields.get("time"))
-                .map(text -> NUMBER.matcher(text).matches()
-                        ? after(Instant.EPOCH, number(text))
-                        : OffsetDateTime.parse(text).toInstant());
-        Optional<ByteString> signature = Optional.ofNullable(fields.get("signature"))
+    /** A path with dots is short for a pointer. */
+    private static String pointer(String path) {
+        return path.startsWith("/")
+                ? path
+                : "/" + path.replace("~", "~0").replace("/", "~1").replace('.', '/');
+    }
+
+    private static Optional<String> optional(Map<String, String> scalars, String pointer) {
+        return Optional.ofNullable(scalars.get(pointer)).filter(text -> !text.equals("null"));
+    }
+
+    /** A device's other fields can mean anything, so only those of the route are read. */
+    private SensorValue named(BigDecimal value, Map<String, String> scalars) {
+        Optional<String> time = route.time()
+                .map(path -> optional(scalars, pointer(path))
+                        .orElseThrow(() -> new IllegalArgumentException("expected a time under " + pointer(path)
+                                + ": set the route's #TIME to one of " + listed(scalars.keySet()))));
+        return SensorValue.of(sensor, value).at(time.map(this::time).orElse(arrival));
+    }
+
+    private SensorValue ofOwnForm(BigDecimal value, Map<String, String> scalars) {
+        Optional<Instant> time = optional(scalars, "/time").map(this::time);
+        Optional<ByteString> signature = optional(scalars, "/signature")
                 .map(text -> ByteString.copyFrom(Base64.getDecoder().decode(text)));
         checkArgument(signature.isEmpty() || time.isPresent(), "expected the signed time beside the signature");
-        return new SensorValue(
-                sensor,
-                number(value),
-                Optional.of(time.orElse(arrival)),
-                Optional.ofNullable(fields.get("unit")),
-                signature);
+        return new SensorValue(sensor, value, Optional.of(time.orElse(arrival)), optional(scalars, "/unit"), signature);
+    }
+
+    private Instant time(String text) {
+        Instant time = NUMBER.matcher(text).matches()
+                ? after(Instant.EPOCH, number(text).movePointLeft(route.isInMillis() ? 3 : 0))
+                : OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
+        if (time.isAfter(TIME_MAX)) {
+            throw new DateTimeException(text);
+        }
+        return time;
+    }
+
+    private static List<String> listed(Set<String> names) {
+        return names.stream().limit(LISTED_MAX).map(SafeText::of).toList();
+    }
+
+    /** The fields of each element of an array, by their labels. */
+    private static List<Map<String, String>> records(Map<String, String> scalars) {
+        Map<String, Map<String, String>> records = new LinkedHashMap<>();
+        scalars.forEach((pointer, text) -> {
+            int end = pointer.indexOf('/', 1);
+            checkArgument(end > 0, "expected a SenML record in the array");
+            if (!text.equals("null")) {
+                records.computeIfAbsent(pointer.substring(0, end), index -> new TreeMap<>())
+                        .put(pointer.substring(end + 1), text);
+            }
+        });
+        return List.copyOf(records.values());
     }
 
     /** A base field holds until a later record has it again. */
-    private List<SensorValue> senml(JsonParser json) throws IOException {
+    private List<SensorValue> senml(Map<String, String> scalars) {
         Map<String, String> bases = new TreeMap<>();
+        Set<String> found = new TreeSet<>();
         Set<String> names = new TreeSet<>();
         List<SensorValue> values = new ArrayList<>();
-        while (json.nextToken() != JsonToken.END_ARRAY) {
-            Map<String, String> record = fields(json);
+        for (Map<String, String> record : records(scalars)) {
             checkArgument(
                     record.keySet().stream().noneMatch(label -> label.endsWith("_")),
                     "a SenML field that must be understood is unknown");
@@ -140,7 +207,11 @@ final class Payloads {
                     "expected SenML up to version 10");
             bases.putAll(Maps.filterKeys(record, label -> label.startsWith("b")));
             String name = bases.getOrDefault("bn", "") + record.getOrDefault("n", "");
-            if (record.containsKey("v") && isSelected(name, record.getOrDefault("n", ""))) {
+            if (!record.containsKey("v")) {
+                continue;
+            }
+            found.add(name);
+            if (isSelected(name, record.getOrDefault("n", ""))) {
                 names.add(name);
                 BigDecimal seconds = resolve("t", bases, record);
                 Instant time = after(seconds.compareTo(ABSOLUTE_SECONDS_MIN) < 0 ? arrival : Instant.EPOCH, seconds);
@@ -150,16 +221,19 @@ final class Payloads {
                         sensor, resolve("v", bases, record), Optional.of(time), unit, Optional.empty()));
             }
         }
+        if (names.isEmpty()) {
+            throw new FieldMissingException(route.field().orElse("a SenML name"), found);
+        }
         checkArgument(
                 names.size() == 1,
-                "expected numbers under one SenML name, got %s names: choose one with #FIELD in --mqtt-channel",
-                names.size());
+                "expected numbers under one SenML name: set the route's #FIELD to one of %s",
+                listed(names));
         return values;
     }
 
     /** Only whole parts of a name match, so "temp" does not select "cpu_temp". */
     private boolean isSelected(String name, String withoutBase) {
-        String wanted = field.orElse(name);
+        String wanted = route.field().orElse(name);
         int start = name.length() - wanted.length();
         return wanted.equals(withoutBase)
                 || (name.endsWith(wanted)

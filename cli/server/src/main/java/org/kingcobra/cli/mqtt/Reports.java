@@ -27,6 +27,7 @@ final class Reports {
             @Nullable Integer sensors,
             List<String> accused,
             List<String> alarmed,
+            List<String> silent,
             @Nullable Boolean tauOrWidthIsWrong) {}
 
     private record AlarmJson(Instant time, List<String> sensors, String evidence, String premise) {}
@@ -50,6 +51,8 @@ final class Reports {
                         one -> config.sensor(one.sensor()).name()),
                 Lists.transform(
                         round.watch().alarmed(), one -> config.sensor(one).name()),
+                Lists.transform(
+                        round.watch().silent(), one -> config.sensor(one).name()),
                 round.watch().tauOrWidthIsWrong() ? true : null));
     }
 

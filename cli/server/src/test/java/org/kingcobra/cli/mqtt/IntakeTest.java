@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,12 +41,23 @@ class IntakeTest {
                         new ChannelRules.Unit("Cel", 2), Duration.ofSeconds(1), BigDecimal.ONE, 0, sensors));
     }
 
-    private Intake intake(String route) {
-        return new Intake(Route.parse(route), config(1, "a", "b"), log::add);
+    private Intake intake(String route, String... holds) {
+        return new Intake(
+                ChannelRoutes.parse(List.of(route), List.of(), List.of(holds)).get(0), config(1, "a", "b"), log::add);
     }
 
     private static void receive(Intake intake, String topic, String payload) {
-        intake.receive(topic, StandardCharsets.UTF_8.encode(payload), /* isRetained= */ false, NOW);
+        BridgeRig.deliver(intake, BridgeRig.message(topic, payload), NOW);
+    }
+
+    private static void receiveRetained(Intake intake, String topic, String payload) {
+        BridgeRig.deliver(
+                intake, BridgeRig.message(topic, payload).extend().retain(true).build(), NOW);
+    }
+
+    private static String takenAfter(Intake intake, long seconds) {
+        intake.repeatHeld(NOW.plusSeconds(seconds));
+        return taken(intake);
     }
 
     /** Each waiting value, with its milliseconds from now. */
@@ -130,8 +140,93 @@ class IntakeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "hall=a/b", "hall=+/+", "hall=a+", "hall=+/#", "hall=$share/x/+"})
-    void aFilterNeedsExactlyOneLevelForTheSensor(String route) {
-        assertThrows(IllegalArgumentException.class, () -> Route.parse(route));
+    @ValueSource(strings = {"", "hall=a/b", "hall=a+", "hall=+/#", "hall=$share/x/+", "hall#v#t#us"})
+    void aFilterNeedsALevelForTheSensor(String route) {
+        assertThrows(IllegalArgumentException.class, () -> intake(route));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hall/a=y, hall=1s, repeats",
+        "hall/b=x, hall=1s, twice",
+        "b=y, hall=1s, CHANNEL/SENSOR",
+        "hall/b=y, hal=1s, no bridged",
+        "hall/b=y, hall=1, an age"
+    })
+    void aWrongSensorOrHoldIsRefused(String sensor, String hold, String reason) {
+        String message = assertThrows(
+                        IllegalArgumentException.class,
+                        () -> ChannelRoutes.parse(List.of(), List.of("hall/a=x", sensor), List.of(hold)))
+                .toString();
+        assertTrue(message.contains(reason), message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            hall=+#t    | [{"bn":"/3303/0/","n":"5700","v":21.5}] | "/3303/0/5700"
+            hall=+      | [{"n":"t","v":1},{"n":"h","v":2}]       | "h", "t"
+            hall=+#t    | {"id":"x","air":[{"t":1}]}              | ["/air/0/t"]
+            hall=+#t#at | {"t":1,"seen":1800000000}               | "/seen"
+            hall=+#t#at | {"t":1,"at":1800000000000}              | #TIME#ms
+            hall=+#t#at | 21.5                                    | with a time
+            """)
+    void theLogSaysWhatARouteCanName(String route, String payload, String advice) {
+        Intake intake = intake(route);
+        receive(intake, "a", payload);
+        assertEquals("", taken(intake));
+        assertTrue(log.toString().contains(advice), log::toString);
+    }
+
+    @Test
+    void theNewestValueIsHeldOnceInEachRoundUpToItsAge() {
+        Intake intake = intake("hall=+", "hall=720h", "hall/b=1s");
+        receive(intake, "a", "1");
+        receive(intake, "a", "2");
+        receive(intake, "b", "3");
+        assertEquals("1@0 3@0", takenAfter(intake, 0));
+        assertEquals("2@1000 3@1000", takenAfter(intake, 1));
+        assertEquals("", takenAfter(intake, 1));
+        assertEquals("2@2592000000", takenAfter(intake, 2_592_000));
+        assertEquals("", takenAfter(intake, 2_592_001));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nan                           | ''
+            {"value":null}                | ''
+            {"battery":80}                | 1@1000
+            {"value":2,"unit":"F"}        | 1@1000
+            {"value":2,"time":1799999999} | 1@1000
+            {"value":2,"time":1800001800} | 1@1000
+            """)
+    void aFailedMeasurementEndsAHoldAndAnUnfitValueDoesNotReplaceIt(String payload, String expected) {
+        Intake intake = intake("hall=+", "hall=1h");
+        receive(intake, "a", "1");
+        receive(intake, "a", payload);
+        intake.take();
+        assertEquals(expected, takenAfter(intake, 1));
+    }
+
+    @Test
+    void aRetainedValueCountsOnlyWithItsOwnTimeAndAgesFromThen() {
+        Intake timed = intake("hall=+#v#t#ms", "hall=10s");
+        Intake untimed = intake("hall=+#v", "hall=10s");
+        Stream.of(timed, untimed).forEach(intake -> receiveRetained(intake, "a", "{\"v\":1,\"t\":1799999991000}"));
+        assertEquals("", takenAfter(untimed, 1));
+        assertEquals("1@-9000 1@1000", takenAfter(timed, 1));
+        assertEquals("", takenAfter(timed, 2));
+    }
+
+    @Test
+    void aSilentSensorIsLoggedOnceAndOnlyAFreshMessageEndsThat() {
+        Intake intake = intake("hall=z/+", "hall/b=1h");
+        intake.advance(Duration.ofSeconds(13));
+        receiveRetained(intake, "z/a", "1");
+        intake.advance(Duration.ofSeconds(1));
+        intake.advance(Duration.ofSeconds(1));
+        receive(intake, "z/a", "1");
+        intake.advance(Duration.ofSeconds(1));
+        assertLinesMatch(
+                List.of(".*RETAINED.*", "no message arrives on z/a: .*hall/a.*", "messages arrive on z/a again"), log);
     }
 }

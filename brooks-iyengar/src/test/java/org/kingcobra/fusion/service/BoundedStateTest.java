@@ -1,0 +1,139 @@
+package org.kingcobra.fusion.service;
+
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OWNER;
+import static org.kingcobra.fusion.service.FusionRig.ROOM;
+import static org.kingcobra.fusion.service.FusionRig.STRANGER;
+import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
+
+/** No client makes the service's state grow without end, or takes it from the others. */
+@Tag("full")
+class BoundedStateTest {
+    /** So many sensors leave room for 64 results. */
+    private static final int SENSORS = 512;
+
+    /** The bytes that the maps hold. Retained events have their own limit, and their own tests. */
+    private static long storedBytes(FusionRig rig) {
+        return requireNonNull(rig.harness
+                        .unwrap(BatchExecutor.class)
+                        .storage()
+                        .usage()
+                        .get(FusionService.NAME))
+                .bytes();
+    }
+
+    private static void assertLevel(FusionRig rig, int times, IntConsumer command) {
+        IntStream.range(0, times).forEach(command);
+        long before = storedBytes(rig);
+        IntStream.range(times, times + 20).forEach(command);
+        assertTrue(before > 0);
+        assertEquals(before, storedBytes(rig));
+    }
+
+    private static ChannelRules bridged(String prefix, int sensors) {
+        return ChannelRules.periodic(
+                new ChannelRules.Unit("Cel", 1),
+                Duration.ofMinutes(1),
+                BigDecimal.ONE,
+                0,
+                IntStream.range(0, sensors)
+                        .mapToObj(i -> new ChannelRules.Sensor(OWNER.id(), prefix + i, /* bridged= */ true))
+                        .toList());
+    }
+
+    private static void submit(FusionRig rig, String channel, String sensor) {
+        assertAccepted(rig.execute(OWNER, new SubmitValues(channel, List.of(SensorValue.of(sensor, BigDecimal.ONE)))));
+    }
+
+    @Test
+    void newValuesUnderNewRulesLevelOff() {
+        FusionRig rig = FusionRig.of(bridged("s", 1));
+        assertLevel(rig, 65, step -> {
+            String prefix = "s" + (100 + step / 10) + "-";
+            if (step % 10 == 0) {
+                rig.reconfigure(bridged(prefix, SENSORS));
+            }
+            submit(rig, ROOM, prefix + 0);
+            rig.harness.advance(Duration.ofSeconds(70));
+        });
+    }
+
+    @Test
+    void newReadingsProofsAndClosedRoundsLevelOff() {
+        FusionRig rig = FusionRig.of(SENSORS, 0);
+        assertLevel(rig, 65, round -> {
+            assertAccepted(rig.submit(1, round, 1, 2));
+            assertTrue(rig.show(STRANGER, rig.told(1, STRANGER, new Reading(round, 3, 4)))
+                    .isDone());
+            FusionRig.assertClosed(rig.close((long) round));
+        });
+    }
+
+    @Test
+    void deletedChannelsLeaveNothing() {
+        FusionRig rig = FusionRig.of(1, 0);
+        assertLevel(rig, 1, step -> {
+            String name = "channel-" + step;
+            assertTrue(
+                    rig.execute(OWNER, new CreateChannel(name, bridged("s", 2))).isDone());
+            submit(rig, name, "s0");
+            rig.harness.advance(Duration.ofSeconds(70));
+            submit(rig, name, "s1");
+            assertTrue(rig.execute(OWNER, new DeleteChannel(name)).isDone());
+        });
+    }
+
+    @Test
+    void aPartyWithManyKeysNeitherDisplacesASilentChannelNorKeepsOthersOut() {
+        ServiceHarness group =
+                ServiceHarness.ofParties(List.of("acme", "bolt", "cedar", "delta"), 3, FusionService.MOUNT);
+        group.advanceTo(1);
+        Identity farmer = permitted(group, "acme", 0);
+        Identity first = permitted(group, "delta", 0);
+        assertTrue(group.execute(first, new CreateChannel("first", bridged("s", 1)))
+                .isDone());
+        group.advance(Duration.ofDays(1));
+        assertTrue(group.execute(farmer, new CreateChannel("field", bridged("s", 1)))
+                .isDone());
+        group.advance(Duration.ofDays(180));
+        int taken = IntStream.rangeClosed(1, 9)
+                .map(key -> create32(group, permitted(group, "delta", key), "d" + key))
+                .sum();
+        assertEquals(255, taken);
+        assertEquals(32, create32(group, permitted(group, "bolt", 0), "b"));
+        assertTrue(group.service(FusionService.class).config("field").isPresent());
+    }
+
+    private static Identity permitted(ServiceHarness group, String party, int number) {
+        Identity key = ServiceHarness.identity(party + number);
+        new GroupAuthority(group.client(party)).permit(key);
+        return key;
+    }
+
+    /** Returns how many were created. */
+    private static int create32(ServiceHarness group, Identity owner, String prefix) {
+        return IntStream.range(0, 32)
+                .map(i -> group.execute(owner, new CreateChannel(prefix + "-" + i, bridged("s", 1)))
+                                .isDone()
+                        ? 1
+                        : 0)
+                .sum();
+    }
+}

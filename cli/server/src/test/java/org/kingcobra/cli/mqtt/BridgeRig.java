@@ -1,0 +1,80 @@
+package org.kingcobra.cli.mqtt;
+
+import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
+import com.hivemq.client.mqtt.mqtt3.message.publish.Mqtt3Publish;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.fusion.service.ChannelRules;
+import org.kingcobra.fusion.service.ClosedRound;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
+import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.fusion.service.SensorValue;
+
+/** The channel "hall" and its intake in virtual time, with rounds of ten minutes. */
+final class BridgeRig {
+    static final Instant START = Instant.ofEpochSecond(1_800_000_000);
+
+    final List<String> log = new ArrayList<>();
+    final List<ClosedRound> results = new ArrayList<>();
+    final Intake intake;
+
+    private final ServiceHarness group = ServiceHarness.with(FusionService.MOUNT);
+    private final Client bridge = group.client("bridge");
+
+    BridgeRig(List<ChannelRoutes> routes, double halfWidth, String... names) {
+        group.advanceTo(1_000 * START.toEpochMilli());
+        intake = new Intake(
+                routes.get(0), bridge.call(new CreateChannel("hall", rules(bridge, halfWidth, names))), log::add);
+        var unused = bridge.on(ClosedRound.class, "hall", results::add);
+    }
+
+    static ChannelRules rules(Client bridge, double halfWidth, String... names) {
+        return ChannelRules.periodic(
+                new ChannelRules.Unit("Cel", 2),
+                Duration.ofMinutes(10),
+                BigDecimal.valueOf(halfWidth),
+                (names.length - 1) / 3,
+                Stream.of(names)
+                        .map(name -> new ChannelRules.Sensor(bridge.id(), name, /* bridged= */ true))
+                        .toList());
+    }
+
+    static Mqtt3Publish message(String topic, String payload) {
+        return Mqtt3Publish.builder()
+                .topic(topic)
+                .payload(payload.getBytes(StandardCharsets.UTF_8))
+                .build();
+    }
+
+    /** Does the work of the broker. */
+    static void deliver(Intake intake, Mqtt3Publish message, Instant now) {
+        intake.filters().stream()
+                .filter(filter -> MqttTopicFilter.of(filter).matches(message.getTopic()))
+                .forEach(filter -> intake.receive(filter, message, now));
+    }
+
+    void send(String topic, String payload, long second) {
+        deliver(intake, message(topic, payload), START.plusSeconds(second));
+    }
+
+    void feed(long second) {
+        intake.repeatHeld(START.plusSeconds(second));
+        List<SensorValue> values = intake.take();
+        if (!values.isEmpty()) {
+            reach(second);
+            bridge.call(new SubmitValues("hall", values));
+        }
+    }
+
+    void reach(long second) {
+        group.advanceTo(1_000 * START.plusSeconds(second).toEpochMilli());
+    }
+}
