@@ -151,7 +151,10 @@ final class ServiceBugs {
                 bug(
                         "live-coin-reaped",
                         "the reaper mistakes a position in its list for a serial number",
-                        new Edit("org.kingcobra.mac.Reaper", "int coin = retired.get(i);", "int coin = i + 1;"),
+                        new Edit(
+                                "org.kingcobra.mac.Reaper",
+                                "long coin = waiting.get((int) (end % WAITING_MAX));",
+                                "long coin = end + 1;"),
                         new Edit(
                                 "org.kingcobra.mac.internal.ledger.Coins",
                                 "isRetired(serial) && !isReaped(serial)",

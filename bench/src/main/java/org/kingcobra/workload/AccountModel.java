@@ -15,6 +15,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries;
@@ -28,6 +29,8 @@ import org.kingcobra.mac.wire.Transfer;
 
 /** A reference model of payments by amount: a balance and a list of payments for each key, without coins. */
 final class AccountModel {
+    private static final int PAYMENT_HOPS_MAX = 100;
+
     private record Answered(int service, Ordered command, Reply reply) {}
 
     private record Paid(long number, ClientId from, ClientId to, long amount, Optional<String> reference) {
@@ -50,13 +53,14 @@ final class AccountModel {
     private final Map<ClientId, List<Line>> statements = new TreeMap<>();
     private final List<String> differences = new ArrayList<>();
     private long lastNumber;
+    private long hopsAllowed;
 
     void answered(int service, Ordered command, Reply reply) {
         pending.add(new Answered(service, command, reply));
     }
 
     /** Applies the commands since the last call, and returns the first difference from their answers or from the ledger. */
-    Optional<String> differenceFrom(Ledger ledger, CoinModel coins) {
+    Optional<String> differenceFrom(Ledger ledger, CoinModel coins, long hops) {
         differences.clear();
         while (!pending.isEmpty()) {
             Answered next = pending.remove();
@@ -64,12 +68,17 @@ final class AccountModel {
                 apply(next.command.client(), next.command.payload(), next.reply, ledger);
             } else if (next.reply.equals(Reply.DONE)) {
                 transfer(next.command, ledger);
+                hopsAllowed++;
             }
         }
         balances.forEach((key, balance) -> {
             expect("the balance of " + key, balance, ledger.balance(key));
             expect("the value of the coins of " + key, balance, coins.heldBy(key));
         });
+        if (hops > hopsAllowed) {
+            differences.add("the ledger should have at most " + hopsAllowed + " hops, and has " + hops);
+        }
+        hopsAllowed = hops;
         return differences.stream().findFirst();
     }
 
@@ -77,18 +86,27 @@ final class AccountModel {
         NamedRequest.decode(payload, Money.Pay.class).ifPresent(pay -> pay(signer, pay, reply));
         if (reply.isDone()) {
             NamedRequest.decode(payload, Mint.class).ifPresent(mint -> {
-                long amount = mint.denomination() * mint.count();
-                credit(mint.receiver(), amount);
-                addLine(mint.receiver(), new Paid(++lastNumber, signer, mint.receiver(), amount, Optional.of("")));
+                mint(signer, mint.receiver(), mint.denomination() * mint.count());
+                hopsAllowed += mint.count();
             });
+            NamedRequest.decode(payload, LedgerCommands.MintAmount.class).ifPresent(mint -> {
+                mint(signer, mint.receiver(), mint.amount());
+                hopsAllowed += PAYMENT_HOPS_MAX;
+            });
+            NamedRequest.decode(payload, LedgerCommands.MergeCoins.class)
+                    .ifPresent(merge -> hopsAllowed += Integer.MAX_VALUE);
             NamedRequest.decode(payload, Retire.class)
-                    .ifPresent(retire -> credit(
-                            signer,
-                            -ledger.value(new CoinId(retire.coins().get(0).serial()))));
+                    .ifPresent(retire ->
+                            retire.coins().forEach(coin -> credit(signer, -ledger.value(new CoinId(coin.serial())))));
             NamedRequest.decode(payload, StatementOf.class)
                     .ifPresent(query -> compare(
                             signer, query, NamedRequest.answer(query, reply).orThrow()));
         }
+    }
+
+    private void mint(ClientId signer, ClientId receiver, long amount) {
+        credit(receiver, amount);
+        addLine(receiver, new Paid(++lastNumber, signer, receiver, amount, Optional.of("")));
     }
 
     private void pay(ClientId payer, Money.Pay pay, Reply reply) {
@@ -103,6 +121,10 @@ final class AccountModel {
                     "the answer to " + pay,
                     paid,
                     Paid.of(NamedRequest.answer(pay, reply).orThrow()));
+            // Coins that were minted by count can be too small for the bound.
+            hopsAllowed += NamedRequest.answer(pay, reply).orThrow().coins() > PAYMENT_HOPS_MAX / 2
+                    ? Integer.MAX_VALUE
+                    : PAYMENT_HOPS_MAX;
             credit(payer, -pay.amount());
             credit(pay.to(), pay.amount());
             Stream.of(payer, pay.to()).distinct().forEach(account -> addLine(account, paid));

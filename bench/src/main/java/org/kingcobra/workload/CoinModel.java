@@ -101,9 +101,15 @@ final class CoinModel {
             NamedRequest.decode(payload, LedgerCommands.MergeCoins.class)
                     .ifPresent(merge -> forget(List.of(command.client())));
             NamedRequest.decode(payload, Retire.class)
-                    .map(asked -> new CoinId(asked.coins().get(0).serial()))
-                    .filter(id -> id.serial() > coins.size() || !coin(id).isKnown)
-                    .ifPresent(retired::add);
+                    .filter(asked ->
+                            !retired.contains(new CoinId(asked.coins().get(0).serial())))
+                    .filter(asked -> asked.coins().stream()
+                            .anyMatch(at -> at.serial() > coins.size() || !coin(new CoinId(at.serial())).isKnown))
+                    .ifPresent(this::markRetired);
+            NamedRequest.decode(payload, LedgerCommands.MintAmount.class).ifPresent(asked -> {
+                minted += asked.amount();
+                forget(List.of(asked.receiver()));
+            });
         }
     }
 
@@ -194,13 +200,22 @@ final class CoinModel {
     }
 
     private Optional<Reply> retire(Retire asked, ClientId signer) {
-        Optional<Coin> coin =
-                held(asked.coins().get(0).serial(), asked.coins().get(0).hop(), signer);
-        coin.ifPresent(going -> {
-            going.retired = true;
-            retired.add(new CoinId(asked.coins().get(0).serial()));
-        });
-        return coin.map(gone -> done(Done.DONE));
+        if (!asked.coins().stream()
+                .allMatch(at -> held(at.serial(), at.hop(), signer).isPresent())) {
+            return Optional.empty();
+        }
+        markRetired(asked);
+        return Optional.of(done(Done.DONE));
+    }
+
+    private void markRetired(Retire asked) {
+        for (LedgerCommands.CoinAt at : asked.coins()) {
+            CoinId id = new CoinId(at.serial());
+            retired.add(id);
+            if (id.serial() <= coins.size()) {
+                coin(id).retired = true;
+            }
+        }
     }
 
     private int reap() {

@@ -3,6 +3,7 @@ package org.kingcobra.workload;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
@@ -48,7 +49,12 @@ final class MoneyInvariants implements Check {
             model.adopt(coin -> stateOf(coin, event));
             conservation(event, ledger.supply());
             noDoubleSpend(event, ledger);
-            accounts.differenceFrom(ledger, model)
+            LedgerQueries.HopCount count = new LedgerQueries.HopCount();
+            Reply hops = event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(count));
+            accounts.differenceFrom(
+                            ledger,
+                            model,
+                            NamedRequest.answer(count, hops).orThrow().hops())
                     .filter(difference -> findings.list().isEmpty()) // A misplaced coin makes the balances differ too.
                     .ifPresent(difference -> add("I5", event, difference));
         }

@@ -21,7 +21,7 @@ import org.kingcobra.sim.workload.Workload;
 
 /** Coins that are minted, paid by amount, merged, given away, given away twice, retired and reaped. The first client is the mint. */
 public final class MoneyWorkload implements Workload {
-    private static final long SUPPLY_CAP = 1_000_000;
+    private static final long SUPPLY_CAP = 1_000_000_000_000L;
 
     private final Size size;
 

@@ -42,6 +42,7 @@ final class Trader extends ServiceUser {
 
     private final ArrayDeque<Spend> coins = new ArrayDeque<>();
     private final List<Spend> spent = new ArrayList<>();
+    private final List<Spend> toRetire = new ArrayList<>();
     private boolean waits;
 
     Trader(int me, List<ClientId> all, Size size, RandomStream random) {
@@ -60,9 +61,27 @@ final class Trader extends ServiceUser {
         }
         int count = 1 + random.below(size.together());
         while (envelope.size() < count && !isDone() && !waits) {
-            add(envelope, draw());
+            if (me == MINT && random.below(12) == 0) {
+                turnOver(envelope);
+            } else {
+                add(envelope, draw());
+            }
         }
         return envelope;
+    }
+
+    /** Mints enough coins to fill a roll, and retires them next. The roll then leaves the heap, and later coins take its place. */
+    private void turnOver(List<RequestedOperation> envelope) {
+        Mint mint = new Mint(1, RESERVE_COINS, all.get(me));
+        waits = true;
+        ask(envelope, NamedRequest.TAG, NamedRequest.payloadOf(mint), reply -> {
+            waits = false;
+            NamedRequest.answer(mint, reply).value().ifPresent(minted -> {
+                for (int i = 0; i < minted.count(); i++) {
+                    toRetire.add(new Spend(new CoinId(minted.first().serial() + i), 0, all.get(me)));
+                }
+            });
+        });
     }
 
     private void add(List<RequestedOperation> envelope, RequestedOperation command) {
@@ -70,6 +89,12 @@ final class Trader extends ServiceUser {
     }
 
     private RequestedOperation draw() {
+        if (!toRetire.isEmpty()) {
+            Retire retire = Retire.of(toRetire);
+            spent.add(random.pick(toRetire));
+            toRetire.clear();
+            return RequestedOperation.of(retire);
+        }
         int what = random.below(22);
         if (what >= 16) {
             return byAmount();
@@ -102,6 +127,11 @@ final class Trader extends ServiceUser {
         return switch (random.below(6)) {
             case 0 -> RequestedOperation.of(new LedgerQueries.StatementOf(all.get(me), random.below(8)));
             case 1 -> RequestedOperation.of(new LedgerCommands.MergeCoins());
+            case 2 ->
+                RequestedOperation.of(
+                        me == MINT
+                                ? new LedgerCommands.MintAmount(1L + random.below(1 << 30), random.pick(all))
+                                : new Money.Pay(random.pick(all), 1L + random.below(1 << 28)));
             default ->
                 RequestedOperation.of(
                         new Money.Pay(random.pick(all), 1L + random.below(9), "bill " + random.below(100)));

@@ -60,7 +60,7 @@ class TakePaymentsIT {
                 0, CommandRun.of("status", "--config=" + file, "--wait=120").status());
         assertEquals(
                 0,
-                CommandRun.of("client", "--config=" + file, "--as=authority", "mint", "100000", "alice", "5000")
+                CommandRun.of("client", "--config=" + file, "--as=authority", "mint", "100000", "alice")
                         .status());
     }
 }

@@ -2,7 +2,10 @@ package org.kingcobra.mac;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.ledger.HopKind;
 
@@ -10,9 +13,12 @@ import org.kingcobra.mac.ledger.HopKind;
 final class Audit {
     private final LedgerState state;
     private final Escrows escrows;
+    private final CoinIndex index;
+    private final Map<Integer, LongPredicate> covered = new TreeMap<>();
     private final List<String> findings = new ArrayList<>();
 
-    Audit(LedgerState state, Escrows escrows) {
+    Audit(LedgerState state, Escrows escrows, CoinIndex index) {
+        this.index = index;
         this.state = state;
         this.escrows = escrows;
     }
@@ -25,7 +31,7 @@ final class Audit {
                 .forEach(escrow -> escrow.locked().forEach(coin -> {
                     expect(promised.add(coin), "coin " + coin + " is in two escrows");
                     expect(
-                            state.coins.holder((int) coin) == escrow.payer(),
+                            state.coins.holder(coin) == escrow.payer(),
                             "coin " + coin + " in escrow is not the payer's");
                 }));
         long[] balances = new long[state.participants.size() + 1];
@@ -34,9 +40,9 @@ final class Audit {
         long escrowed = 0;
         long retired = 0;
         long reaped = 0;
-        for (int coin = 1; coin <= state.coins.count(); coin++) {
+        for (long coin = 1; coin <= state.coins.count(); coin++) {
             long value = state.coins.isExchanged(coin) ? 0 : state.value(coin);
-            auditCoin(coin, promised.contains((long) coin));
+            auditCoin(coin, promised.contains(coin));
             if (state.coins.isRetired(coin)) {
                 retired += value;
                 reaped += state.coins.isReaped(coin) ? value : 0;
@@ -45,6 +51,10 @@ final class Audit {
                 inEscrow[state.coins.holder(coin)] += value;
             } else {
                 held += value;
+                expect(
+                        covered.computeIfAbsent(state.coins.holder(coin), index::covered)
+                                .test(coin),
+                        "no payment would find coin " + coin);
                 balances[state.coins.holder(coin)] += value;
             }
         }
@@ -63,7 +73,7 @@ final class Audit {
         return findings;
     }
 
-    private void auditCoin(int coin, boolean promised) {
+    private void auditCoin(long coin, boolean promised) {
         long hop = Coins.hop(state.coins.newest(coin));
         int references = state.coins.references(coin);
         expect(references == 0 || references == 1, "coin " + coin + " has " + references + " references");

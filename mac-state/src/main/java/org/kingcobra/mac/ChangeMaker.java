@@ -3,9 +3,13 @@ package org.kingcobra.mac;
 import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.common.math.LongMath;
+import com.google.common.primitives.Longs;
 import java.math.RoundingMode;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.state.StateSpace;
@@ -36,7 +40,7 @@ final class ChangeMaker {
 
     ChangeMaker(LedgerState state, StateSpace space) {
         this.state = state;
-        spares = new SpareCoins(space);
+        spares = new SpareCoins(space, state.configuration.denominations().size());
         values = state.configuration.values();
     }
 
@@ -45,19 +49,22 @@ final class ChangeMaker {
      * covers the rest. If that fails too, the selection is worth less.
      */
     Selection select(Collection<Long> candidates, long amount, Stamp stamp) {
-        List<List<Long>> sorted = byDenomination(candidates);
         List<Long> chosen = new ArrayList<>();
         long left = amount;
         long toBreak = 0;
         int chosenBefore = 0;
-        for (int denomination = values.length - 1; denomination >= 0 && left > 0; denomination--) {
-            List<Long> coins = sorted.get(denomination);
-            int taken = (int) Math.min(Math.min(coins.size(), COINS_MAX - chosen.size()), left / values[denomination]);
-            chosen.addAll(coins.subList(0, taken));
-            left -= taken * values[denomination];
-            if (taken < coins.size() && canBreak(values[denomination], left, COINS_MAX - chosen.size())) {
-                toBreak = coins.get(taken);
-                chosenBefore = chosen.size();
+        long passedValue = 0;
+        for (long coin : largestFirst(candidates)) {
+            long value = state.value(coin);
+            if (value <= left && chosen.size() < COINS_MAX) {
+                chosen.add(coin);
+                left -= value;
+            } else if (value != passedValue) {
+                passedValue = value;
+                if (canBreak(value, left, COINS_MAX - chosen.size())) {
+                    toBreak = coin;
+                    chosenBefore = chosen.size();
+                }
             }
         }
         if (left == 0 || toBreak == 0) {
@@ -66,7 +73,7 @@ final class ChangeMaker {
         chosen.subList(chosenBefore, chosen.size()).clear(); // The broken coin covers the smaller ones too.
         List<Integer> pieces = split(amount - state.value(chosen));
         int paying = pieces.size();
-        pieces.addAll(split(state.value((int) toBreak) - sum(pieces)));
+        pieces.addAll(split(state.value(toBreak) - sum(pieces)));
         List<Long> issued = exchange(List.of(toBreak), pieces, stamp);
         chosen.addAll(issued.subList(0, paying));
         return new Selection(chosen, issued.subList(paying, issued.size()));
@@ -74,75 +81,101 @@ final class ChangeMaker {
 
     /** Whether a coin splits into few enough pieces for a part, or for as much of it as they can make up, and the rest. */
     private boolean canBreak(long value, long part, int piecesMax) {
-        List<Integer> off = split(part < value ? part : 0);
+        if (part == 0 || part >= value) {
+            return false;
+        }
+        List<Integer> off = split(part);
         long rest = value - sum(off);
         return !off.isEmpty() && off.size() <= piecesMax && sum(split(rest)) == rest;
     }
 
-    /** Exchanges free coins of one holder for fewer, if it can. Returns the coins that it has left alone, and the new ones. */
-    List<Long> merge(Collection<Long> coins, Stamp stamp) {
-        List<List<Long>> sorted = byDenomination(coins);
-        List<Long> kept = sorted.set(values.length - 1, List.of());
-        long value = sorted.stream().mapToLong(state::value).sum();
-        List<Integer> wanted = split(value);
-        if (sum(wanted) != value || kept.size() + wanted.size() >= coins.size()) {
-            return List.copyOf(coins);
-        }
-        List<Integer> lacking = new ArrayList<>();
-        for (int denomination : wanted) {
-            List<Long> equals = sorted.get(denomination);
-            if (equals.isEmpty()) {
-                lacking.add(denomination);
-            } else {
-                kept.add(equals.remove(equals.size() - 1));
+    /**
+     * Exchanges free coins of one holder for fewer, if it can. It merges as many of the smallest as the hops allow, and is never refused.
+     * Returns the coins that it has left alone, and the new ones.
+     */
+    List<Long> merge(Collection<Long> coins, long hopsMax, Stamp stamp) {
+        List<Long> sorted = largestFirst(coins);
+        int from = (int) sorted.stream().filter(coin -> !isSmall(coin)).count();
+        while (from < sorted.size()) {
+            List<Long> kept = new ArrayList<>(sorted.subList(0, from));
+            List<Long> small = sorted.subList(from, sorted.size());
+            state.work.spend((long) COIN_STEPS * small.size());
+            long value = state.value(small);
+            List<Integer> lacking = split(value);
+            if (sum(lacking) != value || lacking.size() >= small.size()) {
+                break;
             }
+            List<Long> old = new ArrayList<>();
+            for (long coin : small) {
+                int at = Collections.binarySearch(lacking, state.coins.denomination(coin), Comparator.reverseOrder());
+                if (at >= 0) {
+                    lacking.remove(at);
+                    kept.add(coin);
+                } else {
+                    old.add(coin);
+                }
+            }
+            long excess = (long) old.size() + lacking.size() - hopsMax;
+            if (excess <= 0) {
+                kept.addAll(state.admitsExchange(old.size(), lacking.size()) ? exchange(old, lacking, stamp) : old);
+                return kept;
+            }
+            from += (int) ((excess + 1) / 2);
         }
-        kept.addAll(exchange(sorted.stream().flatMap(List::stream).toList(), lacking, stamp));
-        return kept;
+        return sorted;
+    }
+
+    /** Returns a free coin, or a new one in its place if it is worn out. */
+    long unworn(long coin, Stamp stamp) {
+        return state.position(coin) < LedgerState.WORN_POSITION
+                ? coin
+                : exchange(List.of(coin), List.of(state.coins.denomination(coin)), stamp)
+                        .get(0);
     }
 
     /** Whether a larger denomination exists. */
     boolean isSmall(long coin) {
-        return state.coins.denomination((int) coin) < values.length - 1;
+        return state.coins.denomination(coin) < values.length - 1;
     }
 
     private List<Long> exchange(List<Long> old, List<Integer> pieces, Stamp stamp) {
         long value = state.value(old);
         check(value == sum(pieces), "coins worth %s are exchanged for %s", value, sum(pieces));
         RefusedException.unless(
-                pieces.size() <= Coins.COINS_MAX - state.coins.count()
-                        && pieces.size() <= state.hops.remaining() - old.size(),
-                LedgerStatus.LEDGER_FULL);
-        int holder = state.coins.holder(old.get(0).intValue());
+                state.admitsExchange(old.size(), pieces.size()),
+                LedgerStatus.LEDGER_FULL,
+                LedgerState.NO_ROOM_FOR_COINS);
+        int holder = state.coins.holder(old.get(0));
         long movedValue = 0;
         for (int i = 0; i < old.size(); i++) {
-            int coin = old.get(i).intValue();
+            long coin = old.get(i);
             check(state.coins.holder(coin) == holder, "coin %s is not with participant %s", coin, holder);
             movedValue =
                     LongMath.saturatedAdd(movedValue, state.value(coin) * state.movesSoFar(state.coins.newest(coin)));
             state.move(coin, holder, stamp, i, HopKind.EXCHANGED);
             state.coins.handIn(coin);
-            if (state.position(coin) < Hop.POSITION_MAX / 2) { // Nobody gets change that soon wears out.
-                spares.add(state.coins.denomination(coin), coin);
+            // Nobody gets change that soon wears out.
+            if (state.position(coin) >= Hop.POSITION_MAX / 2 || !spares.offer(state.coins.denomination(coin), coin)) {
+                state.coins.reap(coin);
             }
         }
         long source = state.hops.size();
         List<Long> issued = new ArrayList<>();
         for (int denomination : pieces) {
-            int coin = issue(denomination, holder, stamp, issued.size(), source);
+            long coin = issue(denomination, holder, stamp, issued.size(), source);
             state.coins.addMoves(coin, (int) LongMath.divide(movedValue, value, RoundingMode.CEILING));
-            issued.add((long) coin);
+            issued.add(coin);
         }
         return issued;
     }
 
     /** A spare coin goes on counting its hops, so no old spend of it becomes valid again. */
-    private int issue(int denomination, int holder, Stamp stamp, int element, long sourceHop) {
-        int spare = spares.take(denomination);
+    private long issue(int denomination, int holder, Stamp stamp, int element, long sourceHop) {
+        long spare = spares.take(denomination);
         if (spare == 0) {
             HopHistory.Link link = new HopHistory.Link(sourceHop, 0, HopKind.CHANGED);
             return state.coins.mint(
-                    denomination, holder, state.hops.append(state.coins.count() + 1, holder, stamp, element, link));
+                    denomination, holder, state.hops.append(state.coins.count() + 1, holder, stamp, element, link), 1);
         }
         HopHistory.Link link =
                 new HopHistory.Link(Coins.hop(state.coins.newest(spare)), state.position(spare) + 1, HopKind.CHANGED);
@@ -150,17 +183,19 @@ final class ChangeMaker {
         return spare;
     }
 
-    private List<List<Long>> byDenomination(Collection<Long> coins) {
-        state.work.spend(values.length + (long) COIN_STEPS * coins.size());
-        List<List<Long>> lists = new ArrayList<>();
-        state.configuration.denominations().forEach(value -> lists.add(new ArrayList<>()));
-        coins.forEach(
-                coin -> lists.get(state.coins.denomination(coin.intValue())).add(coin));
-        return lists;
+    /** Sorts coins by their value. Equal ones keep their order. */
+    List<Long> largestFirst(Collection<Long> coins) {
+        state.work.spend((long) COIN_STEPS * coins.size());
+        long[] serials = Longs.toArray(coins);
+        long[] keys = new long[serials.length];
+        Arrays.setAll(keys, i -> (long) -state.coins.denomination(serials[i]) << Integer.SIZE | i);
+        Arrays.sort(keys);
+        Arrays.setAll(keys, i -> serials[(int) keys[i]]);
+        return Longs.asList(keys);
     }
 
     /** Splits an amount into denominations, largest first. The sum is smaller if no denomination fits the remainder. */
-    private List<Integer> split(long amount) {
+    List<Integer> split(long amount) {
         List<Integer> pieces = new ArrayList<>();
         long left = amount;
         for (int denomination = values.length - 1; denomination >= 0; denomination--) {
@@ -168,13 +203,15 @@ final class ChangeMaker {
                 pieces.add(denomination);
             }
         }
-        state.work.spend((long) values.length + pieces.size());
+        state.work.spend(values.length / 8L + pieces.size());
         return pieces;
     }
 
-    private long sum(List<Integer> denominations) {
-        return denominations.stream()
-                .mapToLong(denomination -> values[denomination])
-                .sum();
+    long sum(List<Integer> denominations) {
+        long sum = 0;
+        for (int denomination : denominations) {
+            sum += values[denomination];
+        }
+        return sum;
     }
 }

@@ -1,30 +1,53 @@
 package org.kingcobra.mac;
 
+import com.google.common.primitives.Longs;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.internal.ledger.Arrivals;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
-import org.kingcobra.mac.ledger.Hop;
+import org.kingcobra.mac.internal.ledger.Varints;
 
 /**
- * Finds a holder's coins for an amount. It lists the coins that each holder got by payments and as change, and merges them when they
- * become many. Transfers never touch the lists, so each listed coin is checked, and a scan finds the coins that no list has.
+ * Finds a holder's coins for an amount.
+ *
+ * <p><b>Problem.</b> Coins are stored by serial number, and a transfer has no time to maintain an exact index by holder. Yet a payment
+ * must not search the coins of others, and must not move more coins as its payer receives more payments.
+ *
+ * <p><b>Steps.</b> Coins that arrive by amount or as change go to their holder's <i>list</i>. All others are noted in its
+ * {@link Arrivals}. A payment then does this:
+ *
+ * <ol>
+ *   <li>It reads the payer's list, and drops the coins that have left.
+ *   <li>If the rest is not enough, it scans the payer's arrivals.
+ *   <li>The {@link ChangeMaker} selects among the coins found, breaks at most one, and replaces worn ones.
+ *   <li>It appends the change to the payer's list, and the paid coins to the payee's.
+ *   <li>It merges the coins of a list that has become long, with the hops that are left of {@value #HOPS_MAX}.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> Between commands, each free coin is in its holder's list or arrivals; {@link Audit} checks that. Both may
+ * also name coins that have left, so each coin is checked before use. Only listed coins are merged without their holder's command,
+ * because a wallet may have handles for the others.
+ *
+ * <p><b>Threads.</b> Only the thread that executes commands calls it. All its state is replicated, and is undone with a refused command.
  */
 final class CoinIndex {
     /** A holder's listed coins are merged when more than this many are below the largest denomination. */
-    static final int SMALL_COINS_MAX = 64;
+    static final int SMALL_COINS_MAX = 32;
 
-    /** A list keeps this many, the smallest first. */
+    /** Merges never take a payment beyond this many hops. */
+    static final int HOPS_MAX = 100;
+
+    /** A list keeps this many coins. Its largest ones beyond that go to the arrivals. */
     private static final int LISTED_MAX = 128;
-
-    /** A scan pays in advance for this many coins, and ends only after them. */
-    private static final int STRIDE_COINS = 256;
 
     /** A search leaves room in the payment for this many pieces of a broken coin. */
     private static final int PIECES = 64;
@@ -32,22 +55,14 @@ final class CoinIndex {
     /** The cost of checking a coin and adding it to a set. */
     private static final int COIN_STEPS = 12;
 
-    /** The holder's own coins that a scan rejects per step. */
-    private static final int REJECTED_PER_STEP = 8;
-
-    /** @param stride where the holder's last scan has ended, and so the next one begins */
-    private record ListedCoins(List<Long> coins, int stride) {
-        static final ListedCoins NONE = new ListedCoins(List.of(), 0);
-    }
-
     private final LedgerState state;
     private final ChangeMaker change;
-    private final ServiceMap<Integer, ListedCoins> byHolder;
+    private final ServiceMap<Integer, ByteString> lists;
 
     CoinIndex(LedgerState state, ChangeMaker change, Definition service) {
         this.state = state;
         this.change = change;
-        byHolder = service.map("coins.index", Integer.class, ListedCoins.class);
+        lists = service.map("coins.index", Integer.class, ByteString.class);
     }
 
     /**
@@ -84,26 +99,67 @@ final class CoinIndex {
                     LedgerStatus.INSUFFICIENT_FUNDS,
                     "expected free coins worth " + search.amount + ", found " + balance);
         }
-        ListedCoins listed = listed(search.holder);
-        int stride = search.run(listed, coin -> true);
+
+        Set<Long> listed = free(search.holder, listed(search.holder));
+        search.run(listed, coin -> true);
         ChangeMaker.Selection selection = change.select(search.found, search.amount, stamp);
-        Set<Long> rest = usable(search.holder, listed, selection.change());
-        selection.coins().forEach(rest::remove);
-        store(search.holder, listed, mergedIfMany(rest, stamp), stride);
-        return selection.coins();
+        List<Long> coins = new ArrayList<>();
+        selection.coins().forEach(coin -> coins.add(change.unworn(coin, stamp)));
+        listed.addAll(selection.change());
+        coins.forEach(listed::remove);
+        listed.removeIf(coin -> !state.coins.isFree(coin));
+        store(search.holder, mergedIfMany(listed, coins.size(), stamp));
+        return coins;
     }
 
-    /** Lists coins that a payment has brought, and merges the holder's small coins if they are many. */
-    void receive(int holder, List<Long> coins, Stamp stamp) {
-        ListedCoins listed = listed(holder);
-        store(holder, listed, mergedIfMany(usable(holder, listed, coins), stamp), listed.stride);
+    /**
+     * Returns free coins worth at least an amount, which the caller must lock. They are worth less if that takes too many coins.
+     *
+     * @param stamp if present, a coin is broken rather than locking more than twice the amount
+     */
+    List<Long> deposit(int holder, long amount, int coinsMax, Optional<Stamp> stamp) {
+        Search search = new Search(holder, amount, /* toNewcomer= */ false, Integer.MAX_VALUE);
+        search.run(free(holder, listed(holder)), coin -> true);
+        List<Long> coins = new ArrayList<>();
+        long left = amount;
+        long covering = 0;
+        for (long coin : change.largestFirst(search.found)) {
+            if (state.value(coin) > left) {
+                covering = coin;
+            } else if (coins.size() < coinsMax) {
+                coins.add(coin);
+                left -= state.value(coin);
+            }
+        }
+        if (left == 0 || covering == 0 || coins.size() == coinsMax) {
+            return coins;
+        }
+        if (stamp.isPresent()
+                && state.value(covering) - left > amount
+                && coins.size() + PIECES <= coinsMax
+                && state.configuration.denominations().get(0) == 1) {
+            ChangeMaker.Selection pieces = change.select(List.of(covering), left, stamp.get());
+            receive(holder, pieces.change(), Optional.empty());
+            coins.addAll(pieces.coins().isEmpty() ? List.of(covering) : pieces.coins());
+        } else {
+            coins.add(covering);
+        }
+        return coins;
     }
 
-    /** Lists coins that have come back from escrow. It adds no hop, so a refund cannot fail. */
-    void restore(int holder, List<Long> coins) {
-        ListedCoins listed = listed(holder);
-        List<Long> first = coins.subList(0, Math.min(coins.size(), LISTED_MAX));
-        store(holder, listed, usable(holder, listed, first), listed.stride);
+    /**
+     * Lists free coins of a holder. It is never refused, so a refund cannot fail.
+     *
+     * @param stamp if present, the holder's small coins are merged if they are many
+     */
+    void receive(int holder, List<Long> coins, Optional<Stamp> stamp) {
+        long[] all = Longs.concat(listed(holder), Longs.toArray(coins));
+        if (all.length <= SMALL_COINS_MAX) {
+            lists.put(holder, Varints.pack(all));
+        } else {
+            Set<Long> free = free(holder, all);
+            store(holder, stamp.isPresent() ? mergedIfMany(free, 0, stamp.get()) : free);
+        }
     }
 
     /** Merges the next small coins of a holder, listed or not. Returns how many fewer it has. */
@@ -111,44 +167,57 @@ final class CoinIndex {
         if (holder == 0) {
             return 0;
         }
-        ListedCoins listed = listed(holder);
         Search search = new Search(holder, Long.MAX_VALUE, /* toNewcomer= */ false, ChangeMaker.COINS_MAX);
-        int stride = search.run(listed, change::isSmall);
-        List<Long> merged = change.merge(search.found, stamp);
-        store(holder, listed, usable(holder, listed, merged), stride);
+        search.run(free(holder, listed(holder)), change::isSmall);
+        List<Long> merged = change.merge(search.found, Integer.MAX_VALUE, stamp);
+        receive(holder, merged, Optional.empty());
         return search.found.size() - merged.size();
     }
 
-    private ListedCoins listed(int holder) {
-        return byHolder.getOrDefault(holder, ListedCoins.NONE);
+    /**
+     * Merges free coins of one holder if they are many. A payment in small coins that is beyond {@link #HOPS_MAX} anyway merges all.
+     *
+     * @param comingHops those that the payment has yet to write
+     */
+    Collection<Long> mergedIfMany(Collection<Long> coins, int comingHops, Stamp stamp) {
+        if (coins.size() <= SMALL_COINS_MAX
+                || coins.stream().filter(change::isSmall).count() <= SMALL_COINS_MAX) {
+            return coins;
+        }
+        long left = HOPS_MAX - state.hopsOfRequest() - comingHops;
+        return change.merge(coins, left < 0 ? Integer.MAX_VALUE : left, stamp);
     }
 
-    private Set<Long> usable(int holder, ListedCoins listed, List<Long> more) {
-        state.work.spend((long) COIN_STEPS * (listed.coins.size() + more.size()));
-        Set<Long> coins = new LinkedHashSet<>(listed.coins);
-        coins.addAll(more);
-        coins.removeIf(coin -> !isUsable(holder, coin.intValue()));
-        return coins;
+    /** Tests whether a search for this holder would reach a coin. */
+    LongPredicate covered(int holder) {
+        long[] listed = listed(holder);
+        return state.arrivals.covered(holder).or(coin -> Longs.contains(listed, coin));
     }
 
-    private boolean isUsable(int holder, int coin) {
-        return state.coins.holder(coin) == holder
-                && state.coins.isFree(coin)
-                && state.position(coin) < Hop.POSITION_MAX;
+    private long[] listed(int holder) {
+        return Varints.unpack(lists.getOrDefault(holder, ByteString.EMPTY));
     }
 
-    private Collection<Long> mergedIfMany(Set<Long> coins, Stamp stamp) {
-        return coins.stream().filter(change::isSmall).count() > SMALL_COINS_MAX ? change.merge(coins, stamp) : coins;
+    private Set<Long> free(int holder, long[] coins) {
+        state.work.spend((long) COIN_STEPS * coins.length);
+        Set<Long> free = new LinkedHashSet<>();
+        for (long coin : coins) {
+            if (state.coins.isFreeWith(holder, coin)) {
+                free.add(coin);
+            }
+        }
+        return free;
     }
 
-    private void store(int holder, ListedCoins old, Collection<Long> coins, int stride) {
-        List<Long> smallest = coins.stream()
-                .sorted(Comparator.comparingLong(coin -> state.value(coin.intValue())))
-                .limit(LISTED_MAX)
-                .toList();
-        ListedCoins next = new ListedCoins(smallest, stride);
-        if (!next.equals(old)) {
-            byHolder.put(holder, next);
+    private void store(int holder, Collection<Long> coins) {
+        if (coins.size() > LISTED_MAX) {
+            List<Long> sorted = change.largestFirst(coins);
+            state.arrivals.addAll(holder, sorted.subList(0, sorted.size() - LISTED_MAX));
+            store(holder, sorted.subList(sorted.size() - LISTED_MAX, sorted.size()));
+        } else if (coins.isEmpty()) {
+            lists.remove(holder);
+        } else {
+            lists.put(holder, Varints.pack(Longs.toArray(coins)));
         }
     }
 
@@ -168,49 +237,26 @@ final class CoinIndex {
             this.enoughCoins = enoughCoins;
         }
 
-        /** Tries the listed coins, then scans at most once around all coins. Returns the stride at which it has ended. */
-        int run(ListedCoins listed, LongPredicate isWanted) {
-            listed.coins.forEach(coin -> offer(coin.intValue(), isWanted));
-            int strides = state.coins.count() / STRIDE_COINS + 1;
-            int stride = listed.stride;
-            boolean isDone = hasEnough();
-            for (int i = 0; i < strides && !isDone; i++) {
-                stride = (listed.stride + i) % strides;
-                isDone = scan(stride * STRIDE_COINS + 1, isWanted) && hasEnough();
+        void run(Set<Long> listed, LongPredicate isWanted) {
+            listed.forEach(coin -> offer(coin, isWanted));
+            if (!hasEnough()) {
+                state.arrivals.scan(holder, coin -> offer(coin, isWanted), this::hasEnough);
             }
-            return stride;
         }
 
-        /** Returns whether it has found a coin. */
-        private boolean scan(int from, LongPredicate isWanted) {
-            state.work.spend(STRIDE_COINS / QueryHandler.PASSED_PER_STEP);
-            int to = Math.min(state.coins.count() + 1, from + STRIDE_COINS);
-            int before = found.size();
-            int own = 0;
-            for (int coin = state.coins.find(holder, from, to);
-                    coin < to;
-                    coin = state.coins.find(holder, coin + 1, to)) {
-                offer(coin, isWanted);
-                own++;
-            }
-            state.work.spend(own / REJECTED_PER_STEP);
-            return found.size() > before;
-        }
-
-        private void offer(int coin, LongPredicate isWanted) {
+        private void offer(long coin, LongPredicate isWanted) {
             int denomination = state.coins.denomination(coin);
             if (counts[denomination] < ChangeMaker.COINS_MAX
-                    && isUsable(holder, coin)
                     && isWanted.test(coin)
                     && state.mayMove(state.coins.newest(coin), toNewcomer)
-                    && found.add((long) coin)) {
+                    && found.add(coin)) {
                 state.work.spend(COIN_STEPS);
                 counts[denomination]++;
             }
         }
 
         private boolean hasEnough() {
-            state.work.spend(counts.length);
+            state.work.spend(1L + counts.length / 8);
             long sum = 0;
             int left = ChangeMaker.COINS_MAX - PIECES;
             for (int denomination = counts.length - 1; denomination >= 0; denomination--) {

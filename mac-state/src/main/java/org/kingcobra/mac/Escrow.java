@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.internal.ledger.Places;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
@@ -14,6 +15,7 @@ import org.kingcobra.mac.ledger.HopKind;
  * @param coins serial numbers
  * @param deposit further coins that are locked meanwhile, and always return to the payer
  * @param isManaged whether only the service that opened it by {@link Money.Hold} may close it before its deadline
+ * @param account the one that is charged for its place, once it is open
  */
 record Escrow(
         int payer,
@@ -22,17 +24,22 @@ record Escrow(
         long deadlineMicros,
         List<Long> deposit,
         boolean isManaged,
-        String reference) {
+        String reference,
+        long account) {
     Escrow(int payer, ClientId payee, List<Long> coins, long deadlineMicros) {
-        this(payer, payee, coins, deadlineMicros, List.of(), /* isManaged= */ false, "");
+        this(payer, payee, coins, deadlineMicros, List.of(), /* isManaged= */ false, "", Places.NO_PARTY);
     }
 
     Escrow with(List<Long> moreLocked) {
-        return new Escrow(payer, payee, coins, deadlineMicros, moreLocked, isManaged, reference);
+        return new Escrow(payer, payee, coins, deadlineMicros, moreLocked, isManaged, reference, account);
     }
 
     Escrow withCoins(List<Long> others) {
-        return new Escrow(payer, payee, others, deadlineMicros, deposit, isManaged, reference);
+        return new Escrow(payer, payee, others, deadlineMicros, deposit, isManaged, reference, account);
+    }
+
+    Escrow chargedTo(long other) {
+        return new Escrow(payer, payee, coins, deadlineMicros, deposit, isManaged, reference, other);
     }
 
     HopKind hopKind() {

@@ -65,7 +65,7 @@ final class EscrowCommands {
         List<Long> coins = Lists.transform(hold.coins(), CoinAt::serial);
         Escrow escrow =
                 new Escrow(state.participants.number(call.client()), hold.payee(), coins, hold.deadlineMicros());
-        require(hold(id, escrow, i -> hold.coins().get(i).hop()), escrow);
+        require(hold(id, escrow, i -> hold.coins().get(i).hop(), Optional.of(stamp(call))), escrow);
         return id;
     }
 
@@ -75,7 +75,8 @@ final class EscrowCommands {
             case TOO_MANY_ESCROWS ->
                 throw new RefusedException(
                         status,
-                        "now an escrow locks coins worth " + escrows.leastLocked() + ", which the payer does not have");
+                        "now an escrow locks coins worth " + escrows.leastLocked(escrow.payer())
+                                + ", which the payer does not have");
             case DEADLINE_TOO_FAR ->
                 throw new RefusedException(status, "expected one up to " + latestDeadlineMicros(escrow));
             default -> status.orRefuse();
@@ -90,11 +91,14 @@ final class EscrowCommands {
 
     /** Handles a service's call, which takes the coins at their newest hops. */
     LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
-        return hold(id, new Escrow(state.participants.number(payer), payee, serials(coins), deadlineMicros));
+        return hold(
+                id,
+                new Escrow(state.participants.number(payer), payee, serials(coins), deadlineMicros),
+                Optional.empty());
     }
 
-    LedgerStatus hold(EscrowId id, Escrow escrow) {
-        return hold(id, escrow, newestHops(escrow.coins()));
+    LedgerStatus hold(EscrowId id, Escrow escrow, Optional<Stamp> stamp) {
+        return hold(id, escrow, newestHops(escrow.coins()), stamp);
     }
 
     static List<Long> serials(List<CoinId> coins) {
@@ -102,7 +106,7 @@ final class EscrowCommands {
     }
 
     private IntUnaryOperator newestHops(List<Long> coins) {
-        return i -> state.exists(coins.get(i)) ? state.position(coins.get(i).intValue()) : 0;
+        return i -> state.exists(coins.get(i)) ? state.position(coins.get(i)) : 0;
     }
 
     /** Stops at the first coin that the payer may not give to the payee. The caller then undoes the others. */
@@ -113,12 +117,12 @@ final class EscrowCommands {
             if (!status.isDone()) {
                 return status;
             }
-            state.coins.escrow(coins.get(i).intValue());
+            state.coins.escrow(coins.get(i));
         }
         return LedgerStatus.DONE;
     }
 
-    private LedgerStatus hold(EscrowId id, Escrow escrow, IntUnaryOperator hops) {
+    private LedgerStatus hold(EscrowId id, Escrow escrow, IntUnaryOperator hops, Optional<Stamp> stamp) {
         List<Long> coins = escrow.coins();
         if (coins.isEmpty() || coins.size() > Escrows.COINS_MAX) {
             return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;
@@ -133,11 +137,11 @@ final class EscrowCommands {
             return status;
         }
         long value = escrows.value(escrow);
-        long missing = escrows.leastLocked() - value;
+        long missing = escrows.leastLocked(escrow.payer()) - value;
         boolean hasMissing = missing <= state.participants.balance(escrow.payer()) - value;
-        List<Long> deposit = missing > 0 && hasMissing ? escrows.lockDeposit(escrow, missing) : List.of();
+        List<Long> deposit = missing > 0 && hasMissing ? escrows.lockDeposit(escrow, missing, stamp) : List.of();
         long locked = value + state.value(deposit);
-        LedgerStatus admitted = escrows.admits(id, locked);
+        LedgerStatus admitted = escrows.admits(id, escrow.payer(), locked);
         if (admitted.isDone()) {
             escrows.open(id, escrow.with(deposit));
         } else {
@@ -167,7 +171,7 @@ final class EscrowCommands {
                 escrow.reference(),
                 call);
         if (escrow.isManaged()) {
-            index.receive(state.participants.number(escrow.payee()), escrow.coins(), stamp);
+            index.receive(state.participants.number(escrow.payee()), escrow.coins(), Optional.of(stamp));
         }
         return LedgerStatus.DONE;
     }
@@ -178,16 +182,16 @@ final class EscrowCommands {
         Escrow escrow = escrows.all().require(id, LedgerStatus.ESCROW_UNKNOWN);
         call.require(isIssuer(id, call), LedgerStatus.HELD_BY_A_SERVICE);
         call.require(escrow.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
-        long held = escrows.refund(id, escrow);
+        long held = escrows.close(id, escrow);
         call.require(held >= part.amount(), LedgerStatus.INSUFFICIENT_FUNDS, "the escrow holds " + held);
         ChangeMaker.Selection selection = selector.apply(escrow.coins());
         call.require(state.value(selection.coins()) == part.amount(), LedgerStatus.AMOUNT_NOT_PAYABLE);
         Set<Long> paid = new TreeSet<>(selection.coins());
         List<Long> rest = Stream.concat(escrow.coins().stream(), selection.change().stream())
-                .filter(coin -> !paid.contains(coin) && !state.coins.isExchanged(coin.intValue()))
+                .filter(coin -> !paid.contains(coin) && state.coins.isFree(coin))
                 .toList();
         if (!rest.isEmpty()) {
-            escrows.reopen(id, escrow.withCoins(rest));
+            escrows.reopen(id, escrow.withCoins(List.copyOf(index.mergedIfMany(rest, paid.size(), stamp(call)))));
         }
         return pay(escrow.payer(), part.to(), selection.coins(), escrow.reference(), call);
     }
@@ -195,7 +199,7 @@ final class EscrowCommands {
     /** Pays with free coins, all or none. It works even if the table of escrows is full. */
     Payment pay(int payer, ClientId payee, List<Long> coins, String reference, Invocation call) {
         call.require(!coins.isEmpty() && coins.size() <= Escrows.COINS_MAX, LedgerStatus.COIN_COUNT_OUT_OF_RANGE);
-        call.require(state.hasCapacity(coins.size(), payee), LedgerStatus.LEDGER_FULL);
+        call.require(state.hasCapacity(coins.size(), payee), LedgerStatus.LEDGER_FULL, LedgerState.NO_ROOM_FOR_KEYS);
         state.books.balance();
         int mark = state.mark();
         lock(payer, payee, coins, newestHops(coins)).orRefuse(); // It finds a coin that is named twice.
@@ -203,17 +207,14 @@ final class EscrowCommands {
         boolean isSigned = call.caller().isEmpty() && payer == state.participants.number(call.client());
         escrows.pay(payer, payee, coins, stamp(call), isSigned ? HopKind.SENT : HopKind.PAID);
         Payment payment = book.add(payer, state.value(coins), coins.size(), reference, call);
-        index.receive(state.participants.number(payee), coins, stamp(call));
+        index.receive(state.participants.number(payee), coins, Optional.of(stamp(call)));
         return payment;
     }
 
     /** Handles a service's call. */
     LedgerStatus refund(EscrowId id) {
         Optional<Escrow> found = escrows.find(id);
-        found.ifPresent(escrow -> {
-            escrows.refund(id, escrow);
-            listAgain(escrow);
-        });
+        found.ifPresent(escrow -> escrows.refund(id, escrow));
         return found.isPresent() ? LedgerStatus.DONE : LedgerStatus.ESCROW_UNKNOWN;
     }
 
@@ -240,7 +241,10 @@ final class EscrowCommands {
     Done refund(Money.Refund refund, Invocation call) {
         EscrowId id = refund.escrow();
         if (isIssuer(id, call)) {
-            refund(id);
+            escrows.find(id).ifPresent(escrow -> {
+                escrows.refund(id, escrow);
+                mergeReturned(escrow, call.ordered());
+            });
             return Done.DONE;
         }
         Escrow escrow = escrows.all().require(id, LedgerStatus.ESCROW_UNKNOWN);
@@ -248,7 +252,7 @@ final class EscrowCommands {
         call.require(isDue || !escrow.isManaged(), LedgerStatus.HELD_BY_A_SERVICE);
         call.require(isDue || escrow.payee().equals(call.client()), LedgerStatus.NOT_THE_PAYEE);
         call.require(isDue || !isForSlips(escrow), LedgerStatus.SET_ASIDE_FOR_SLIPS);
-        refundAndEmit(id, escrow, isDue, call.context());
+        refundAndEmit(id, escrow, isDue, call.ordered(), call.context());
         return Done.DONE;
     }
 
@@ -277,7 +281,7 @@ final class EscrowCommands {
     private void refundAtDeadline(EscrowId id, Escrow escrow, Ordered reading, Context context) {
         state.books.balance();
         Reply outcome = context.attempt(reading, () -> "the refund of " + id, own -> {
-            refundAndEmit(id, escrow, true, own);
+            refundAndEmit(id, escrow, true, reading, own);
             state.books.balance();
             return Reply.DONE;
         });
@@ -287,16 +291,17 @@ final class EscrowCommands {
         }
     }
 
-    private void refundAndEmit(EscrowId id, Escrow escrow, boolean atDeadline, Context context) {
+    private void refundAndEmit(EscrowId id, Escrow escrow, boolean atDeadline, Ordered cause, Context context) {
         long value = escrows.refund(id, escrow);
-        listAgain(escrow);
+        mergeReturned(escrow, cause);
         context.emit(new EscrowRefunded(id, payer(escrow), escrow.payee(), value, atDeadline));
     }
 
-    /** Coins that a client has named itself stay out of the index, so they are never merged. */
-    private void listAgain(Escrow refunded) {
+    /** Many refunds would otherwise leave their payer with many small coins. */
+    private void mergeReturned(Escrow refunded, Ordered cause) {
         if (refunded.isManaged()) {
-            index.restore(refunded.payer(), refunded.coins());
+            state.beginRequest();
+            index.receive(refunded.payer(), List.of(), Optional.of(new Stamp(cause.sequence(), cause.index())));
         }
     }
 

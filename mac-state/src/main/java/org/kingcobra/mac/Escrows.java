@@ -2,7 +2,6 @@ package org.kingcobra.mac;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.internal.ledger.Places;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
@@ -21,10 +21,12 @@ final class Escrows {
     /** The most coins in one escrow. */
     static final int COINS_MAX = 4_096;
 
-    /** The search for a deposit pays in advance for this many coins. */
-    private static final int COINS_PER_CHARGE = 4_096;
+    /** The stored size of a usual escrow, for the metrics. */
+    private static final int ESCROW_BYTES = 256;
 
     private final LedgerState state;
+    private final CoinIndex index;
+    private final Places places;
     private final ServiceMap<EscrowId, Escrow> open;
     /**
      * The ledger refunds in its own time step, before any service above sees that time. So it cannot use the kit's
@@ -34,7 +36,10 @@ final class Escrows {
 
     private record Due(long deadlineMicros, EscrowId id) {}
 
-    Escrows(LedgerState state, Definition service) {
+    Escrows(LedgerState state, CoinIndex index, Definition service) {
+        this.index = index;
+        places = new Places(service.space(), "escrows", state.configuration.budget()::escrows)
+                .reportedAs("escrows", ESCROW_BYTES);
         this.state = state;
         open = service.map("escrows", EscrowId.class, Escrow.class);
         deadlines = service.map("escrows.deadlines", Due.class, Done.class);
@@ -50,10 +55,17 @@ final class Escrows {
 
     /**
      * The least value that a new escrow must lock. Once the table is half full, this is the {@link #scarcityDeposit},
-     * so the other half never runs out. Locked coins cannot back a second escrow, not even under another key.
+     * so the other half never runs out. Locked coins cannot back a second escrow, not even under another key. A party needs no deposit within its share.
      */
-    long leastLocked() {
-        return open.size() < state.configuration.budget().escrows() / 2 ? 1 : scarcityDeposit();
+    long leastLocked(int payer) {
+        return places.isSureOfOne(accountOf(payer))
+                        || open.size() < state.configuration.budget().escrows() / 2
+                ? 1
+                : scarcityDeposit();
+    }
+
+    private long accountOf(int payer) {
+        return places.accountOf(state.participants.id(payer));
     }
 
     /** The coins in circulation divided by half the capacity of the table, plus 1. */
@@ -65,57 +77,43 @@ final class Escrows {
     }
 
     /** Checks whether an escrow with this id and this locked value can be opened. */
-    LedgerStatus admits(EscrowId id, long locked) {
+    LedgerStatus admits(EscrowId id, int payer, long locked) {
         if (open.contains(id)) {
             return LedgerStatus.ESCROW_ALREADY_OPEN;
         }
-        boolean hasCapacity = open.size() < state.configuration.budget().escrows() && locked >= leastLocked();
+        boolean hasCapacity = places.isSureOfOne(accountOf(payer))
+                || (open.size() < places.capacity() && locked >= leastLocked(payer));
         return hasCapacity ? LedgerStatus.DONE : LedgerStatus.TOO_MANY_ESCROWS;
     }
 
     /**
-     * Locks free coins of the payer, lowest serial number first, until they are worth the amount. The result is worth
+     * Locks free coins of the payer until they are worth the amount. The result is worth
      * less if the payer lacks the coins, or if they do not fit into one escrow.
      */
-    List<Long> lockDeposit(Escrow escrow, long amount) {
-        List<Long> deposit = new ArrayList<>();
-        int end = state.coins.count() + 1;
-        int remaining = COINS_MAX - escrow.coins().size();
-        long left = amount;
-        int paidEnd = 1;
-        for (int coin = 1;
-                coin < end && left > 0 && remaining > 0;
-                coin = state.coins.find(escrow.payer(), coin + 1, paidEnd)) {
-            if (coin == paidEnd) {
-                paidEnd = Math.min(end, coin + COINS_PER_CHARGE);
-                state.work.spend((paidEnd - coin) / QueryHandler.PASSED_PER_STEP);
-            }
-            if (state.coins.holder(coin) == escrow.payer() && state.coins.isFree(coin)) {
-                state.coins.escrow(coin);
-                deposit.add((long) coin);
-                left -= state.value(coin);
-                remaining--;
-            }
-        }
+    List<Long> lockDeposit(Escrow escrow, long amount, Optional<Stamp> stamp) {
+        List<Long> deposit =
+                index.deposit(escrow.payer(), amount, COINS_MAX - escrow.coins().size(), stamp);
+        deposit.forEach(state.coins::escrow);
         return deposit;
     }
 
     /** Opens an escrow of coins that the caller has locked. */
     void open(EscrowId id, Escrow escrow) {
         long locked = locked(escrow);
-        check(admits(id, locked).isDone(), "escrow %s cannot be opened", id);
-        add(id, escrow, locked);
+        check(admits(id, escrow.payer(), locked).isDone(), "escrow %s cannot be opened", id);
+        add(id, escrow.chargedTo(accountOf(escrow.payer())), locked);
     }
 
     private void add(EscrowId id, Escrow escrow, long locked) {
         open.put(id, escrow);
+        places.take(escrow.account());
         deadlines.put(new Due(escrow.deadlineMicros(), id), Done.DONE);
         state.books.moveToEscrow(escrow.payer(), locked);
     }
 
     /** Pays the coins to the payee, and returns their value. */
     long release(EscrowId id, Escrow escrow, Stamp stamp) {
-        long value = refund(id, escrow);
+        long value = close(id, escrow);
         pay(escrow.payer(), escrow.payee(), escrow.coins(), stamp, escrow.hopKind());
         return value;
     }
@@ -126,11 +124,11 @@ final class Escrows {
         int payee = state.participants.register(payeeId);
         long value = 0;
         for (int i = 0; i < coins.size(); i++) {
-            state.move(coins.get(i).intValue(), payee, stamp, i, kind);
-            value += state.value(coins.get(i).intValue());
+            state.move(coins.get(i), payee, stamp, i, kind);
+            value += state.value(coins.get(i));
         }
         if (isNew) {
-            state.countNewcomer(coins.get(0).intValue());
+            state.countNewcomer(coins.get(0));
         }
         state.books.debit(payer, value);
         state.books.credit(payee, value);
@@ -138,14 +136,27 @@ final class Escrows {
 
     /** Locks free coins under the id of an escrow that this command has closed. It keeps its place, however full the table is. */
     void reopen(EscrowId id, Escrow escrow) {
-        escrow.locked().forEach(coin -> state.coins.escrow((int) coin));
+        escrow.locked().forEach(coin -> state.coins.escrow(coin));
         add(id, escrow, locked(escrow));
     }
 
     /** Unlocks the coins without adding a hop, and returns their value. */
     long refund(EscrowId id, Escrow escrow) {
-        escrow.locked().forEach(coin -> state.coins.free((int) coin));
+        long value = close(id, escrow);
+        if (escrow.isManaged()) {
+            index.receive(escrow.payer(), escrow.coins(), Optional.empty());
+        } else {
+            state.arrivals.addAll(escrow.payer(), escrow.coins());
+        }
+        return value;
+    }
+
+    /** As {@link #refund}, for a caller that moves the coins or locks them again. */
+    long close(EscrowId id, Escrow escrow) {
+        escrow.locked().forEach(coin -> state.coins.free(coin));
         open.remove(id);
+        places.giveBack(escrow.account());
+        state.arrivals.addAll(escrow.payer(), escrow.deposit());
         deadlines.remove(new Due(escrow.deadlineMicros(), id));
         state.books.moveToEscrow(escrow.payer(), -locked(escrow));
         return value(escrow);
@@ -157,7 +168,7 @@ final class Escrows {
     }
 
     private long locked(Escrow escrow) {
-        return escrow.locked().map(coin -> state.value((int) coin)).sum();
+        return escrow.locked().map(coin -> state.value(coin)).sum();
     }
 
     long nextDeadlineMicros() {

@@ -88,7 +88,7 @@ public final class HopReader implements Iterator<HopReader.CoinMove> {
     private void decode(HopPage reply) {
         List<ClientId> receivers = reply.receivers().stream().map(keys::intern).toList();
         for (HopRow hop : reply.hops()) {
-            int serial = hop.serial();
+            int serial = Math.toIntExact(hop.serial());
             ClientId payee = receivers.get(hop.receiver());
             if (hop.position() == 0) {
                 holders.add(mint);

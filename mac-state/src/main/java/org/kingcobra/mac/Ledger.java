@@ -69,6 +69,7 @@ public final class Ledger implements Service, StakeRegistry {
     private final Transfers transfers;
     private final EscrowCommands escrowCommands;
     private final Escrows escrows;
+    private final CoinIndex index;
     private final TransactionCommands transactionCommands;
     private final Reaper reaper;
     private final QueryHandler queries;
@@ -83,13 +84,14 @@ public final class Ledger implements Service, StakeRegistry {
         this.service = service;
         StateSpace space = service.space();
         service.capacity(Long.MAX_VALUE); // The configuration's budget bounds the maps.
-        state = new LedgerState(service.setting("configuration", configuration), space);
+        state = new LedgerState(service.setting("configuration", configuration), service);
         rootProofs = new StateRootProofs(space);
         TransferRule rule = rules.create(state);
         transfers = new Transfers(state, rule, columns);
-        escrows = new Escrows(state, service);
+
         ChangeMaker change = new ChangeMaker(state, space);
-        CoinIndex index = new CoinIndex(state, change, service);
+        index = new CoinIndex(state, change, service);
+        escrows = new Escrows(state, index, service);
         PaymentBook book = new PaymentBook(state, service);
         escrowCommands = new EscrowCommands(state, rule, escrows, index, book);
         ReceiptBook receipts = new ReceiptBook(state, escrows, service);
@@ -104,12 +106,15 @@ public final class Ledger implements Service, StakeRegistry {
                 LedgerStatus.COIN_MOVED_TOO_OFTEN,
                 LedgerStatus.TOO_MANY_ESCROWS,
                 LedgerStatus.TOO_MANY_RECEIPTS,
+                LedgerStatus.LEDGER_FULL,
                 LedgerStatus.OPENED_A_MOMENT_AGO,
                 // These payloads can never succeed, so the payer may safely choose other coins under the same id.
                 LedgerStatus.HOP_GONE_BY,
                 LedgerStatus.ALREADY_TRANSFERRED);
-        service.governedBy(configuration.mint(), LedgerStatus.NOT_THE_MINT)
-                .command(Mint.class, balancing(new Minting(state, book)::mint));
+        Minting minting = new Minting(state, book, change, index);
+        Definition ofMint = service.governedBy(configuration.mint(), LedgerStatus.NOT_THE_MINT);
+        ofMint.command(Mint.class, balancing(minting::mint));
+        ofMint.command(LedgerCommands.MintAmount.class, balancing(minting::mintAmount));
         service.command(Retire.class, balancing(reaper::retire));
         service.command(Reap.class, (reap, call) -> reaper.reap());
         service.command(OpenEscrow.class, balancing(escrowCommands::hold));
@@ -159,6 +164,7 @@ public final class Ledger implements Service, StakeRegistry {
     /** Wraps a handler with the check that the books balance after it. */
     private <C, R> BiFunction<C, Invocation, R> balancing(BiFunction<C, Invocation, R> handler) {
         return (command, call) -> {
+            state.beginRequest();
             state.books.undone();
             try {
                 R answer = handler.apply(command, call);
@@ -246,6 +252,7 @@ public final class Ledger implements Service, StakeRegistry {
 
     /** Pays an escrow's coins to its payee. From the deadline on, it returns {@link LedgerStatus#DEADLINE_PASSED}. */
     public LedgerStatus release(EscrowId id, Ordered cause, Context context) {
+        state.beginRequest();
         return balanced(escrowCommands.release(id, service.invocation(cause, context)));
     }
 
@@ -266,7 +273,7 @@ public final class Ledger implements Service, StakeRegistry {
      * The holder of a coin, or empty if the coin is unknown or retired. A coin in escrow still belongs to its payer.
      */
     public Optional<ClientId> owner(CoinId coin) {
-        return state.exists(coin.serial()) ? state.owner((int) coin.serial()) : Optional.empty();
+        return state.exists(coin.serial()) ? state.owner(coin.serial()) : Optional.empty();
     }
 
     @Override
@@ -288,7 +295,7 @@ public final class Ledger implements Service, StakeRegistry {
 
     /** The value of a coin, or 0 if it does not exist. */
     public long value(CoinId coin) {
-        return state.exists(coin.serial()) ? state.value((int) coin.serial()) : 0;
+        return state.exists(coin.serial()) ? state.value(coin.serial()) : 0;
     }
 
     /**
@@ -329,7 +336,7 @@ public final class Ledger implements Service, StakeRegistry {
      * every coin's trail.
      */
     public List<String> audit() {
-        return new Audit(state, escrows).findings();
+        return new Audit(state, escrows, index).findings();
     }
 
     /**

@@ -39,6 +39,12 @@ public final class LedgerCommands {
         }
     }
 
+    /**
+     * Issues an amount in few coins, which the ledger chooses and may merge with others of the receiver. Only the mint may. A ledger that
+     * demands a {@link ProofOfWork} takes only {@link Mint}.
+     */
+    public record MintAmount(long amount, ClientId receiver) implements Command<Minted> {}
+
     /** New coins with consecutive serial numbers. */
     public record Minted(CoinId first, int count) {}
 
@@ -104,7 +110,7 @@ public final class LedgerCommands {
 
     /**
      * Exchanges about 4,096 small coins of the client for larger ones, and answers how many fewer it holds. Only coins that arrived by
-     * serial number or from the mint need this. Repeat it until the answer is 0.
+     * serial number or by {@link Mint} need this. Repeat it until the answer is 0.
      */
     public record MergeCoins() implements Command<Integer> {}
 

@@ -3,6 +3,7 @@ package org.kingcobra.mac;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.primitives.Longs;
+import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -64,8 +65,8 @@ public record LedgerConfiguration(
 
     public static final int DENOMINATIONS_MAX = 256;
 
-    /** The largest denomination, which keeps the sum of one command's coins within a {@code long}. */
-    public static final long DENOMINATION_MAX = Long.MAX_VALUE / SpendColumns.COINS_MAX;
+    /** The largest denomination, which keeps the sum of a joint transaction's coins within a {@code long}. */
+    public static final long DENOMINATION_MAX = Long.MAX_VALUE / JointTransaction.COINS_MAX;
 
     static final Codec<LedgerConfiguration> CODEC = RecordCodec.of(LedgerConfiguration.class);
 
@@ -106,10 +107,19 @@ public record LedgerConfiguration(
                 largest <= DENOMINATION_MAX, "expected denominations up to %s, got %s", DENOMINATION_MAX, largest);
     }
 
-    /** Returns a configuration with the denominations of most currencies: 1, 2, 5, 10 and so on, up to 5,000. */
+    /**
+     * Returns a configuration in which any amount takes few coins. The denominations are 1, 2, 5, 10 and so on up to 5,000. From 10,000 to
+     * the cap, each digit has a coin of its own: 10,000, 20,000, 30,000 and so on.
+     */
     public static LedgerConfiguration usual(ClientId mint, long supplyCap) {
-        return new LedgerConfiguration(
-                mint, supplyCap, List.of(1L, 2L, 5L, 10L, 20L, 50L, 100L, 200L, 500L, 1_000L, 2_000L, 5_000L));
+        List<Long> values =
+                new ArrayList<>(List.of(1L, 2L, 5L, 10L, 20L, 50L, 100L, 200L, 500L, 1_000L, 2_000L, 5_000L));
+        long step = 10_000;
+        for (long value = step; value <= Math.min(supplyCap, DENOMINATION_MAX); value += step) {
+            values.add(value);
+            step = value == 10 * step ? value : step;
+        }
+        return new LedgerConfiguration(mint, supplyCap, values);
     }
 
     /** The same ledger with a mint that must prove work. */

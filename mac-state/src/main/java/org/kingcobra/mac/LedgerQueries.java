@@ -146,7 +146,7 @@ public final class LedgerQueries {
      * @param receiver its index in the page's receivers, from 0
      * @param value the coin's value at position 0, and 0 at later ones
      */
-    public record HopRow(int serial, int position, HopKind kind, long sequence, int receiver, long value) {}
+    public record HopRow(long serial, int position, HopKind kind, long sequence, int receiver, long value) {}
 
     /** The state of a coin. */
     public enum CoinCondition {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
@@ -13,10 +14,13 @@ import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.bft.verify.OfflineVerifier;
+import org.kingcobra.mac.internal.ledger.Arrivals;
 import org.kingcobra.mac.internal.ledger.CoinRun;
 import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.internal.ledger.Participants;
+import org.kingcobra.mac.internal.ledger.Places;
+import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 
 /** The state that the ledger's rules read and write. */
@@ -27,8 +31,21 @@ final class LedgerState {
      */
     static final int NEWCOMER_MOVES = 8;
 
+    /** A coin at this position has one move left, by which a payment by amount hands it in for a new one. */
+    static final int WORN_POSITION = Hop.POSITION_MAX - 1;
+
+    static final String NO_ROOM_FOR_COINS =
+            "the heap has no room for more coins of this account: merge or retire small coins, or recover into a group with a larger heap";
+
+    static final String NO_ROOM_FOR_KEYS =
+            "the heap has no room for a new receiver of this account: pay a key that has had money, or recover into a group with a larger heap";
+
+    /** A nearly full table keeps one such part for the commands that matter most. */
+    private static final int RESERVE_PARTS = 16;
+
     final LedgerConfiguration configuration;
     final Coins coins;
+    final Arrivals arrivals;
     final HopHistory hops;
     final Participants participants;
     final Books books;
@@ -43,18 +60,33 @@ final class LedgerState {
     /** The group's id never changes. It is read from the first command that needs it. */
     private Optional<Digest> group = Optional.empty();
 
-    LedgerState(LedgerConfiguration configuration, StateSpace state) {
+    /** Each request sets it before it reads it, so it need not be replicated. */
+    private long hopsBeforeRequest;
+
+    LedgerState(LedgerConfiguration configuration, Definition service) {
+        StateSpace state = service.space();
         this.configuration = configuration;
         denominations = configuration.values();
         journal = state.journal();
         state.cell("configuration", LedgerConfiguration.CODEC, configuration);
-        coins = new Coins(state);
+        coins = new Coins(service);
+        arrivals = new Arrivals(coins, service);
         hops = new HopHistory(state);
         participants = new Participants(state);
         books = new Books(state, participants, configuration.supplyCap());
         work = state.work();
         periodEnds = state.cell("period.ends", Codec.LONG, 0L);
         periodHop = state.cell("period.hop", Codec.LONG, 1L);
+    }
+
+    /** Begins a request of a client or a service, or one refund at a deadline. */
+    void beginRequest() {
+        hopsBeforeRequest = hops.size();
+    }
+
+    /** The hops that the current request has written. */
+    long hopsOfRequest() {
+        return hops.size() - hopsBeforeRequest;
     }
 
     /** Begins the next period if this one is over. */
@@ -99,7 +131,7 @@ final class LedgerState {
     }
 
     /** The holder, or empty if the coin is retired. */
-    Optional<ClientId> owner(int serial) {
+    Optional<ClientId> owner(long serial) {
         return coins.isRetired(serial) ? Optional.empty() : Optional.of(participants.id(coins.holder(serial)));
     }
 
@@ -110,10 +142,14 @@ final class LedgerState {
 
     /** The value of existing coins. */
     long value(List<Long> serials) {
-        return serials.stream().mapToLong(serial -> value(serial.intValue())).sum();
+        long sum = 0;
+        for (long serial : serials) {
+            sum += value(serial);
+        }
+        return sum;
     }
 
-    long value(int serial) {
+    long value(long serial) {
         return denominations[coins.denomination(serial)];
     }
 
@@ -122,29 +158,64 @@ final class LedgerState {
     }
 
     /** How often the coin has moved. */
-    int position(int serial) {
+    int position(long serial) {
         return coins.position(serial);
     }
 
     /** Whether the logs can take the hops of this many coins, and the receiver if it is new. */
     boolean hasCapacity(int coins, ClientId receiver) {
-        return hops.remaining() >= coins && (!participants.isFull() || participants.number(receiver) != 0);
+        return hops.remaining() >= coins && (participants.number(receiver) != 0 || admitsNewcomer());
     }
 
-    /** Moves a coin to a new holder, and adds one hop to its trail. The caller updates the balances. */
-    void move(int serial, int receiver, HopHistory.Stamp stamp, int element, HopKind kind) {
+    /** The last places are kept for the mint, so that payments to made-up keys cannot keep all new customers out. */
+    boolean admitsNewcomer() {
+        boolean isMint = work.payer()
+                .filter(payer -> payer.client().equals(configuration.mint()))
+                .isPresent();
+        return admits(participants.places(), 1, isMint ? 0 : 1);
+    }
+
+    /** The mint stops first, so that the existing money can still be broken into change. */
+    boolean admitsMint(int count) {
+        return hasNumbers(count, count) && admits(coins.places(), coins.placesFor(count), 2);
+    }
+
+    /** A merge that ends eight coins for each new one may use the last places, because it is the way out of a full table. */
+    boolean admitsExchange(int old, int pieces) {
+        Places places = coins.places();
+        long more = coins.placesFor(pieces);
+        return hasNumbers(pieces, old + pieces)
+                && (old >= 8 * pieces ? places.taken() + more <= places.capacity() : admits(places, more, 1));
+    }
+
+    private static boolean admits(Places places, long more, int reserves) {
+        return places.admits(more, places.capacity() - places.capacity() / RESERVE_PARTS * reserves);
+    }
+
+    private boolean hasNumbers(int newCoins, int newHops) {
+        return newCoins <= Coins.SERIAL_MAX - coins.count() && newHops <= hops.remaining();
+    }
+
+    /** Moves a coin to a new holder, and adds one hop to its trail. The caller updates the balances, and lists a coin that its holder has not named. */
+    void move(long serial, int receiver, HopHistory.Stamp stamp, int element, HopKind kind) {
         long newest = coins.newest(serial);
         HopHistory.Link link = new HopHistory.Link(Coins.hop(newest), position(serial) + 1, kind);
         coins.move(serial, receiver, hops.append(serial, receiver, stamp, element, link), movesSoFar(newest) + 1);
+        if (kind.isNamedByHolder()) {
+            arrivals.add(receiver, serial, 1, element);
+        }
     }
 
     /** As {@link #move} for the first {@code count} transfers of a run. */
     void moveAll(CoinRun run, int count, HopHistory.Stamp stamp, int firstElement) {
         coins.moveAll(run, count, hops.appendAll(run, count, stamp, firstElement), periodHop.get());
+        for (int i = 0; i < count; i++) {
+            arrivals.add(run.receiver(i), run.serial(i), 1, firstElement + i);
+        }
     }
 
     /** Counts the extra moves of a coin that has just gone to a new participant. */
-    void countNewcomer(int serial) {
+    void countNewcomer(long serial) {
         coins.addMoves(serial, NEWCOMER_MOVES - 1);
     }
 

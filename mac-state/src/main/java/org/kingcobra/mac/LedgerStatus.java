@@ -38,7 +38,7 @@ public enum LedgerStatus implements Status {
     COIN_IN_ESCROW(108),
     /** An all-or-nothing command lists this coin twice. */
     COIN_NAMED_TWICE(109),
-    /** The coin has made the most moves that a coin can make. It can only be retired. */
+    /** The coin has made the most moves that a coin can make. A payment by amount replaces it, also one to its own holder. */
     COIN_WORN_OUT(110),
     /** The coin has used up its moves of this period. The answer says when the next period begins. */
     COIN_MOVED_TOO_OFTEN(112),
@@ -124,7 +124,7 @@ public enum LedgerStatus implements Status {
      * This very large ledger has just computed its roots for another proof. Ask again after a second of agreed time.
      */
     OPENED_A_MOMENT_AGO(143),
-    /** The ledger cannot store this many more coins, hops or participants. */
+    /** The group's heap, or the sender's share of it, has no room for more coins or participants. */
     LEDGER_FULL(141),
     /** The replica or a service mounted above refused the command. The reply's own status says why. */
     REFUSED_ELSEWHERE(142);

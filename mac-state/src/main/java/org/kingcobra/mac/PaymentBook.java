@@ -20,10 +20,13 @@ import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.Statement;
 import org.kingcobra.mac.LedgerQueries.StatementLine;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.internal.ledger.Counts;
+import org.kingcobra.mac.internal.ledger.Places;
 
 /**
  * The newest payments, and each account's statement of them. Amounts with the same number of digits form a class. A full book forgets
  * the oldest payment of its largest class, so a flood of small payments leaves each other class an equal share.
+ * Each party has its own classes, and only the party that has sent the most payments loses any.
  */
 final class PaymentBook {
     /** The book keeps one payment for this many bytes of the group's storage. A payment takes at most about an eighth of them. */
@@ -42,6 +45,9 @@ final class PaymentBook {
     private static final int BUFFERED_STEPS = 64;
     private static final int PAYMENTS_PER_STEP = 4;
 
+    /** The id of a class has the number of digits in its lower bits, and the account above them. */
+    private static final int DIGIT_BITS = 5;
+
     /** @param payer a participant number, or 0 for new coins */
     private record Movement(int payer, int payee, long firstHop, int coins) {}
 
@@ -49,10 +55,10 @@ final class PaymentBook {
 
     private record StoredLine(long line, long balance) {}
 
-    private record ClassKey(int digits, long payment) {}
+    private record ClassKey(long classId, long payment) {}
 
     private final LedgerState state;
-    private final StorageBudget storage;
+
     private final ServiceMap<Long, Payment> payments;
     private final ServiceMap<LineKey, StoredLine> lines;
     private final ServiceMap<ClassKey, Done> classes;
@@ -61,23 +67,24 @@ final class PaymentBook {
     /** By participant number. */
     private final LongColumn lineCounts;
 
-    /** By the number of digits. */
-    private final LongColumn classSizes;
+    private final Places places;
+    private final Counts classSizes;
 
     /** The newest forgotten payment of each class. A search that begins there passes no removed entries. */
-    private final LongColumn forgotten;
+    private final Counts forgotten;
 
     PaymentBook(LedgerState state, Definition service) {
         this.state = state;
         StateSpace space = service.space();
-        storage = space.journal().storage();
+        StorageBudget storage = space.journal().storage();
+        places = new Places(space, "payments", () -> Math.max(1, storage.bytesMax() / STORAGE_BYTES_PER_PAYMENT));
         payments = service.map("payments", Long.class, Payment.class);
         lines = service.map("payments.lines", LineKey.class, StoredLine.class);
         classes = service.map("payments.classes", ClassKey.class, Done.class);
         lastNumber = space.cell("payments.last", Codec.LONG, 0L);
         lineCounts = space.longs("payments.lines.counts");
-        classSizes = space.longs("payments.classes.sizes");
-        forgotten = space.longs("payments.classes.forgotten");
+        classSizes = new Counts(space.longs("payments.classes.sizes"));
+        forgotten = new Counts(space.longs("payments.classes.forgotten"));
         service.event(Received.class, (subject, reader) -> subject.equals(Received.subject(reader.client())));
         service.retainEvents(EVENTS_MAX, EVENT_BYTES_MAX);
     }
@@ -108,14 +115,16 @@ final class PaymentBook {
                 Optional.of(reference),
                 moved.firstHop,
                 moved.coins);
-        long capacity = Math.max(1, storage.bytesMax() / STORAGE_BYTES_PER_PAYMENT);
-        for (int i = 0; i < FORGOTTEN_AT_ONCE && payments.size() >= capacity; i++) {
+
+        for (int i = 0; i < FORGOTTEN_AT_ONCE && payments.size() >= places.capacity(); i++) {
             forgetOne();
         }
-        int digits = LongMath.log10(amount, RoundingMode.DOWN) + 1;
+        long account = places.sender();
+        long classId = account << DIGIT_BITS | LongMath.log10(amount, RoundingMode.DOWN);
+        places.take(account);
         payments.put(payment.number(), payment);
-        classes.put(new ClassKey(digits, payment.number()), Done.DONE);
-        set(classSizes, digits, get(classSizes, digits) + 1);
+        classes.put(new ClassKey(classId, payment.number()), Done.DONE);
+        classSizes.add(classId, 1);
         addLine(payee, payment);
         if (payer != 0 && payer != payee) {
             addLine(payer, payment);
@@ -131,17 +140,16 @@ final class PaymentBook {
     }
 
     private void forgetOne() {
-        int digits = 0;
-        for (int other = 1; other < classSizes.size(); other++) {
-            digits = classSizes.get(other) > classSizes.get(digits) ? other : digits;
-        }
-        ClassKey oldest = classes.after(new ClassKey(digits, get(forgotten, digits)))
+        long account = places.largestHolder();
+        long classId = classSizes.largest(id -> id >>> DIGIT_BITS << DIGIT_BITS == account << DIGIT_BITS);
+        places.giveBack(account);
+        ClassKey oldest = classes.after(new ClassKey(classId, forgotten.get(classId)))
                 .first()
                 .orElseThrow()
                 .getKey();
         classes.remove(oldest);
-        set(classSizes, digits, get(classSizes, digits) - 1);
-        set(forgotten, digits, oldest.payment);
+        classSizes.add(classId, -1);
+        forgotten.add(classId, oldest.payment - forgotten.get(classId));
         Payment payment = payments.remove(oldest.payment).orElseThrow();
         lines.remove(new LineKey(state.participants.number(payment.from()), payment.number()));
         lines.remove(new LineKey(state.participants.number(payment.to()), payment.number()));

@@ -13,6 +13,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.state.Codec;
+import org.kingcobra.mac.internal.ledger.Places;
 
 /** Handles the payments and holds of {@link Money}. */
 final class PaymentCommands {
@@ -139,11 +140,7 @@ final class PaymentCommands {
     long burn(Money.Burn burn, Invocation call) {
         int account = account(call);
         List<Long> coins = index.instalment(account, burn.amount(), /* toNewcomer= */ false, stamp(call));
-        long value = state.value(coins);
-        coins.forEach(coin -> reaper.retire(coin.intValue()));
-        state.books.debit(account, value);
-        state.books.retire(value);
-        return value;
+        return reaper.burn(account, coins);
     }
 
     Money.Held hold(Money.Hold hold, Invocation call) {
@@ -165,8 +162,15 @@ final class PaymentCommands {
         EscrowId id = new EscrowId(
                 call.caller().orElseThrow(), terms.name().orElseGet(() -> Codec.LONG.encode(call.nextId())));
         Escrow escrow = new Escrow(
-                payer, terms.payee(), coins, deadlineMicros, List.of(), /* isManaged= */ true, terms.reference());
-        escrowCommands.require(escrowCommands.hold(id, escrow), escrow);
+                payer,
+                terms.payee(),
+                coins,
+                deadlineMicros,
+                List.of(),
+                /* isManaged= */ true,
+                terms.reference(),
+                Places.NO_PARTY);
+        escrowCommands.require(escrowCommands.hold(id, escrow, Optional.of(stamp(call))), escrow);
         return new Money.Held(id, state.value(coins), coins.size());
     }
 

@@ -40,10 +40,8 @@ final class QueryHandler {
     /** The cost of looking up a coin whose holder is known. */
     private static final int HELD_COIN_STEPS = 8;
     /**
-     * The coins that a payment scans per step. A payment cannot continue in another command, so it is charged at the
-     * best speed.
-     */
-    static final int PASSED_PER_STEP = 32;
+     * A query for holdings skips reaped coins after this many. */
+    private static final int STRIDE_COINS = 256;
     /** The coins that a query scans per step. */
     private static final int QUERIED_PER_STEP = 10;
     /** The cost of hashing the smallest state and returning the roots of its collections. */
@@ -87,11 +85,11 @@ final class QueryHandler {
         if (!state.exists(id.serial())) {
             throw new RefusedException(LedgerStatus.COIN_UNKNOWN, id.toString());
         }
-        int coin = (int) id.serial();
+        long coin = id.serial();
         return new CoinState(state.owner(coin), state.position(coin), state.value(coin), condition(coin));
     }
 
-    private CoinCondition condition(int coin) {
+    private CoinCondition condition(long coin) {
         if (state.coins.isExchanged(coin)) {
             return CoinCondition.EXCHANGED;
         } else if (state.coins.isRetired(coin)) {
@@ -106,18 +104,25 @@ final class QueryHandler {
     HoldingsPage holdings(HoldingsOf query) {
         int holder = state.participants.number(query.holder());
         List<HeldCoin> held = new ArrayList<>();
-        int all = state.coins.count() + 1;
-        int coin = (int) Math.min(all, Math.max(1, query.fromSerial()));
-        int end = holder == 0 ? coin : (int) Math.min(all, (long) coin + PASSED_MAX);
-        state.work.spend(PARTICIPANT_STEPS + (end - coin) / QUERIED_PER_STEP);
-        int next = state.coins.find(holder, coin, end);
-        for (; next < end && held.size() < LedgerQueries.ASKED_MAX; next = state.coins.find(holder, next + 1, end)) {
-            state.work.spend(HELD_COIN_STEPS);
-            if (state.coins.isFree(next)) {
-                held.add(new HeldCoin(new CoinId(next), state.position(next), state.value(next)));
+        long end = holder == 0 ? 0 : state.coins.count() + 1;
+        long next = Math.max(1, query.fromSerial());
+        state.work.spend(PARTICIPANT_STEPS);
+        for (int passed = 0; next < end && passed < PASSED_MAX; passed += STRIDE_COINS) {
+            long from = state.coins.skipReaped(next);
+            next = Math.min(end, from + STRIDE_COINS);
+            int found = state.coins.scan(
+                    holder,
+                    from,
+                    next,
+                    coin -> held.add(new HeldCoin(new CoinId(coin), state.position(coin), state.value(coin))));
+            state.work.spend(STRIDE_COINS / QUERIED_PER_STEP + (long) HELD_COIN_STEPS * found);
+            if (held.size() > LedgerQueries.ASKED_MAX) {
+                return new HoldingsPage(
+                        held.subList(0, LedgerQueries.ASKED_MAX),
+                        held.get(LedgerQueries.ASKED_MAX).id().serial());
             }
         }
-        return new HoldingsPage(held, holder != 0 && next < all ? next : 0);
+        return new HoldingsPage(held, next < end ? next : 0);
     }
 
     HopPage hops(HopsAfter query) {
@@ -135,7 +140,7 @@ final class QueryHandler {
                 receivers.add(state.participants.id(number));
                 return receivers.size() - 1;
             });
-            int serial = (int) hop.serial();
+            long serial = hop.serial();
             long value = hop.position() == 0 ? state.value(serial) : 0;
             rows.add(new HopRow(serial, hop.position(), hop.kind(), hop.sequence(), index, value));
         }
@@ -144,7 +149,7 @@ final class QueryHandler {
 
     ByteString proveTrail(ProveTrail command, Invocation call) {
         long steps = (long) OPENING_STEPS
-                + state.coins.count()
+                + state.coins.columnCoins()
                 + state.participants.size()
                 + book.digestSteps()
                 + (long) ESCROW_STEPS * escrows.all().size();
@@ -159,7 +164,7 @@ final class QueryHandler {
     Trail trail(TrailOf query) {
         long serial = query.coin().serial();
         RefusedException.unless(state.exists(serial), LedgerStatus.COIN_UNKNOWN);
-        int limit = Math.min(Trail.HOPS_MAX, state.position((int) serial) + 1);
+        int limit = Math.min(Trail.HOPS_MAX, state.position(serial) + 1);
         state.work.spend((long) limit * PROVED_HOP_STEPS);
         Trail trail = trail(serial, query.fromHop(), limit)
                 .orElseThrow(() -> new RefusedException(LedgerStatus.COIN_UNKNOWN));
@@ -175,8 +180,8 @@ final class QueryHandler {
         if (!state.exists(serial)) {
             return new HopPath(0, List.of());
         }
-        long newest = state.coins.newest((int) serial);
-        int position = state.position((int) serial);
+        long newest = state.coins.newest(serial);
+        int position = state.position(serial);
         int claimed = Math.min(Trail.HOPS_MAX, position + 1);
         List<ClientId> holders = new ArrayList<>();
         long hop = Coins.hop(newest);
@@ -200,7 +205,7 @@ final class QueryHandler {
         if (fromHop != 0 && !known) {
             return Optional.empty();
         }
-        long hop = known ? fromHop : Coins.hop(state.coins.newest((int) serial));
+        long hop = known ? fromHop : Coins.hop(state.coins.newest(serial));
         List<Trail.Step> steps = new ArrayList<>();
         while (hop != 0 && steps.size() < limit) {
             steps.add(new Trail.Step(state.hops.proof(hop), state.participants.proof(state.hops.receiver(hop))));

@@ -1,11 +1,13 @@
 package org.kingcobra.mac;
 
+import com.google.common.collect.Lists;
 import com.google.common.math.LongMath;
+import java.util.List;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.IntColumn;
+import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.LedgerCommands.CoinAt;
@@ -18,10 +20,18 @@ final class Reaper {
     /** The agreed time between two automatic runs. */
     static final long INTERVAL_MICROS = 10_000_000;
 
+    /** The most coins that wait. A command that retires more runs the reaper itself. */
+    private static final int WAITING_MAX = Retire.COINS_MAX;
+
+    /** A run also ends after it has moved this many rolls to the archive. */
+    private static final int ROLLS_PER_RUN_MAX = 512;
+
     private final LedgerState state;
     private final TransferRule rule;
-    /** The serial numbers of all retired coins. Each takes 4 bytes permanently. */
-    private final IntColumn retired;
+    /** The coins that wait for the reaper, as a ring. */
+    private final LongColumn waiting;
+
+    private final ReplicatedCell<Long> retired;
 
     private final ReplicatedCell<Long> reaped;
     private final ReplicatedCell<Long> nextRunMicros;
@@ -29,21 +39,37 @@ final class Reaper {
     Reaper(LedgerState state, TransferRule rule, StateSpace space) {
         this.state = state;
         this.rule = rule;
-        retired = space.ints("coins.retired");
+        waiting = space.longs("reaper.waiting");
+        retired = space.cell("coins.retired", Codec.LONG, 0L);
         reaped = space.cell("coins.reaped", Codec.LONG, 0L);
         nextRunMicros = space.cell("reaper.next", Codec.LONG, 0L);
     }
 
-    /** Takes a coin from its holder, and queues it for reaping. */
-    void retire(int coin) {
-        state.coins.retire(coin);
-        retired.add(coin);
+    /** Retires free coins of a holder, and returns their value. */
+    long burn(int holder, List<Long> coins) {
+        coins.forEach(state.coins::retire);
+        return queue(holder, coins);
+    }
+
+    private long queue(int holder, List<Long> coins) {
+        long value = state.value(coins);
+        state.books.debit(holder, value);
+        state.books.retire(value);
+        long next = retired.get();
+        while (next + coins.size() - reaped.get() > WAITING_MAX) {
+            reap();
+        }
+        waiting.grow(Math.min(coins.size(), WAITING_MAX - waiting.size()));
+        for (long coin : coins) {
+            waiting.set((int) (next++ % WAITING_MAX), coin);
+        }
+        retired.set(next);
+        return value;
     }
 
     /** Handles a holder's command to retire coins, all or none. */
     Done retire(Retire retire, Invocation call) {
         int signer = state.participants.number(call.client());
-        long value = 0;
         for (CoinAt coin : retire.coins()) {
             // Retiring has no receiver, so the check uses the signer.
             LedgerStatus status = rule.check(signer, coin.serial(), coin.hop(), signer);
@@ -51,29 +77,29 @@ final class Reaper {
             if (!status.isDone() && !mayNotMove) {
                 throw new RefusedException(status, "coin " + coin.serial());
             }
-            retire((int) coin.serial());
-            value += state.value((int) coin.serial());
+            state.coins.retire(coin.serial());
         }
-        state.books.debit(signer, value);
-        state.books.retire(value);
+        queue(signer, Lists.transform(retire.coins(), CoinAt::serial));
         return Done.DONE;
     }
 
     /** Returns how many coins were reaped. */
     int reap() {
-        int first = Math.toIntExact(reaped.get());
-        int end = Math.min(retired.size(), first + COINS_PER_RUN_MAX);
+        long first = reaped.get();
+        long last = Math.min(retired.get(), first + COINS_PER_RUN_MAX);
+        long placesMin = state.coins.places().taken() - ROLLS_PER_RUN_MAX;
         long value = 0;
-        for (int i = first; i < end; i++) {
-            int coin = retired.get(i);
-            state.coins.reap(coin);
+        long end = first;
+        for (; end < last && state.coins.places().taken() > placesMin; end++) {
+            long coin = waiting.get((int) (end % WAITING_MAX));
             value += state.value(coin);
+            state.coins.reap(coin);
         }
         if (end > first) {
-            reaped.set((long) end);
+            reaped.set(end);
             state.books.reap(value);
         }
-        return end - first;
+        return (int) (end - first);
     }
 
     void onTime(long nowMicros) {

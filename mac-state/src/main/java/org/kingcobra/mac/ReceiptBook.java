@@ -11,10 +11,12 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.LedgerQueries.ReceiptPage;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
+import org.kingcobra.mac.internal.ledger.Places;
 
 /**
  * The goods receipts of a ledger. A receipt is property, so none is ever evicted. The table has the same capacity as
@@ -30,8 +32,11 @@ final class ReceiptBook {
     /** The cost of looking up and encoding a receipt. */
     private static final int RECEIPT_STEPS = 128;
 
+    /** The stored size of a usual receipt, for the metrics. */
+    private static final int RECEIPT_BYTES = 512;
+
     /** A returned receipt stays until the deadline of the transaction that issued it, which could otherwise be replayed. */
-    private record Kept(GoodsReceipt receipt, long issueDeadlineMicros, boolean returned) {
+    private record Kept(GoodsReceipt receipt, long issueDeadlineMicros, boolean returned, long account) {
         long endMicros() {
             return returned ? issueDeadlineMicros : receipt.goods().expiryMicros();
         }
@@ -51,6 +56,7 @@ final class ReceiptBook {
 
     private final LedgerState state;
     private final Escrows escrows;
+    private final Places places;
     private final ServiceMap<Digest, Kept> receipts;
     private final ServiceMap<ByHolder, Done> byHolder;
     private final ServiceMap<ByEnd, Done> byEnd;
@@ -58,6 +64,8 @@ final class ReceiptBook {
     ReceiptBook(LedgerState state, Escrows escrows, Definition service) {
         this.state = state;
         this.escrows = escrows;
+        places = new Places(service.space(), "receipts", state.configuration.budget()::escrows)
+                .reportedAs("receipts", RECEIPT_BYTES);
         receipts = service.map("receipts", Digest.class, Kept.class);
         byHolder = service.map("receipts.holders", ByHolder.class, Done.class);
         byEnd = service.map("receipts.ends", ByEnd.class, Done.class);
@@ -69,36 +77,38 @@ final class ReceiptBook {
         return receipts.get(id).map(kept -> kept.receipt.hop());
     }
 
-    void issue(Digest id, Delivery delivery, long deadlineMicros, long nowMicros) {
+    void issue(Digest id, Delivery delivery, long deadlineMicros, Invocation call) {
         check(!receipts.contains(id), "receipt %s is issued twice", id);
         Goods goods = delivery.goods();
         LedgerConfiguration.Budget budget = state.configuration.budget();
-        long latestMicros = LongMath.saturatedAdd(nowMicros, budget.escrowMicros());
+        long latestMicros = LongMath.saturatedAdd(call.nowMicros(), budget.escrowMicros());
         if (goods.expiryMicros() > latestMicros) {
             throw new RefusedException(LedgerStatus.DEADLINE_TOO_FAR, "expected goods that expire by " + latestMicros);
         }
-        if (receipts.size() >= budget.escrows()) {
+        long account = places.accountOf(goods.issuer());
+        boolean isBeyondShare = !places.isSureOfOne(account);
+        if (isBeyondShare && receipts.size() >= budget.escrows()) {
             throw new RefusedException(LedgerStatus.TOO_MANY_RECEIPTS, "all places are taken; try again later");
         }
-        if (receipts.size() >= budget.escrows() / 2 && !lockDeposit(id, goods)) {
+        if (isBeyondShare && receipts.size() >= budget.escrows() / 2 && !lockDeposit(id, goods, call)) {
             throw new RefusedException(
                     LedgerStatus.TOO_MANY_RECEIPTS,
                     "a new receipt now locks free coins of its issuer worth " + escrows.scarcityDeposit());
         }
-        add(new Kept(new GoodsReceipt(id, goods, delivery.receiver(), 0), deadlineMicros, false));
+        add(new Kept(new GoodsReceipt(id, goods, delivery.receiver(), 0), deadlineMicros, false, account));
     }
 
     /** After a failure the caller refuses the command, which unlocks the coins. */
-    private boolean lockDeposit(Digest id, Goods goods) {
+    private boolean lockDeposit(Digest id, Goods goods, Invocation call) {
         int issuer = state.participants.number(goods.issuer());
         long amount = escrows.scarcityDeposit();
         if (issuer == 0 || state.participants.balance(issuer) < amount) {
             return false;
         }
         Escrow empty = new Escrow(issuer, goods.issuer(), List.of(), goods.expiryMicros());
-        Escrow deposit = empty.with(escrows.lockDeposit(empty, amount));
-        long locked = deposit.locked().map(coin -> state.value((int) coin)).sum();
-        if (locked < amount || !escrows.admits(depositId(id), locked).isDone()) {
+        Escrow deposit = empty.with(escrows.lockDeposit(empty, amount, Optional.of(LedgerState.stamp(call))));
+        long locked = deposit.locked().map(coin -> state.value(coin)).sum();
+        if (locked < amount || !escrows.admits(depositId(id), issuer, locked).isDone()) {
             return false;
         }
         escrows.open(depositId(id), deposit);
@@ -126,7 +136,8 @@ final class ReceiptBook {
         add(new Kept(
                 moved,
                 kept.issueDeadlineMicros,
-                moved.holder().equals(moved.goods().issuer())));
+                moved.holder().equals(moved.goods().issuer()),
+                kept.account));
     }
 
     ReceiptPage page(ReceiptsOf query) {
@@ -160,6 +171,7 @@ final class ReceiptBook {
     }
 
     private void add(Kept kept) {
+        places.take(kept.account);
         receipts.put(kept.receipt.id(), kept);
         byEnd.put(kept.byEnd(), Done.DONE);
         if (!kept.returned) {
@@ -169,6 +181,7 @@ final class ReceiptBook {
     }
 
     private void remove(Kept kept) {
+        places.giveBack(kept.account);
         receipts.remove(kept.receipt.id());
         byEnd.remove(kept.byEnd());
         if (!kept.returned) {

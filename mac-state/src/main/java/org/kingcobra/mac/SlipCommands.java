@@ -55,7 +55,10 @@ final class SlipCommands {
         call.require(slip.isSigned(state.group(command), signatures), LedgerStatus.SLIP_NOT_SIGNED);
         call.require(slip.receiver().equals(call.client()), LedgerStatus.NOT_THE_RECEIVER);
         call.require(slip.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
-        call.require(state.hasCapacity(slip.spends().size(), slip.receiver()), LedgerStatus.LEDGER_FULL);
+        call.require(
+                state.hasCapacity(slip.spends().size(), slip.receiver()),
+                LedgerStatus.LEDGER_FULL,
+                LedgerState.NO_ROOM_FOR_KEYS);
         if (movesAPromisedCoin(slip, redeem.spentHop()) && givenAway(slip).test(redeem.spentHop())) {
             return new Redeemed.DoubleSpent(evidence(slip, redeem.spentHop(), call.context()));
         }
@@ -88,7 +91,7 @@ final class SlipCommands {
             if (!status.isDone()) {
                 return status;
             }
-            int coin = (int) spend.coin().serial();
+            long coin = spend.coin().serial();
             state.move(coin, state.participants.register(slip.receiver()), stamp, i, HopKind.TRANSFERRED);
             if (receiver == TransferRule.NEWCOMER) {
                 state.countNewcomer(coin);
@@ -105,7 +108,7 @@ final class SlipCommands {
     private Optional<ByteString> accusation(PaymentSlip slip, Context context) {
         LongPredicate givenAway = givenAway(slip);
         for (Spend spend : slip.spends()) {
-            int coin = (int) spend.coin().serial();
+            long coin = spend.coin().serial();
             if (state.exists(spend.coin().serial()) && spend.hop() < state.position(coin)) {
                 long spent = rule.hopAfter(coin, spend.hop());
                 if (givenAway.test(spent)) {

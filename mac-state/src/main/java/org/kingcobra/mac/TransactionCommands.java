@@ -20,6 +20,7 @@ import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerQueries.OutcomeOf;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.internal.ledger.Places;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
@@ -42,6 +43,8 @@ final class TransactionCommands {
     /** The most hops that are read to find the outcome of a transaction that may have been forgotten. */
     private static final int HOPS_READ_MAX = 256;
 
+    private record CommitOrder(long account, long number) {}
+
     private final LedgerState state;
     private final TransferRule rule;
     private final ReceiptBook receipts;
@@ -49,7 +52,10 @@ final class TransactionCommands {
     /** The deadlines of the newest committed transactions, as many as the budget allows escrows. */
     private final ServiceMap<Digest, Long> recent;
 
-    private final ServiceMap<Long, Digest> recentInOrder;
+    /** A full table forgets the oldest transaction of the account that has sent the most. */
+    private final ServiceMap<CommitOrder, Digest> recentInOrder;
+
+    private final Places places;
 
     /** The latest deadline of any transaction that has left {@link #recent}. */
     private final ServiceCell<Long> forgottenMicros;
@@ -62,7 +68,8 @@ final class TransactionCommands {
         this.rule = rule;
         this.receipts = receipts;
         recent = service.map("transactions", Digest.class, Long.class);
-        recentInOrder = service.map("transactions.order", Long.class, Digest.class);
+        recentInOrder = service.map("transactions.order", CommitOrder.class, Digest.class);
+        places = new Places(service.space(), "transactions", state.configuration.budget()::escrows);
         forgottenMicros = service.cell("transactions.forgotten", Long.class, 0L);
         timeMicros = service.cell("time", Long.class, 0L);
     }
@@ -101,7 +108,7 @@ final class TransactionCommands {
                 .forEach(payment -> LedgerState.requireInUse(payment.spend().receiver(), call));
         // Coins move first, so that a deposit never locks a coin of the transaction.
         payAll(transaction, new Stamp(command.sequence(), command.index()));
-        deliverAll(transaction, call.nowMicros());
+        deliverAll(transaction, call);
         remember(transaction);
         call.emit(new JointTransaction.Committed(transaction));
         return Done.DONE;
@@ -131,7 +138,7 @@ final class TransactionCommands {
             // A coin that reached the same receiver in another way must not read as success.
             return status == LedgerStatus.ALREADY_TRANSFERRED ? LedgerStatus.HOP_GONE_BY : status;
         }
-        int coin = (int) spend.coin().serial();
+        long coin = spend.coin().serial();
         if (state.value(coin) != payment.denomination()) {
             return LedgerStatus.NOT_AS_DESCRIBED;
         }
@@ -148,14 +155,14 @@ final class TransactionCommands {
         return LedgerStatus.DONE;
     }
 
-    private void deliverAll(JointTransaction transaction, long nowMicros) {
+    private void deliverAll(JointTransaction transaction, Invocation call) {
         int issued = 0;
         for (Part part : transaction.parts()) {
             for (Delivery delivery : part.deliveries()) {
                 if (delivery.receipt().isPresent()) {
-                    receipts.handOver(part.signer(), delivery.receipt().get(), delivery, nowMicros);
+                    receipts.handOver(part.signer(), delivery.receipt().get(), delivery, call.nowMicros());
                 } else {
-                    receipts.issue(receiptId(transaction, issued++), delivery, transaction.deadlineMicros(), nowMicros);
+                    receipts.issue(receiptId(transaction, issued++), delivery, transaction.deadlineMicros(), call);
                 }
             }
         }
@@ -167,9 +174,18 @@ final class TransactionCommands {
 
     private void remember(JointTransaction transaction) {
         recent.put(transaction.id(), transaction.deadlineMicros());
-        recentInOrder.put(recentInOrder.last().map(last -> last.getKey() + 1).orElse(0L), transaction.id());
-        if (recent.size() > state.configuration.budget().escrows()) {
-            Map.Entry<Long, Digest> oldest = recentInOrder.first().orElseThrow();
+        long account = places.sender();
+        long number = recentInOrder
+                .withPrefix(account)
+                .last()
+                .map(last -> last.getKey().number + 1)
+                .orElse(0L);
+        recentInOrder.put(new CommitOrder(account, number), transaction.id());
+        places.take(account);
+        if (recent.size() > places.capacity()) {
+            Map.Entry<CommitOrder, Digest> oldest =
+                    recentInOrder.withPrefix(places.largestHolder()).first().orElseThrow();
+            places.giveBack(oldest.getKey().account);
             recentInOrder.remove(oldest.getKey());
             forgottenMicros.set(Math.max(
                     forgottenMicros.get(), recent.remove(oldest.getValue()).orElseThrow()));
@@ -192,7 +208,7 @@ final class TransactionCommands {
         for (CoinPayment payment : transaction.payments()) {
             long serial = payment.spend().coin().serial();
             boolean hasMoved = state.exists(serial)
-                    && state.position((int) serial) > payment.spend().hop();
+                    && state.position(serial) > payment.spend().hop();
             isOver |= hasMoved;
             isNotCommitted |= !hasMoved;
         }
@@ -213,7 +229,7 @@ final class TransactionCommands {
         int hopsLeft = HOPS_READ_MAX;
         for (CoinPayment payment : transaction.payments()) {
             Spend spend = payment.spend();
-            int coin = (int) spend.coin().serial();
+            long coin = spend.coin().serial();
             int hops = state.position(coin) - spend.hop();
             if (hops <= hopsLeft) {
                 hopsLeft -= hops;

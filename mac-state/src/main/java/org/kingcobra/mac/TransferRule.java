@@ -2,7 +2,6 @@ package org.kingcobra.mac;
 
 import org.kingcobra.mac.internal.ledger.CoinRun;
 import org.kingcobra.mac.internal.ledger.Coins;
-import org.kingcobra.mac.ledger.Hop;
 
 /** Checks whether a participant may spend a coin as signed: coin, hop and receiver. It changes no state. */
 class TransferRule {
@@ -28,14 +27,14 @@ class TransferRule {
         this.state = state;
     }
 
-    LedgerStatus check(int signer, long serial, int hop, int receiver) {
-        if (!state.exists(serial)) {
+    LedgerStatus check(int signer, long coin, int hop, int receiver) {
+        if (!state.exists(coin)) {
             return LedgerStatus.COIN_UNKNOWN;
         }
         if (receiver == NOBODY) {
             return LedgerStatus.RECEIVER_UNKNOWN;
         }
-        int coin = (int) serial;
+
         long newest = state.coins.newest(coin);
         int position = state.position(coin);
         if (hop != position) {
@@ -44,7 +43,9 @@ class TransferRule {
         if (state.coins.holder(coin) != signer) {
             return LedgerStatus.NOT_THE_OWNER;
         }
-        return state.coins.isFree(coin) && position < Hop.POSITION_MAX && state.mayMove(newest, receiver == NEWCOMER)
+        return state.coins.isFree(coin)
+                        && position < LedgerState.WORN_POSITION
+                        && state.mayMove(newest, receiver == NEWCOMER)
                 ? LedgerStatus.DONE
                 : checkLocked(coin, position);
     }
@@ -60,28 +61,28 @@ class TransferRule {
         for (int i = 0; i < movable; i++) {
             int position = run.position(i);
             boolean isHeld = columns.hop(from + i) == position && run.holder(i) == signer && run.isFree(i);
-            if (!isHeld || position >= Hop.POSITION_MAX) {
+            if (!isHeld || position >= LedgerState.WORN_POSITION) {
                 return i;
             }
         }
         return movable;
     }
 
-    private LedgerStatus checkLocked(int coin, int position) {
+    private LedgerStatus checkLocked(long coin, int position) {
         if (state.coins.isRetired(coin)) {
             return LedgerStatus.COIN_RETIRED;
         }
         if (state.coins.isEscrowed(coin)) {
             return LedgerStatus.COIN_IN_ESCROW;
         }
-        return position < Hop.POSITION_MAX ? LedgerStatus.COIN_MOVED_TOO_OFTEN : LedgerStatus.COIN_WORN_OUT;
+        return position < LedgerState.WORN_POSITION ? LedgerStatus.COIN_MOVED_TOO_OFTEN : LedgerStatus.COIN_WORN_OUT;
     }
 
     /**
      * Finds the status of a spend at a past hop, without accusing anybody. Such a spend is harmless and has innocent
      * causes: two devices of one owner, or a retry after a lost answer.
      */
-    private LedgerStatus checkPastHop(int signer, int coin, int hop, int receiver) {
+    private LedgerStatus checkPastHop(int signer, long coin, int hop, int receiver) {
         if (state.position(coin) - hop > LOOKED_BACK_MAX) {
             return LedgerStatus.HOP_TOO_LONG_AGO;
         }
@@ -97,7 +98,7 @@ class TransferRule {
     }
 
     /** The number of the hop by which a coin left the holder of a past hop. */
-    long hopAfter(int coin, int hop) {
+    long hopAfter(long coin, int hop) {
         long newest = state.coins.newest(coin);
         int steps = state.position(coin) - hop - 1;
         state.work.spend((long) HOP_STEPS * (steps + 1));

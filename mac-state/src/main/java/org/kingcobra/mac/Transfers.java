@@ -1,5 +1,6 @@
 package org.kingcobra.mac;
 
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -42,6 +43,9 @@ final class Transfers {
 
     private long debit;
 
+    /** The value that the signer has sent to itself. A coin can count many times here, so the sum can exceed the supply. */
+    private long renewed;
+
     Transfers(LedgerState state, TransferRule rule, SpendColumns columns) {
         this.state = state;
         this.rule = rule;
@@ -64,7 +68,10 @@ final class Transfers {
             }
         }
         end(signer);
-        return Reply.done(TransferReply.newBuilder().setValue(debit).build().toByteString());
+        return Reply.done(TransferReply.newBuilder()
+                .setValue(LongMath.saturatedAdd(debit, renewed))
+                .build()
+                .toByteString());
     }
 
     private Reply refusal(int i, LedgerStatus status, long hopsBefore) {
@@ -72,7 +79,7 @@ final class Transfers {
             return new Reply(false, status.code(), answer(List.of()));
         }
         long coin = columns.coin(i);
-        boolean isOfThisCommand = state.exists(coin) && Coins.hop(state.coins.newest((int) coin)) > hopsBefore;
+        boolean isOfThisCommand = state.exists(coin) && Coins.hop(state.coins.newest(coin)) > hopsBefore;
         return Reply.refused(
                 isOfThisCommand ? LedgerStatus.COIN_NAMED_TWICE : status, "transfer " + i + " of coin " + coin);
     }
@@ -124,6 +131,7 @@ final class Transfers {
         }
         usedCredits.clear();
         debit = 0;
+        renewed = 0;
         return state.participants.number(command.client());
     }
 
@@ -158,7 +166,7 @@ final class Transfers {
             int count = rule.allowed(signer, run, state.coins.readAll(run, fillRun(next)), columns, next);
             if (count > 0) {
                 state.moveAll(run, count, stamp, next);
-                creditRun(count);
+                creditRun(signer, count);
             }
             next += count;
             continues = count == CoinRun.COINS_MAX;
@@ -166,28 +174,25 @@ final class Transfers {
         return next;
     }
 
-    /** Stops at a coin that does not exist, or at a receiver that is revoked or has no number. */
+    /** Stops at a coin that is not in the heap, or at a receiver that is revoked or has no number. */
     private int fillRun(int from) {
         int count = Math.min(CoinRun.COINS_MAX, columns.count() - from);
         for (int i = 0; i < count; i++) {
             long serial = columns.coin(from + i);
             int receiver = receivers.number(from + i);
-            if (!state.exists(serial) || receiver <= TransferRule.NEWCOMER || toRevoked.get(from + i)) {
+            int index = state.exists(serial) ? state.coins.index(serial) : -1;
+            if (index < 0 || receiver <= TransferRule.NEWCOMER || toRevoked.get(from + i)) {
                 return i;
             }
-            run.set(i, (int) serial, receiver);
+            run.set(i, serial, index, receiver);
         }
         return count;
     }
 
-    private void creditRun(int count) {
-        long sum = 0;
+    private void creditRun(int signer, int count) {
         for (int i = 0; i < count; i++) {
-            long value = state.value(run, i);
-            sum += value;
-            credit(run.receiver(i), value);
+            credit(signer, run.receiver(i), state.value(run, i));
         }
-        debit += sum;
     }
 
     private LedgerStatus transfer(int signer, int i, Stamp stamp) {
@@ -200,24 +205,27 @@ final class Transfers {
         } else if (toRevoked.get(i)) {
             return LedgerStatus.RECEIVER_REVOKED;
         }
-        int coin = (int) serial;
+
         if (receiver == TransferRule.NEWCOMER) {
-            if (state.participants.isFull()) {
+            if (!state.admitsNewcomer()) {
                 return LedgerStatus.LEDGER_FULL;
             }
             receiver = receivers.register(i);
-            state.move(coin, receiver, stamp, i, HopKind.TRANSFERRED);
-            state.countNewcomer(coin);
+            state.move(serial, receiver, stamp, i, HopKind.TRANSFERRED);
+            state.countNewcomer(serial);
         } else {
-            state.move(coin, receiver, stamp, i, HopKind.TRANSFERRED);
+            state.move(serial, receiver, stamp, i, HopKind.TRANSFERRED);
         }
-        long value = state.value(coin);
-        debit += value;
-        credit(receiver, value);
+        credit(signer, receiver, state.value(serial));
         return LedgerStatus.DONE;
     }
 
-    private void credit(int receiver, long value) {
+    private void credit(int signer, int receiver, long value) {
+        if (receiver == signer) {
+            renewed = LongMath.saturatedAdd(renewed, value);
+            return;
+        }
+        debit += value;
         int slot = receiver & (CREDITS - 1);
         if (credited[slot] != receiver) {
             payCredit(slot);

@@ -8,12 +8,12 @@ import static org.kingcobra.mac.Cast.spend;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.ProveTrail;
 import org.kingcobra.mac.internal.ledger.Coins;
-import org.kingcobra.mac.ledger.Hop;
 
 /** The refusals that only a very old coin or a very large ledger meets. */
 class LargeLedgerTest {
@@ -42,9 +42,9 @@ class LargeLedgerTest {
     }
 
     @Test
-    void aCoinThatHasMadeItsLastMoveIsWornOut() {
+    void aWornCoinMovesOnlyByAmountWhichReplacesIt() {
         ledger.execute(MINT.id(), new Mint(1, 1, ALICE.id())).orThrow();
-        int last = Hop.POSITION_MAX;
+        int last = LedgerState.WORN_POSITION;
         age(1, last - 1);
 
         assertStatus(
@@ -54,6 +54,8 @@ class LargeLedgerTest {
                 LedgerStatus.COIN_WORN_OUT,
                 ledger.execute(BOB.id(), LedgerCommands.transfer(List.of(spend(1, last, ALICE)))));
         assertEquals(1, ledger.ledger.balance(BOB.id()));
+        assertStatus(LedgerStatus.DONE, ledger.execute(BOB.id(), new Money.Pay(ALICE.id(), 1)));
+        assertEquals(Optional.of(ALICE.id()), ledger.ledger.owner(new CoinId(2)));
     }
 
     @Test

@@ -78,8 +78,9 @@ class MintTest {
         long most = LedgerConfiguration.DENOMINATION_MAX;
         LedgerConfiguration huge = new LedgerConfiguration(MINT.id(), Long.MAX_VALUE, List.of(most));
         Cast rich = new Cast(ServiceHarness.with(Ledger.mount(huge)));
-        rich.refused(LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(most, SpendColumns.COINS_MAX + 1, ALICE.id()));
-        rich.done(MINT, new Mint(most, SpendColumns.COINS_MAX, ALICE.id()));
+        rich.refused(
+                LedgerStatus.SUPPLY_CAP_EXCEEDED, MINT, new Mint(most, JointTransaction.COINS_MAX + 1, ALICE.id()));
+        rich.done(MINT, new Mint(most, JointTransaction.COINS_MAX, ALICE.id()));
     }
 
     @Test

@@ -62,8 +62,8 @@ final class PureLedger {
         public void publish(String topic, ByteString payload) {}
     };
 
-    final Journal journal = new Journal();
-    private final StateSpace space = new StateSpace(Ledger.NAME, journal);
+    final Journal journal;
+    private final StateSpace space;
     private final LedgerConfiguration configuration;
     private final TransferRule.Factory rules;
     private final Dispatcher dispatcher;
@@ -72,6 +72,12 @@ final class PureLedger {
     private long nowMicros;
 
     PureLedger(LedgerConfiguration configuration, TransferRule.Factory rules) {
+        this(configuration, rules, Journal.PAGE_BYTES);
+    }
+
+    PureLedger(LedgerConfiguration configuration, TransferRule.Factory rules, int pageBytes) {
+        journal = new Journal(pageBytes);
+        space = new StateSpace(Ledger.NAME, journal);
         this.configuration = configuration;
         this.rules = rules;
         dispatcher = (Dispatcher) Services.define(space, service -> new Ledger(configuration, service, rules));
@@ -147,9 +153,18 @@ final class PureLedger {
         return space.root();
     }
 
+    /** The size of a snapshot, which has all state outside the archive. */
+    long stateBytes() {
+        FrozenState frozen = new FrozenState(sequence, Digest.ZERO);
+        space.addTo(frozen);
+        return frozen.image().pages().stream()
+                .mapToLong(page -> page.bytes().size())
+                .sum();
+    }
+
     /** Another ledger that starts from this one's snapshot. */
     PureLedger restored() {
-        PureLedger copy = new PureLedger(configuration, rules);
+        PureLedger copy = new PureLedger(configuration, rules, journal.pageBytes());
         try {
             FrozenState frozen = new FrozenState(sequence, Digest.ZERO);
             space.addTo(frozen);

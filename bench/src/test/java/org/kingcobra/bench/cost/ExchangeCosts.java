@@ -23,7 +23,7 @@ import org.kingcobra.mac.exchange.StockExchange;
 public final class ExchangeCosts {
     private static final Identity EVE = Identities.wellKnown("costs eve");
     private static final Identity BOB = Identities.wellKnown("costs bob");
-    private static final int TICKS = StockExchange.ORDER_TICKS_MAX;
+    private static final int TICKS = 4_096;
 
     public static final ServiceCosts COMMANDS = new ServiceCosts(
                     "exchange",

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Usage;
@@ -23,8 +24,12 @@ public final class StorageBudget {
             LongSupplier capacityBytes,
             ToLongFunction<ClientId> heldBy) {}
 
+    private record Table(StateSpace space, String name, Supplier<Usage> usage) {}
+
     private final List<User> users = new ArrayList<>();
+    private final List<Table> tables = new ArrayList<>();
     private long bytesMax = Long.MAX_VALUE;
+    private long heapBytes = Long.MAX_VALUE;
     private Accounts accounts = Accounts.OF_KEYS;
 
     StorageBudget() {}
@@ -32,6 +37,21 @@ public final class StorageBudget {
     /** For the executor: sets the budget, before the first batch. */
     public void limitTo(long bytes) {
         bytesMax = bytes;
+    }
+
+    /** For the executor: sets the {@link #heapBytes}, before the first batch. */
+    public void assumeHeap(long bytes) {
+        heapBytes = bytes;
+    }
+
+    /** The heap that the group's rules assume at each replica. It bounds the state that cannot lie on disk. */
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Shows a table with a limit of its own in {@link #usage}, and so in the metrics. It takes nothing from this budget. */
+    public void report(StateSpace space, String suffix, Supplier<Usage> usage) {
+        tables.add(new Table(space, space.name() + suffix, usage));
     }
 
     /** For the executor: sets the accounts, before the first batch. */
@@ -103,7 +123,7 @@ public final class StorageBudget {
         return Math.max(bytesMax - usedBytes(), bytesMax / RESERVE_PARTS - ownBytes);
     }
 
-    /** The parts in force, by their names. No capacity is larger than the budget. */
+    /** The parts in force, by their names. Only a {@link #report reported} capacity can exceed the budget. */
     public SortedMap<String, Usage> usage() {
         SortedMap<String, Usage> usage = new TreeMap<>();
         users.stream()
@@ -111,6 +131,9 @@ public final class StorageBudget {
                 .forEach(user -> usage.put(
                         user.name,
                         new Usage(user.bytes.getAsLong(), Math.min(bytesMax, user.capacityBytes.getAsLong()))));
+        tables.stream()
+                .filter(table -> table.space.isInForce())
+                .forEach(table -> usage.put(table.name, table.usage.get()));
         return usage;
     }
 }

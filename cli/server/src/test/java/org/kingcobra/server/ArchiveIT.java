@@ -122,7 +122,7 @@ class ArchiveIT {
                 .start();
         try {
             assertEquals(
-                    "minted=3 to=alice coins=1-3\n",
+                    "minted=3 to=alice coins=1-2\n",
                     output(kingcobra("client --config group.yaml --timeout 120 --as authority mint 3 alice")));
             String scraped = get("http://" + hosts.get(1) + "/metrics");
             assertTrue(scraped.contains("kingcobra_faults_tolerated{"), scraped);

@@ -2,7 +2,6 @@ package org.kingcobra.mac.exchange;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.math.LongMath;
 import java.util.List;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
@@ -20,7 +19,7 @@ public final class ExchangeRequests {
     public record ListStock(Stock stock) implements Command<Done> {}
 
     /**
-     * Places an order of at most {@link StockExchange#ORDER_TICKS_MAX} ticks. If it trades, its answer is also published
+     * Places an order. If it trades, its answer is also published
      * about its symbol. A bid pays out of the client's balance, with change.
      */
     public record PlaceOrder(String symbol, Side side, long price, long quantity, TimeInForce timeInForce)
@@ -28,8 +27,7 @@ public final class ExchangeRequests {
         /**
          * Checks the values.
          *
-         * @throws IllegalArgumentException unless price and quantity are positive, and their product is at most
-         *     {@link StockExchange#ORDER_TICKS_MAX}
+         * @throws IllegalArgumentException unless price and quantity are positive
          */
         public PlaceOrder {
             checkArgument(
@@ -37,12 +35,6 @@ public final class ExchangeRequests {
                     "expected a positive price and quantity, got %s and %s",
                     price,
                     quantity);
-            long ticks = LongMath.saturatedMultiply(price, quantity);
-            checkArgument(
-                    ticks <= StockExchange.ORDER_TICKS_MAX,
-                    "expected an order of at most %s ticks, got %s; split it",
-                    StockExchange.ORDER_TICKS_MAX,
-                    ticks);
         }
     }
 

@@ -23,5 +23,7 @@ public enum ExchangeStatus {
     /** The book is full, and this sender cannot displace any resting order. Immediate-or-cancel still works. */
     BOOK_IS_FULL,
     /** The sender has no open order with this id. */
-    ORDER_UNKNOWN
+    ORDER_UNKNOWN,
+    /** The order is worth more than all money that may exist. */
+    ORDER_EXCEEDS_SUPPLY
 }

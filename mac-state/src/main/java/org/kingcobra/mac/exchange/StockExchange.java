@@ -27,8 +27,7 @@ public final class StockExchange {
     public static final int TAG = 6;
     public static final String NAME = "exchange";
     public static final int STOCKS_MAX = 1_024;
-    /** The most that price times quantity may be, because an escrow holds this many coins. */
-    public static final int ORDER_TICKS_MAX = 4_096;
+
     /** An order meets at most this many resting orders. A remainder that still crosses is cancelled. */
     public static final int MATCHES_MAX = 128;
 
@@ -112,6 +111,11 @@ public final class StockExchange {
         Stock stock = stock(place.symbol());
         LimitOrder order = new LimitOrder(
                 call.nextId(), call.client(), stock.symbol(), place.side(), place.price(), place.quantity());
+        long cap = call.service(Ledger.class).configuration().supplyCap();
+        call.require(
+                place.quantity() <= cap / stock.tick() / place.price(),
+                ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
+                "expected an order worth at most " + cap + ": split it");
         call.require(call.nowMicros() > 0, ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET);
         call.require(
                 order.buys() || clearing.shares(order.symbol(), order.owner()) >= order.quantity(),

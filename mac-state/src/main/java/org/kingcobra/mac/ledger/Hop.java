@@ -15,6 +15,7 @@ import static org.kingcobra.mac.internal.format.HopFields.join;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
+import org.kingcobra.mac.internal.format.HopFields;
 
 /**
  * One move of one coin, as the ledger records it.
@@ -37,7 +38,7 @@ public record Hop(
         int command,
         int element,
         long previous) {
-    /** The most moves of one coin. After that the coin is worn out, and the mint has to replace it. */
+    /** The most moves of one coin. The last one is kept for handing the worn coin in. */
     public static final int POSITION_MAX = (1 << 24) - 1;
 
     private static final List<HopKind> KINDS = List.of(HopKind.values());
@@ -64,13 +65,13 @@ public record Hop(
         checkArgument(kind < KINDS.size(), "expected a kind of hop, got %s", kind);
         return new Hop(
                 number,
-                Integer.toUnsignedLong(field.applyAsInt(SERIAL)),
+                HopFields.serial(field.applyAsInt(SERIAL), field.applyAsInt(ELEMENT)),
                 field.applyAsInt(KIND_AND_POSITION) & Hop.POSITION_MAX,
                 KINDS.get(kind),
                 field.applyAsInt(RECEIVER),
                 join(field.applyAsInt(SEQUENCE), field.applyAsInt(SEQUENCE + 1)),
                 field.applyAsInt(COMMAND),
-                field.applyAsInt(ELEMENT),
+                field.applyAsInt(ELEMENT) & ((1 << HopFields.ELEMENT_BITS) - 1),
                 join(field.applyAsInt(PREVIOUS), field.applyAsInt(PREVIOUS + 1)));
     }
 }

@@ -115,6 +115,17 @@ class StockExchangeTest {
     }
 
     @Test
+    void anOrderMayBeWorthTheWholeSupplyAndNoMore() {
+        open(9, 9);
+        replica.client(ISSUER).call(new LedgerCommands.MintAmount(1_000_000, ANN.id()));
+        refused(ExchangeStatus.ORDER_EXCEEDS_SUPPLY, as(ISSUER).sell("KC", 201, 1_000, GOOD_TILL_CANCELLED));
+        done(as(ANN).buy("KC", 200, 1_000, GOOD_TILL_CANCELLED));
+        done(sell(ISSUER, 200, 333));
+        done(sell(ISSUER, 200, 667));
+        assertEquals(1_000_000, ledger().balance(ISSUER.id()));
+    }
+
+    @Test
     void aTransferThatRunsOutOfWorkLeavesNothingForTheNextBid() {
         open(9, 9);
         mint(BOB, 5, 1);
@@ -222,8 +233,7 @@ class StockExchangeTest {
         refused(LedgerStatus.INSUFFICIENT_FUNDS, as(BOB).buy("KC", 1, 1, GOOD_TILL_CANCELLED));
         refused(LedgerStatus.INSUFFICIENT_FUNDS, as(ANN).buy("KC", 1, 2, IMMEDIATE_OR_CANCEL));
         refused(ExchangeStatus.TOO_FEW_SHARES, sell(ISSUER, 1, 999));
-        assertThrows(
-                IllegalArgumentException.class, () -> as(ISSUER).sell("KC", Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED));
+        refused(ExchangeStatus.ORDER_EXCEEDS_SUPPLY, as(ISSUER).sell("KC", Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED));
         assertThrows(IllegalArgumentException.class, () -> sell(ISSUER, 1, -1));
         assertThrows(IllegalArgumentException.class, () -> as(ANN).orders("KC", Side.BUY, -1));
         assertEquals(before, replica.stateRoots().get(StockExchange.NAME));

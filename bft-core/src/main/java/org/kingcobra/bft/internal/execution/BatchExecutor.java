@@ -127,6 +127,7 @@ public final class BatchExecutor {
             Genesis genesis, EnvelopeReader check, Release release, ExecutionLimits rules, SignatureCheck signatures) {
         Journal journal = new Journal(rules.pageBytes());
         journal.storage().limitTo(rules.storedBytesMax());
+        journal.storage().assumeHeap(rules.assumedHeapBytes());
         CoreState state = new CoreState(genesis, journal, rules);
         journal.storage().shareAmong(state.parties);
         CoreCommands commands = new CoreCommands(signatures, state, rules, this::query);

@@ -36,6 +36,7 @@ import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.mac.DoubleSpend;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
@@ -180,7 +181,12 @@ final class CallText {
     List<String> meaning() {
         List<String> lines = new ArrayList<>();
         if (reply.isDone() && typeMismatch().isEmpty()) {
-            typed(Mint.class).flatMap(this::minted).ifPresent(lines::add);
+            typed(Mint.class)
+                    .flatMap(mint -> minted(mint.denomination() * mint.count(), mint.receiver()))
+                    .ifPresent(lines::add);
+            typed(MintAmount.class)
+                    .flatMap(mint -> minted(mint.amount(), mint.receiver()))
+                    .ifPresent(lines::add);
             if (typed(Money.Pay.class).isPresent()
                     || typed(LedgerQueries.PaymentOf.class).isPresent()) {
                 RecordCodec.of(Payment.class)
@@ -219,11 +225,11 @@ final class CallText {
                 + ".";
     }
 
-    private Optional<String> minted(Mint mint) {
+    private Optional<String> minted(long amount, ClientId receiver) {
         return RecordCodec.of(Minted.class)
                 .tryDecode(reply.result())
-                .map(minted -> names.name(sender) + " minted " + mint.denomination() * minted.count() + " for "
-                        + names.name(mint.receiver()) + ", in " + minted.count() + " coins from coin "
+                .map(minted -> names.name(sender) + " minted " + amount + " for "
+                        + names.name(receiver) + ", in " + minted.count() + " coins from coin "
                         + minted.first().serial() + " on.");
     }
 

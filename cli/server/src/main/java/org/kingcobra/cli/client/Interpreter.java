@@ -31,6 +31,7 @@ import org.kingcobra.court.client.Litigant;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.MacClient;
@@ -190,7 +191,9 @@ final class Interpreter {
         long value = words.size() > 2 ? number("a coin value", words.get(2), 1) : 1;
         checkArgument(amount % value == 0, "expected an amount that is a multiple of %s, got %s", value, amount);
         return new Plan(
-                new Mint(value, Ints.saturatedCast(amount / value), receiver),
+                words.size() > 2
+                        ? new Mint(value, Ints.saturatedCast(amount / value), receiver)
+                        : new MintAmount(amount, receiver),
                 "minted=" + amount + " to=" + names.name(receiver));
     }
 

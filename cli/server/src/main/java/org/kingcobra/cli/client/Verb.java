@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.text.SafeText;
 
 /** The commands of the text language. A last argument TEXT, JSON or NAME... takes the rest of the line. */
 enum Verb {
-    MINT("AMOUNT TO [COIN_VALUE]", "issue coins, of value 1 by default"),
+    MINT("AMOUNT TO [COIN_VALUE]", "issue an amount, in few coins by default"),
     SEND("AMOUNT TO [TEXT]", "pay, with change; TEXT is the reference"),
     STATEMENT("[AFTER]", "this key's payments after a number, oldest first"),
     BALANCE("[WHO]", "the amount that a key can spend"),

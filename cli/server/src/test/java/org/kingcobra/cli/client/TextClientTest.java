@@ -184,8 +184,8 @@ class TextClientTest {
     void theFirstOutcomeOfAnIdStandsAfterTheStateChanges() throws UsageException {
         assertDialogue("""
                 alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS expected free coins worth 3, found 0
-                authority#a mint 3 alice => OK minted=3 to=alice coins=1-3
-                authority#a mint  3 alice => OK minted=3 to=alice coins=1-3
+                authority#a mint 3 alice => OK minted=3 to=alice coins=1-2
+                authority#a mint  3 alice => OK minted=3 to=alice coins=1-2
                 authority#a mint 4 alice => INVALID this id belongs to another command.*
                 alice#a send 3 bob => REFUSED INSUFFICIENT_FUNDS expected free coins worth 3, found 0
                 alice#b send 3 bob => OK sent=3 to=bob payment=2

@@ -15,7 +15,9 @@ public final class CoinRun {
     private static final int WORD_SHIFT = 6;
     private static final int SCATTER = 0x9E3779B9;
 
-    /** Serial numbers minus 1. */
+    final long[] serials = new long[COINS_MAX];
+
+    /** See {@link Coins#index}. */
     final int[] indexes = new int[COINS_MAX];
 
     final int[] receivers = new int[COINS_MAX];
@@ -26,8 +28,9 @@ public final class CoinRun {
     /** A filter that spares most searches for an earlier transfer of the same coin. */
     private final long[] seen = new long[(1 << SEEN_BITS) / Long.SIZE];
 
-    public void set(int i, int serial, int receiver) {
-        indexes[i] = serial - 1;
+    public void set(int i, long serial, int index, int receiver) {
+        serials[i] = serial;
+        indexes[i] = index;
         receivers[i] = receiver;
     }
 
@@ -43,6 +46,10 @@ public final class CoinRun {
             seen[bit >>> WORD_SHIFT] = word | 1L << bit;
         }
         return count;
+    }
+
+    public long serial(int i) {
+        return serials[i];
     }
 
     public int receiver(int i) {

@@ -2,13 +2,17 @@ package org.kingcobra.mac.internal.ledger;
 
 import static org.kingcobra.bft.model.Invariants.check;
 
+import java.util.function.LongConsumer;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.state.LongColumn;
-import org.kingcobra.bft.state.StateSpace;
 
-/** Every coin ever minted, by serial number from 1: its holder, its denomination, its condition and its newest hop. */
+/**
+ * Every coin ever issued, by serial number from 1: its holder, its denomination, its condition and its newest hop. The heap has the
+ * {@link Rolls} in use. Reading any other coin reads the {@link Tombstones}, and costs work.
+ */
 public final class Coins {
-    /** The highest serial number. */
-    public static final int COINS_MAX = (1 << 30) - 8;
+    /** The highest serial number. The hops of that many coins would take more than 50 terabytes. */
+    public static final long SERIAL_MAX = (1L << 44) - 1;
     /** The count of moves in one period saturates here. */
     public static final int MOVES_MAX = 255;
 
@@ -30,73 +34,142 @@ public final class Coins {
      */
     private final LongColumn pairs;
 
-    public Coins(StateSpace space) {
-        pairs = space.longs("coins");
+    private final Rolls rolls;
+    private final Tombstones tombstones;
+
+    /** Its one element is the highest serial number. */
+    private final LongColumn issued;
+
+    public Coins(Definition service) {
+        pairs = service.space().longs("coins");
+        issued = service.space().longs("coins.issued");
+        rolls = new Rolls(service.space());
+        tombstones = new Tombstones(service);
     }
 
-    private long state(int serial) {
-        return pairs.get(2 * serial - 2);
+    /** The index of an existing coin's pair. It is negative if the coin has left the heap. */
+    public int index(long serial) {
+        return rolls.place(Rolls.of(serial)) * Rolls.COINS + Rolls.offset(serial);
     }
 
-    /** The number of coins minted so far, which is also the highest serial number. */
-    public int count() {
+    private long word(long serial, int word) {
+        int index = index(serial);
+        return index < 0 ? tombstones.word(serial, word) : pairs.get(2 * index + word);
+    }
+
+    private long state(long serial) {
+        return word(serial, 0);
+    }
+
+    /** As {@link #state}, but a coin that has left the heap is only known to be reaped. It never reads the archive. */
+    private long stateInHeap(long serial) {
+        int index = index(serial);
+        return index < 0 ? RETIRED | REAPED : pairs.get(2 * index);
+    }
+
+    /** The number of coins issued so far, which is also the highest serial number. */
+    public long count() {
+        return issued.size() == 0 ? 0 : issued.get(0);
+    }
+
+    /** The coins for which the column has room, in use or not. */
+    public int columnCoins() {
         return pairs.size() / 2;
     }
 
-    /** Adds a coin, and returns its serial number. */
-    public int mint(int denomination, int holder, long hop) {
+    /** The places of the rolls. */
+    public Places places() {
+        return rolls.places;
+    }
+
+    /** The places that this many new coins would take. */
+    public long placesFor(int coins) {
+        return Rolls.of(count() + coins) - Rolls.of(count());
+    }
+
+    /** Adds equal coins with consecutive hops, and returns the serial number of the first. */
+    public long mint(int denomination, int holder, long firstHop, int coins) {
         check(
                 denomination >= 0 && denomination <= DENOMINATION_MASK,
                 "denomination %s of at most %s",
                 denomination,
                 255);
-        pairs.add((long) denomination << DENOMINATION_SHIFT | holder);
-        pairs.add(hop << HOP_SHIFT);
-        return count();
+        long first = count() + 1;
+        for (int i = 0; i < coins; i++) {
+            if (Rolls.offset(first + i) == 0) {
+                rolls.open(Rolls.of(first + i));
+            }
+            int index = index(first + i);
+            put(pairs, 2 * index, (long) denomination << DENOMINATION_SHIFT | holder);
+            put(pairs, 2 * index + 1, (firstHop + i) << HOP_SHIFT);
+        }
+        put(issued, 0, first + coins - 1);
+        return first;
     }
 
-    /**
-     * Returns the first coin in a range whose current or last holder is this participant, or {@code toSerial} if there
-     * is none.
-     */
-    public int find(int holder, int fromSerial, int toSerial) {
-        for (int serial = fromSerial; serial < toSerial; serial++) {
-            if (holder(serial) == holder) {
-                return serial;
+    private static void put(LongColumn column, int index, long value) {
+        if (index == column.size()) {
+            column.add(value);
+        } else {
+            column.set(index, value);
+        }
+    }
+
+    /** Skips coins that have left the heap. A scan calls it between two strides, and so takes no longer as history grows. */
+    public long skipReaped(long serial) {
+        return Math.max(serial, Rolls.firstSerial(rolls.skipFrom(Rolls.of(serial), Rolls.of(count()) + 1)));
+    }
+
+    /** Passes on a holder's free coins among existing ones, from a serial number to just before another. Returns how many. */
+    public int scan(int holder, long from, long to, LongConsumer found) {
+        int count = 0;
+        for (long start = from; start < to; start += Rolls.COINS - Rolls.offset(start)) {
+            int index = index(start);
+            int length = index < 0 ? 0 : (int) Math.min(to - start, Rolls.COINS - Rolls.offset(start));
+            for (int i = 0; i < length; i++) {
+                if ((pairs.get(2 * (index + i)) & (LOCKED | HOLDER_MASK)) == holder) {
+                    found.accept(start + i);
+                    count++;
+                }
             }
         }
-        return toSerial;
+        return count;
+    }
+
+    /** Whether this participant holds the coin, outside any escrow. */
+    public boolean isFreeWith(int holder, long serial) {
+        return (stateInHeap(serial) & (LOCKED | HOLDER_MASK)) == holder;
     }
 
     /** Participant number of the coin's holder, or of its last one if it is retired. */
-    public int holder(int serial) {
+    public int holder(long serial) {
         return (int) state(serial) & HOLDER_MASK;
     }
 
     /** The index of the coin's value in the ledger's denominations. */
-    public int denomination(int serial) {
+    public int denomination(long serial) {
         return (int) (state(serial) >>> DENOMINATION_SHIFT) & DENOMINATION_MASK;
     }
 
     /** Whether the coin is neither in escrow nor retired. */
-    public boolean isFree(int serial) {
-        return (state(serial) & LOCKED) == 0;
+    public boolean isFree(long serial) {
+        return (stateInHeap(serial) & LOCKED) == 0;
     }
 
-    public boolean isEscrowed(int serial) {
-        return (state(serial) & ESCROWED) != 0;
+    public boolean isEscrowed(long serial) {
+        return (stateInHeap(serial) & ESCROWED) != 0;
     }
 
-    public boolean isRetired(int serial) {
-        return (state(serial) & RETIRED) != 0;
+    public boolean isRetired(long serial) {
+        return (stateInHeap(serial) & RETIRED) != 0;
     }
 
-    public boolean isReaped(int serial) {
-        return (state(serial) & REAPED) != 0;
+    public boolean isReaped(long serial) {
+        return (stateInHeap(serial) & REAPED) != 0;
     }
 
     /** The coin's reference count: 1, or 0 once it is retired. No other count can be stored. */
-    public int references(int serial) {
+    public int references(long serial) {
         return isRetired(serial) ? 0 : 1;
     }
 
@@ -131,8 +204,8 @@ public final class Coins {
     }
 
     /** The packed word that {@link #hop} and {@link #moves} decode. */
-    public long newest(int serial) {
-        return pairs.get(2 * serial - 1);
+    public long newest(long serial) {
+        return word(serial, 1);
     }
 
     /** Number of the coin's newest hop. */
@@ -141,7 +214,7 @@ public final class Coins {
     }
 
     /** How often the coin has moved. */
-    public int position(int serial) {
+    public int position(long serial) {
         return (int) (state(serial) >>> POSITION_SHIFT);
     }
 
@@ -155,51 +228,62 @@ public final class Coins {
      *
      * @param moves in this period, this one included; counted up to {@link #MOVES_MAX}
      */
-    public void move(int serial, int holder, long hop, int moves) {
-        pairs.set(2 * serial - 2, moved(state(serial), holder));
-        pairs.set(2 * serial - 1, newestOf(hop, moves));
+    public void move(long serial, int holder, long hop, int moves) {
+        pairs.set(2 * index(serial), moved(state(serial), holder));
+        pairs.set(2 * index(serial) + 1, newestOf(hop, moves));
     }
 
     /** Adds extra moves to the count for the period of the newest hop. */
-    public void addMoves(int serial, int moves) {
+    public void addMoves(long serial, int moves) {
         long old = newest(serial);
-        pairs.set(2 * serial - 1, newestOf(hop(old), moves(old) + moves));
+        pairs.set(2 * index(serial) + 1, newestOf(hop(old), moves(old) + moves));
     }
 
-    public void escrow(int serial) {
+    public void escrow(long serial) {
         check(isFree(serial), "coin %s is to go into escrow, locked %s", serial, state(serial));
-        pairs.set(2 * serial - 2, state(serial) | ESCROWED);
+        pairs.set(2 * index(serial), state(serial) | ESCROWED);
     }
 
-    public void free(int serial) {
+    public void free(long serial) {
         check(isEscrowed(serial), "coin %s is to leave escrow, locked %s", serial, state(serial));
-        pairs.set(2 * serial - 2, state(serial) & ~ESCROWED);
+        pairs.set(2 * index(serial), state(serial) & ~ESCROWED);
     }
 
-    public void retire(int serial) {
+    public void retire(long serial) {
         check(isFree(serial), "coin %s is to retire, locked %s", serial, state(serial));
-        pairs.set(2 * serial - 2, state(serial) | RETIRED);
+        pairs.set(2 * index(serial), state(serial) | RETIRED);
     }
 
-    public void reap(int serial) {
+    /** Ends a coin that is retired or handed in. The last one of a roll moves the roll to the archive. */
+    public void reap(long serial) {
         check(isRetired(serial) && !isReaped(serial), "coin %s is to be reaped, locked %s", serial, state(serial));
-        pairs.set(2 * serial - 2, state(serial) | REAPED);
+        pairs.set(2 * index(serial), state(serial) | REAPED);
+        long roll = Rolls.of(serial);
+        int start = 2 * Rolls.COINS * rolls.place(roll);
+        boolean hasEnded = Rolls.firstSerial(roll + 1) <= count() + 1;
+        for (int i = Rolls.COINS - 1; i >= 0 && hasEnded; i--) {
+            hasEnded = (pairs.get(start + 2 * i) & REAPED) != 0;
+        }
+        if (hasEnded) {
+            tombstones.add(roll, i -> pairs.get(start + i));
+            rolls.close(roll);
+        }
     }
 
     /** Whether the coin was handed in for change. Until it is issued again, it also counts as retired. */
-    public boolean isExchanged(int serial) {
+    public boolean isExchanged(long serial) {
         return (state(serial) & EXCHANGED) != 0;
     }
 
-    public void handIn(int serial) {
+    public void handIn(long serial) {
         check(isFree(serial), "coin %s is to be handed in, locked %s", serial, state(serial));
-        pairs.set(2 * serial - 2, state(serial) | RETIRED | EXCHANGED);
+        pairs.set(2 * index(serial), state(serial) | RETIRED | EXCHANGED);
     }
 
     /** Frees a coin that was handed in, and gives it a holder by a hop that is already in the history. */
-    public void reissue(int serial, int holder, long hop) {
+    public void reissue(long serial, int holder, long hop) {
         check(isExchanged(serial), "coin %s is to be issued again, locked %s", serial, state(serial));
-        pairs.set(2 * serial - 2, moved(state(serial), holder) & ~(RETIRED | EXCHANGED));
-        pairs.set(2 * serial - 1, newestOf(hop, 0));
+        pairs.set(2 * index(serial), moved(state(serial), holder) & ~(RETIRED | EXCHANGED));
+        pairs.set(2 * index(serial) + 1, newestOf(hop, 0));
     }
 }

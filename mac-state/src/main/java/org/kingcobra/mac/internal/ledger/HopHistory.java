@@ -15,6 +15,7 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.mac.internal.format.HopFields;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.mac.ledger.RecordProof;
@@ -57,14 +58,14 @@ public final class HopHistory {
     }
 
     /** Appends a hop and returns its number. */
-    public long append(int serial, int receiver, Stamp stamp, int element, Link link) {
+    public long append(long serial, int receiver, Stamp stamp, int element, Link link) {
         long index = log.append(
-                serial,
+                (int) serial,
                 receiver,
                 high(stamp.sequence()),
                 (int) stamp.sequence(),
                 stamp.command(),
-                element,
+                HopFields.elementField(serial, element),
                 high(link.previous()),
                 (int) link.previous(),
                 link.kind().code() << KIND_SHIFT | link.position());
@@ -80,8 +81,8 @@ public final class HopHistory {
         int kind = HopKind.TRANSFERRED.code() << KIND_SHIFT;
         for (int i = 0; i < count; i++) {
             long previous = Coins.hop(run.newest[i]);
-            columns[SERIAL][i] = run.indexes[i] + 1;
-            columns[ELEMENT][i] = firstElement + i;
+            columns[SERIAL][i] = (int) run.serials[i];
+            columns[ELEMENT][i] = HopFields.elementField(run.serials[i], firstElement + i);
             columns[PREVIOUS][i] = high(previous);
             columns[PREVIOUS + 1][i] = (int) previous;
             columns[KIND_AND_POSITION][i] = kind | (run.position(i) + 1);
@@ -121,8 +122,8 @@ public final class HopHistory {
         return KINDS.get(log.field(number - 1, KIND_AND_POSITION) >>> KIND_SHIFT);
     }
 
-    public int serial(long number) {
-        return log.field(number - 1, SERIAL);
+    public long serial(long number) {
+        return HopFields.serial(log.field(number - 1, SERIAL), log.field(number - 1, ELEMENT));
     }
 
     public RecordProof proof(long number) {

@@ -26,6 +26,12 @@ public final class Participants {
 
     private static final int FIELDS = ClientId.BYTES / Integer.BYTES;
 
+    /** The heap of a participant: its key in the log and in the index, and its elements of all columns, with their copies. */
+    private static final int BYTES = 512;
+
+    private static final int HEAP_PARTS = 6;
+
+    private final Places places;
     private final Journal journal;
     private final Directory directory;
     private final LongColumn balances;
@@ -33,6 +39,12 @@ public final class Participants {
 
     public Participants(StateSpace state) {
         journal = state.journal();
+        places = new Places(
+                        state,
+                        COLLECTION,
+                        () -> Math.min(
+                                PARTICIPANTS_MAX, state.journal().storage().heapBytes() / HEAP_PARTS / BYTES))
+                .reportedAs(COLLECTION, BYTES);
         directory = state.add(COLLECTION, new Directory(new RecordLog(journal, MerkleLog.resident(journal), FIELDS)));
         balances = state.longs("balances");
         escrowed = state.longs("balances.escrowed");
@@ -42,8 +54,9 @@ public final class Participants {
         return (int) directory.log.size();
     }
 
-    public boolean isFull() {
-        return size() >= PARTICIPANTS_MAX;
+    /** The places of the participants. Each is charged to the account whose command brought it its first coin. */
+    public Places places() {
+        return places;
     }
 
     /** The participant's number, or 0 if it has none. */
@@ -57,12 +70,13 @@ public final class Participants {
         if (known != 0) {
             return known;
         }
-        check(!isFull(), "participant %s of %s", size(), PARTICIPANTS_MAX);
+        check(size() < PARTICIPANTS_MAX, "participant %s of %s", size(), PARTICIPANTS_MAX);
         int[] key = new int[FIELDS];
         id.key().asReadOnlyByteBuffer().asIntBuffer().get(key);
         int number = (int) directory.log.append(key) + 1;
         directory.numbers.add(id);
         journal.record(directory, number, 0);
+        places.take(places.sender());
         balances.add(0);
         escrowed.add(0);
         return number;

@@ -8,7 +8,9 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -34,9 +36,9 @@ class HopHistoryTest {
         pages.set(0, Page.of(ByteString.copyFrom(Longs.toByteArray(1 << 24)).concat(Digest.ZERO.bytes())));
         space.restore(frozen.image().layout().get(0), pages.iterator());
         long minted = (1L << 41) + (1 << 17);
-        Coins coins = new Coins(space);
+        Coins coins = (Coins) ((Dispatcher) Services.define(space, Coins::new)).implementation();
         CoinRun run = new CoinRun();
-        run.set(0, coins.mint(0, 1, minted), 2);
+        run.set(0, coins.mint(0, 1, minted, 1), 0, 2);
 
         coins.readAll(run, 1);
         coins.moveAll(run, 1, hops.appendAll(run, 1, stamp, 5), 1);
@@ -46,5 +48,20 @@ class HopHistoryTest {
         assertTrue(proof.leadsTo(hops.root()) && hops.proof(minted).leadsTo(hops.root()));
         assertEquals(0, hops.archiveSteps((1L << 41) + 1));
         assertTrue(hops.archiveSteps(1L << 41) > 0);
+    }
+
+    @Test
+    void aHopKeepsTheHighestSerialNumber() {
+        HopHistory hops = new HopHistory(new StateSpace("mac", new Journal()));
+        HopHistory.Stamp stamp = new HopHistory.Stamp(1, 0);
+        CoinRun run = new CoinRun();
+        run.set(0, Coins.SERIAL_MAX, 0, 1);
+        hops.append(Coins.SERIAL_MAX, 1, stamp, 1 << 19, new HopHistory.Link(0, 0, HopKind.MINTED));
+        hops.appendAll(run, 1, stamp, 1 << 19);
+        for (long hop = 1; hop <= 2; hop++) {
+            assertEquals(Coins.SERIAL_MAX, hops.serial(hop));
+            assertEquals(Coins.SERIAL_MAX, Hop.of(hops.proof(hop)).serial());
+            assertEquals(1 << 19, hops.hop(hop).element());
+        }
     }
 }
