@@ -298,18 +298,18 @@ final class CoinOperations {
                         .noneMatch(coin -> coin.condition == Condition.EXCHANGED && coin.value == hop.value()));
                 model.issue(hop.value(), receiver);
             }
-            Coin coin = model.coin(hop.serial());
+            Coin coin = model.coin((int) hop.serial());
             if (hop.kind() == HopKind.EXCHANGED) {
                 assertEquals(List.of(Condition.FREE, receiver), List.of(coin.condition, coin.holder()));
                 handedIn = (before == HopKind.EXCHANGED ? handedIn : 0) + coin.value;
                 worn = (before == HopKind.EXCHANGED ? worn : 0) + coin.value * coin.worn;
                 coin.condition = Condition.EXCHANGED;
             } else if (hop.kind() != HopKind.CHANGED) {
-                assertEquals(LedgerStatus.DONE, model.judge(payer, hop.serial(), coin.moves(), receiver));
+                assertEquals(LedgerStatus.DONE, model.judge(payer, (int) hop.serial(), coin.moves(), receiver));
             }
             if (hop.position() > 0) {
                 coin.paidAt.add(coin.moves());
-                model.move(hop.serial(), receiver);
+                model.move((int) hop.serial(), receiver);
             }
             if (hop.kind() == HopKind.CHANGED) {
                 assertTrue(hop.position() == 0 || coin.condition == Condition.EXCHANGED);
