@@ -256,7 +256,7 @@ class BoundedLedgerTest {
         foundParties();
         ledger.mint(1_000_000, ALICE.id());
         ledger.mint(1, BOB.id());
-        ledger.mint(100_000, CAROL.id());
+        ledger.mint(100_000_000, CAROL.id());
         JointTransaction early = Trades.signed(Trades.paying(BOB, spend(2, 0, BOB), 1));
         ledger.run(BOB.id(), new Commit(early));
         fill(

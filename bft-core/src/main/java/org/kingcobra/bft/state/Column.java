@@ -18,6 +18,9 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
 
     private static final int ELEMENTS_MAX = Integer.MAX_VALUE - 8;
 
+    /** One very large command must not keep the memory for its undoing for ever. */
+    private static final int KEPT_WRITES_MAX = 1 << 18;
+
     private final Journal journal;
     private final int elementBytes;
     private final int pageElements;
@@ -118,6 +121,10 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
         }
         if (journal.isCommitted(journaledEpoch)) {
             overwrittenSize = 0;
+            if (overwrittenValues.length > KEPT_WRITES_MAX) {
+                overwrittenIndexes = new int[0];
+                overwrittenValues = new long[0];
+            }
         }
         journal.record(this, overwrittenSize, size);
         journal.countNumbers(count - 1); // The record has counted one.
