@@ -47,10 +47,6 @@ final class CaseList {
                 .orElseGet(() -> cases.after(query.afterNumber()).values());
     }
 
-    int size() {
-        return cases.size();
-    }
-
     CourtCase get(long number) {
         return cases.require(number, CourtStatus.CASE_UNKNOWN);
     }

@@ -25,6 +25,7 @@ import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.request.RequestService;
 import org.kingcobra.request.RequestService.MarketCourt;
+import org.kingcobra.request.TypeId;
 
 /**
  * The court, as a typed service. It needs the ledger, and works with the market and fusion where they are mounted. It
@@ -42,7 +43,7 @@ public final class Court implements StandingRegistry, MarketCourt {
      * The court's tag. It is higher than those of the ledger, fusion and the market, so the court receives their
      * events.
      */
-    public static final int TAG = 5;
+    public static final int TAG = COURT_TAG;
 
     public static final String NAME = "court";
 
@@ -50,9 +51,8 @@ public final class Court implements StandingRegistry, MarketCourt {
     private static final int STEPS_PER_RECORD = 768;
 
     /** The {@link CourtLimits} that tests make smaller. */
-    record Capacity(int members, int tradesAndCases, int questions) {
-        static final Capacity USUAL =
-                new Capacity(CourtLimits.MEMBERS, CourtLimits.TRADES_AND_CASES, CourtLimits.QUESTIONS);
+    record Capacity(int members, int arbiters, int questions) {
+        static final Capacity USUAL = new Capacity(CourtLimits.MEMBERS, CourtLimits.ARBITERS, CourtLimits.QUESTIONS);
     }
 
     private final CourtRules rules;
@@ -63,37 +63,32 @@ public final class Court implements StandingRegistry, MarketCourt {
     private final Scores scores;
     private final Fees fees;
     private final PriceNotes notes;
-    private final Stakes stakes;
+    private final Warranties warranties;
     private final TrackRecords records;
-    private final DisputeWindows windows;
 
     private Court(Definition service, CourtRules rules, Capacity capacity) {
         this.rules = service.setting("rules", rules);
         service.setting("limits", capacity);
-        service.capacity(
-                Long.MAX_VALUE); // The CourtLimits bound the maps. A quota could keep a party from its defence.
+        // The CourtLimits and the buyers' quotas in the market bound the maps. A quota here could prevent a defence.
+        service.capacity(Long.MAX_VALUE);
         service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL);
         service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
         treasury = new Treasury(service);
-        members = new Members(service, rules, treasury, capacity.members());
+        members = new Members(service, rules, treasury, capacity);
         availabilities = new Availabilities(service, members);
-        stakes = new Stakes(service, members, treasury);
-        verdicts = new Verdicts(service, rules.authority(), members, treasury, stakes);
+        warranties = new Warranties(service, members);
+        verdicts = new Verdicts(service, rules.authority(), members, treasury, warranties);
         records = new TrackRecords(service, members, verdicts);
         scores = new Scores(service, verdicts::alarm);
-        fees = new Fees(service, rules.feePerSeat(), stakes, treasury);
+        fees = new Fees(service, rules.feePerSeat(), treasury);
         notes = new PriceNotes(service, members);
         CaseList cases = new CaseList(service, rules.responseTime());
-        Penalties penalties = new Penalties(service, stakes, treasury);
-        windows = new DisputeWindows(
-                service,
-                new DisputeWindows.Parts(availabilities, scores, stakes, penalties, new TradeSamples(service, members)),
-                cases::size,
-                capacity.tradesAndCases());
+        TradeSamples samples = new TradeSamples(service, members);
+        DisputeWindows windows = new DisputeWindows(service, availabilities, scores, warranties, samples);
         Procedure procedure = new Procedure(
                 service,
                 rules,
-                new Procedure.Parts(members, penalties, records, scores, verdicts, windows, fees),
+                new Procedure.Parts(members, samples, records, scores, verdicts, windows, fees),
                 cases,
                 capacity.questions());
         var unusedDeclines = new DeclineNotes(service, members, notes);
@@ -212,13 +207,13 @@ public final class Court implements StandingRegistry, MarketCourt {
     }
 
     @Override
-    public long priceMax(ClientId seller) {
-        return members.bond(seller) / CourtRules.PENALTY_FACTOR;
+    public long disputeFee() {
+        return CourtRules.SEATS * rules.feePerSeat();
     }
 
     @Override
-    public boolean admitsSale(ClientId seller, long price) {
-        return price <= priceMax(seller) && windows.hasCapacity(seller);
+    public boolean covers(ClientId seller, ClientId buyer, TypeId type, long warranty, Invocation call) {
+        return warranties.covers(seller, buyer, type, warranty, call);
     }
 
     /** The record of a key, which need not be a member. */
@@ -228,7 +223,7 @@ public final class Court implements StandingRegistry, MarketCourt {
                 members.name(key),
                 standing(key),
                 members.bond(key),
-                stakes.staked(key),
+                warranties.staked(key),
                 members.leavesAt(key),
                 new MemberRecord.Availability(availabilities.qosMillionths(key), members.attendance(key)),
                 new MemberRecord.Integrity(members.sentence(key), scores.of(key)),
@@ -236,8 +231,8 @@ public final class Court implements StandingRegistry, MarketCourt {
                 notes.of(key));
     }
 
-    /** All bonds, withheld earnings, fees and unpaid debts. The court's {@link Money#account} holds at least this much. It reads all of them. */
+    /** All bonds, fees and unpaid debts. The court's {@link Money#account} holds at least this much. It reads all of them. */
     public long liabilities() {
-        return members.held() + stakes.held() + fees.held() + treasury.owed();
+        return members.held() + fees.held() + treasury.owed();
     }
 }

@@ -26,7 +26,7 @@ public final class CourtCommands {
     /**
      * Locks a bond and makes the client a member. A member tops up its bond, changes its name, and stays if it was leaving.
      *
-     * @param bond the whole bond, if it is to exceed {@link CourtRules#bond}. It covers unsettled sales of half its value
+     * @param bond the whole bond, if it is to exceed {@link CourtRules#bond}. The excess covers warranties
      */
     public record Join(String name, Optional<Long> bond) implements Command<Done> {
         public Join {
@@ -74,8 +74,8 @@ public final class CourtCommands {
      * The buyer opens a case, pays the fee, and gets the case's number. The claim is poor goods after a reply, and denial
      * after an expiry.
      *
-     * @param commitment {@link CourtCase#commitment} of a secret nonce, for a panel by lot. Without it the whole roll sits, the
-     *     fee is for all its seats, and the buyer has no further step
+     * @param commitment {@link CourtCase#commitment} of a secret nonce, for a panel by lot. Without it the whole roll sits,
+     *     and the buyer has no further step
      */
     public record Dispute(RequestId request, Optional<Digest> commitment) implements Command<Long> {
         /** Disputes before the whole roll. */
@@ -93,7 +93,7 @@ public final class CourtCommands {
     public record Concede(long caseNumber) implements Command<Done> {}
 
     /**
-     * The seller asks for a panel, and owes the fee if it loses. A seller that does not answer in time contests without a nonce.
+     * The seller asks for a panel, which its warranty pays if it loses. A seller that does not answer in time contests without a nonce.
      *
      * @param nonce unpredictable for the buyer. Without it the whole roll sits
      * @param appealIfAbsent whether the court appeals for a seller that loses, and then lets the time to appeal pass
@@ -119,7 +119,7 @@ public final class CourtCommands {
     /** An arbiter opens its seal. */
     public record RevealVote(long caseNumber, Panel.Vote vote, Digest salt) implements Command<Done> {}
 
-    /** The loser of a first panel asks for a larger one, and pays for each seat. */
+    /** The loser of a first panel asks for a larger one, for a fee for each seat. A seller's fee is part of its warranty. */
     public record Appeal(long caseNumber) implements Command<Done> {}
 
     /** A member rates a key from -10 to 10, in place of its earlier rating. A rating of 0 withdraws that. */
@@ -178,10 +178,9 @@ public final class CourtCommands {
     /**
      * The event that the price of a reply has left its escrow. Its subject is {@link #subject} of the seller.
      *
-     * @param penalty the amount that the seller has paid now, with any arrears of earlier penalties
-     * @param withheld the part of the price that the court keeps until the seller's other sales need no such cover
+     * @param warrantyLost the amount that the seller has lost beside the price
      */
-    public record TradeSettled(RequestId request, long price, boolean isPaidToSeller, long penalty, long withheld) {}
+    public record TradeSettled(RequestId request, long price, boolean isPaidToSeller, long warrantyLost) {}
 
     /** The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent. */
     public record ChildReported(ClientId child, long verdict, String offence, EvidenceClass evidenceClass) {}

@@ -13,27 +13,8 @@ public final class CourtLimits {
     /** The most arbiters on the roll. */
     public static final int ARBITERS = 512;
 
-    /**
-     * The most open cases and trades within their dispute window. At the limit, the market refuses disputable requests.
-     */
-    public static final int TRADES_AND_CASES = 16_384;
-
-    /** A seller may have this many unsettled trades, however full the court is. */
-    public static final int TRADES_OF_EACH_SELLER = 4;
-
     /** The most open questions of services. Disputes do not count. */
     public static final int QUESTIONS = 2_048;
-
-    /**
-     * The most unsettled, and the most unobserved trades of one seller. At the limit, the market takes no disputable request for that seller.
-     */
-    public static final int UNOBSERVED_PER_SELLER = 2_048;
-
-    /** The most unobserved trades of all sellers. */
-    public static final int UNOBSERVED = 262_144;
-
-    /** The most orders that are remembered after a case. At the limit, a further one is forgotten once it is settled. */
-    public static final int DISPUTED_ORDERS = 1 << 20;
 
     /** The newest events that followers can read, within {@link #EVENT_BYTES}. */
     public static final int EVENTS = 100_000;
@@ -43,16 +24,16 @@ public final class CourtLimits {
     /** The most scores above 0. At the limit, the score that has not changed for the longest time is forgotten. */
     public static final int SCORES = 65_536;
 
-    /** How many verdicts by proof or alarm against members are kept. */
+    /** How many verdicts by proof or alarm against members are kept at least. */
     public static final int CONVICTIONS = 4_096;
 
     /**
-     * How many such verdicts against other keys are kept. The sentence of such a key ends when its verdict is
+     * How many such verdicts against other keys are kept at least. The sentence of such a key ends when its verdict is
      * forgotten.
      */
     public static final int CONVICTIONS_OF_STRANGERS = 1_024;
 
-    /** How many verdicts of cases are kept. */
+    /** How many verdicts of cases are kept at least. */
     public static final int DECISIONS = 4_096;
 
     /** How many records of lifted sentences are kept. */

@@ -34,12 +34,6 @@ public record CourtRules(
     /** How long a bond stays locked after its member has asked to leave. It outlasts every trade and case. */
     public static final Duration NOTICE = Duration.ofDays(30);
 
-    /** A seller that must refund poor goods also pays this many times their price. Its bond and its earnings cover that. */
-    public static final int PENALTY_FACTOR = 2;
-
-    /** A claim of poor goods, won or lost, costs its buyer at least the price divided by this, rounded up. */
-    public static final int CLAIM_CHARGE_DIVISOR = 10;
-
     /** How long one buyer, or one order, counts only once against a seller, and how long an alarm names it. */
     public static final Duration MEMORY = Duration.ofDays(30);
 

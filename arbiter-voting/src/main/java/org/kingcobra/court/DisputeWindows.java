@@ -1,12 +1,10 @@
 package org.kingcobra.court;
 
 import com.google.common.math.LongMath;
-import java.math.RoundingMode;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntSupplier;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
@@ -35,23 +33,17 @@ import org.kingcobra.request.TypeId;
  * Only one open request of a buyer is watched at a seller, so one crash counts once.
  */
 final class DisputeWindows {
-    /** A request that has ended, with the position of its observation if a test observes it. */
-    record Trade(RequestId request, Matter matter, long price, Optional<Scores.Position> position) {
-        /** An expired request is refunded already. */
-        long escrowed() {
-            return matter.reply().isPresent() ? price : 0;
-        }
+    /** One reply passes at most this many earlier requests, which bounds its work. */
+    private static final int PASSED_AT_ONCE = 1_024;
 
-        long claimCharge() {
-            return LongMath.divide(escrowed(), CourtRules.CLAIM_CHARGE_DIVISOR, RoundingMode.CEILING);
-        }
-    }
+    /** A request that has ended, with the position of its observation if a test observes it. Only a reply has a warranty. */
+    record Trade(
+            RequestId request,
+            long price,
+            Optional<Warranties.Warranty> warranty,
+            Optional<Scores.Position> position) {}
 
-    /** The parts of the court that a trade touches. */
-    record Parts(
-            Availabilities availabilities, Scores scores, Stakes stakes, Penalties penalties, TradeSamples samples) {}
-
-    private record Window(Trade trade, TimerId end) {}
+    record Window(Trade trade, Matter matter, TimerId end) {}
 
     private record WindowEnd(RequestId request) {}
 
@@ -69,11 +61,9 @@ final class DisputeWindows {
 
     private final Availabilities availabilities;
     private final Scores scores;
-    private final Stakes stakes;
-    private final Penalties penalties;
+    private final Warranties warranties;
     private final TradeSamples samples;
-    private final IntSupplier openCases;
-    private final int tradesMax;
+
     private final ServiceMap<RequestId, Window> windows;
     private final ServiceMap<Pair, Watch> watches;
 
@@ -88,30 +78,27 @@ final class DisputeWindows {
      */
     private final Map<Integer, Cusum> tests = new TreeMap<>();
 
-    DisputeWindows(Definition service, Parts court, IntSupplier openCases, int tradesMax) {
-        this.tradesMax = tradesMax;
-        availabilities = court.availabilities;
-        scores = court.scores;
-        stakes = court.stakes;
-        penalties = court.penalties;
-        samples = court.samples;
-        this.openCases = openCases;
+    DisputeWindows(
+            Definition service,
+            Availabilities availabilities,
+            Scores scores,
+            Warranties warranties,
+            TradeSamples samples) {
+        this.availabilities = availabilities;
+        this.scores = scores;
+        this.warranties = warranties;
+        this.samples = samples;
         windows = service.map("windows", RequestId.class, Window.class);
         watches = service.map("watches", Pair.class, Watch.class);
         unpassed = service.map("unpassed-watches", QueuePlace.class, ClientId.class);
         typeNames = service.map("type-names", RequestId.class, String.class);
         service.on(RequestOpened.class, (opened, call) -> opened(opened.request(), call));
         service.on(RequestEnded.class, (end, call) -> {
-            ended(end, call);
-            typeNames
-                    .remove(end.request().id())
-                    .ifPresent(ofDisputable -> stakes.remove(
-                            end.request().provider(), end.request().terms().price(), /* earned= */ 0, call));
+            call.service(RequestService.class).onAccountOf(end.request().buyer(), () -> ended(end, call));
+            typeNames.remove(end.request().id());
         });
-        service.action(
-                AcceptGoods.class,
-                (accept, call) -> settle(takeAsBuyer(accept.request(), call), Optional.empty(), call));
-        service.timer(WindowEnd.class, (end, call) -> settle(take(end.request, call), Optional.empty(), call));
+        service.action(AcceptGoods.class, (accept, call) -> accept(takeAsBuyer(accept.request(), call), call));
+        service.timer(WindowEnd.class, (end, call) -> accept(take(end.request, call), call));
         service.event(CourtCommands.TradeSettled.class);
     }
 
@@ -121,7 +108,7 @@ final class DisputeWindows {
         if (!terms.typeTerms().isDisputable()) {
             return;
         }
-        stakes.add(request.provider(), terms.price());
+
         typeNames.put(
                 request.id(),
                 call.service(RequestService.class)
@@ -136,23 +123,12 @@ final class DisputeWindows {
         }
     }
 
-    /**
-     * A full court refuses the order. It must not end a window early, because a seller could then fill the court with its
-     * own trades, and be paid for anything. Such a flood still leaves each other seller its share.
-     */
-    boolean hasCapacity(ClientId seller) {
-        int trades = Math.max(stakes.trades(seller), scores.unobserved(seller));
-        return trades < CourtLimits.TRADES_OF_EACH_SELLER
-                || (trades < CourtLimits.UNOBSERVED_PER_SELLER
-                        && scores.hasCapacity()
-                        && windows.size() + openCases.getAsInt() < tradesMax);
-    }
-
-    /** A reply passes each earlier request once, and a seller has at most 1,024 open ones. */
+    /** A reply passes each earlier request once. */
     private void passEarlierRequests(RequestTerms replied, Invocation call) {
         List<QueuePlace> earlier = unpassed.withPrefix(replied.provider(), replied.type())
                 .before(QueuePlace.of(replied))
                 .keys()
+                .limit(PASSED_AT_ONCE)
                 .toList();
         for (QueuePlace queued : earlier) {
             Pair pair = new Pair(queued.seller, unpassed.remove(queued).orElseThrow());
@@ -190,9 +166,7 @@ final class DisputeWindows {
             }
             return;
         }
-        // A full market ends a cheap request before its deadline. That is no fault of the seller's.
-        boolean isOverdue = request.state() == RequestState.EXPIRED
-                && call.nowMicros() >= request.terms().deadlineMicros();
+        boolean isOverdue = request.state() == RequestState.EXPIRED;
         if (isOverdue) {
             availabilities.failed(request.provider());
         } else if (request.state() == RequestState.DECLINED) {
@@ -233,55 +207,59 @@ final class DisputeWindows {
         boolean isObserved = isReplied ? samples.take(request) : request.terms().price() > 0;
         Trade trade = new Trade(
                 request.id(),
-                matter,
                 request.terms().price(),
+                isReplied ? Optional.of(warranties.lock(request, call)) : Optional.empty(),
                 isObserved ? Optional.of(scores.reserve(score)) : Optional.empty());
-        stakes.add(request.provider(), trade.escrowed());
-        penalties.open(trade);
+
         TimerId windowEnd =
                 call.afterMicros(request.terms().typeTerms().disputeWindowMicros(), new WindowEnd(request.id()));
-        windows.put(request.id(), new Window(trade, windowEnd));
+        windows.put(request.id(), new Window(trade, matter, windowEnd));
     }
 
     /** Ends the window of a request for its buyer, who must then {@link #settle} it. */
-    Trade takeAsBuyer(RequestId request, Invocation call) {
+    Window takeAsBuyer(RequestId request, Invocation call) {
         call.require(request.buyer().equals(call.client()), CourtStatus.NOT_YOUR_TURN, "only the buyer can do this");
         return take(request, call);
     }
 
-    private Trade take(RequestId request, Invocation call) {
+    private Window take(RequestId request, Invocation call) {
         call.require(
                 windows.contains(request),
                 CourtStatus.NOT_DISPUTABLE,
                 "the request has no open dispute window: it is unanswered, disputed or settled, or its type has none");
         Window window = windows.remove(request).orElseThrow();
         call.cancel(window.end);
-        return window.trade;
+        return window;
+    }
+
+    private void accept(Window window, Invocation call) {
+        settle(window.trade, window.matter, Optional.empty(), call);
     }
 
     /**
-     * Gives the price of a reply to the winner, takes the penalty, and gives the observation to the test.
+     * Gives the price of a reply to the winner, ends its warranty, and gives the observation to the test.
      *
      * @param outcome empty if the trade was not disputed
+     * @return the lost warranty, which is now in the treasury
      */
-    void settle(Trade trade, Optional<Verdict.Outcome> outcome, Invocation call) {
-        Matter matter = trade.matter;
+    long settle(Trade trade, Matter matter, Optional<Verdict.Outcome> outcome, Invocation call) {
         boolean isReplied = matter.reply().isPresent();
         boolean toSeller = outcome.filter(Verdict.Outcome::isForClaimant).isEmpty();
-        Observation observation = toSeller || penalties.isNewLoss(trade)
+        Observation observation = toSeller || samples.isNewLoss(matter, trade.price)
                 ? outcome.map(Observation::of).orElse(isReplied ? Observation.GOOD : Observation.NONE)
                 : Observation.NONE;
-        boolean isPaid = trade.escrowed() == 0 ? toSeller : RequestService.settle(trade.request, toSeller, call);
-        long penalty = penalties.settle(trade, outcome, call);
-        long withheld = stakes.remove(matter.accused(), trade.escrowed(), isPaid ? trade.escrowed() : 0, call);
+        long lost = trade.warranty
+                .map(locked -> warranties.end(locked, !toSeller, call))
+                .orElse(0L);
         if (!toSeller) {
             call.service(RequestService.class)
-                    .passOver(matter.type().orElseThrow(), matter.claimant(), matter.accused(), call);
+                    .lost(matter.type().orElseThrow(), matter.claimant(), matter.accused(), lost, call);
         }
         if (isReplied) {
+            boolean isPaid = RequestService.settle(trade.request, toSeller, call);
             call.publish(
                     CourtCommands.subject(matter.accused()),
-                    new CourtCommands.TradeSettled(trade.request, trade.price, isPaid, penalty, withheld));
+                    new CourtCommands.TradeSettled(trade.request, trade.price, isPaid, lost));
             if (observation == Observation.BAD) {
                 availabilities.failed(matter.accused());
             }
@@ -290,5 +268,6 @@ final class DisputeWindows {
             }
         }
         trade.position.ifPresent(position -> scores.settle(position, observation, call));
+        return lost;
     }
 }

@@ -14,25 +14,20 @@ final class Fees {
     /**
      * The fees of one party.
      *
-     * @param credit the amount that the party owes if it loses
-     * @param pledge paid beside the fees, and burnt if the party loses
+     * @param credit the amount that a seller's warranty pays if it loses
      */
-    private record Deposit(long paid, long credit, long pledge) {
-        static final Deposit NONE = new Deposit(0, 0, 0);
-
-        long held() {
-            return paid + pledge;
-        }
+    private record Deposit(long paid, long credit) {
+        static final Deposit NONE = new Deposit(0, 0);
     }
 
     private final long feePerSeat;
-    private final Stakes stakes;
+
     private final Treasury treasury;
     private final ServiceMap<Payer, Deposit> deposits;
 
-    Fees(Definition service, long feePerSeat, Stakes stakes, Treasury treasury) {
+    Fees(Definition service, long feePerSeat, Treasury treasury) {
         this.feePerSeat = feePerSeat;
-        this.stakes = stakes;
+
         this.treasury = treasury;
         deposits = service.map("fees", Payer.class, Deposit.class);
     }
@@ -42,42 +37,41 @@ final class Fees {
         long fee = feePerSeat * seats;
         treasury.collect(fee, "fee for case " + open.number(), call);
         deposits.update(
-                new Payer(open.number(), call.client()),
-                Deposit.NONE,
-                old -> new Deposit(old.paid + fee, old.credit, old.pledge));
+                new Payer(open.number(), call.client()), Deposit.NONE, old -> new Deposit(old.paid + fee, old.credit));
     }
 
-    /** Raises the claimant's deposit to an amount. For a fixed fee, false claims on dear goods would be a good bet on a wrong panel. */
-    void raiseTo(CourtCase open, long amount, Invocation call) {
-        Deposit raised = deposits.update(
-                new Payer(open.number(), call.client()),
-                Deposit.NONE,
-                old -> new Deposit(old.paid, old.credit, Math.max(0, amount - old.paid)));
-        treasury.collect(raised.pledge, "pledge for case " + open.number(), call);
-    }
-
-    /** A seller pays only if it loses. Otherwise a rival could dispute more trades at once than it can afford to contest. */
+    /** A seller's fees come out of a lost warranty, so it can afford every defence. */
     void putOnCredit(CourtCase open, int seats) {
         deposits.update(
                 new Payer(open.number(), open.matter().accused()),
                 Deposit.NONE,
-                old -> new Deposit(old.paid, old.credit + feePerSeat * seats, old.pledge));
+                old -> new Deposit(old.paid, old.credit + feePerSeat * seats));
+    }
+
+    /** The claimant pays the part of the first fee that a warranty lacks. Otherwise two keys could keep the roll busy for nothing. */
+    long takeShortfall(CourtCase open, long warranty) {
+        long lack = Math.max(0, feePerSeat * CourtRules.SEATS - warranty);
+        deposits.update(
+                new Payer(open.number(), open.matter().claimant()),
+                Deposit.NONE,
+                old -> new Deposit(old.paid - lack, old.credit));
+        return lack;
     }
 
     void refund(CourtCase open, ClientId party, Invocation call) {
-        treasury.pay(party, take(open, party).held(), call);
+        treasury.pay(party, take(open, party).paid, call);
     }
 
-    /** Shares a party's fees among those who voted for the outcome, with any remainder for the last panel first. Without voters they are burnt. */
-    void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId party, Invocation call) {
+    /** Shares a party's fees among those who voted for the outcome, with any remainder for the last panel first. Without voters they are burnt, as is the rest of a lost warranty. */
+    void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId party, long warranty, Invocation call) {
         Deposit deposit = take(open, party);
-        long total = deposit.paid + stakes.charge(party, deposit.credit, "fee for case " + open.number(), call);
+        long total = deposit.paid + Math.min(deposit.credit, warranty);
         List<ClientId> voters = Lists.reverse(open.panels()).stream()
                 .flatMap(panel -> panel.ballots().stream())
-                .filter(ballot -> ballot.vote().equals(outcome.majority()))
+                .filter(ballot -> ballot.vote().isPresent() && ballot.vote().equals(outcome.majority()))
                 .map(Panel.Ballot::arbiter)
                 .toList();
-        treasury.burn(deposit.pledge + (voters.isEmpty() ? total : 0), call);
+        treasury.burn(deposit.paid + warranty - (voters.isEmpty() ? 0 : total), call);
         for (int i = 0; i < voters.size(); i++) {
             treasury.pay(voters.get(i), total / voters.size() + (i < total % voters.size() ? 1 : 0), call);
         }
@@ -88,6 +82,6 @@ final class Fees {
     }
 
     long held() {
-        return deposits.values().mapToLong(Deposit::held).sum();
+        return deposits.values().mapToLong(Deposit::paid).sum();
     }
 }

@@ -15,7 +15,7 @@ import org.kingcobra.request.TypeId;
  * The court's record of one key. Silence and slowness touch only its availability, never its integrity.
  *
  * @param name chosen by the member, so it is untrusted and need not be unique; empty for a key that has not joined
- * @param staked the part of the bond that covers unsettled sales
+ * @param staked the part of the bond that the warranties of unsettled sales have locked
  * @param leavesAt when the bond goes back, if the member has asked to leave
  * @param notes advice on its prices and declines, newest first. A note has no consequence
  */

@@ -9,8 +9,10 @@ import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.court.CourtCommands.Attend;
 import org.kingcobra.court.CourtCommands.Dismiss;
 import org.kingcobra.court.CourtCommands.Enrol;
@@ -21,7 +23,7 @@ import org.kingcobra.court.MemberRecord.Sentence;
 
 /** The members with their bonds, the roll of arbiters, and the sentences. Together they give each key its standing. */
 final class Members {
-    private record Member(String name, long bond) {}
+    private record Member(String name, long bond, ClientId account) {}
 
     private record Departure(ClientId key) {}
 
@@ -34,22 +36,26 @@ final class Members {
 
     private final CourtRules rules;
     private final Treasury treasury;
-    private final int membersMax;
+    private final Court.Capacity capacity;
+    private final StorageBudget storage;
+    private final ServiceIndex<ClientId, ClientId, Member> byAccount;
     private final ServiceMap<ClientId, Member> members;
     private final ServiceMap<ClientId, Attendance> roll;
     private final ServiceMap<ClientId, TimerId> departures;
     private final ServiceMap<ClientId, StoredSentence> sentences;
 
-    Members(Definition service, CourtRules rules, Treasury treasury, int membersMax) {
+    Members(Definition service, CourtRules rules, Treasury treasury, Court.Capacity capacity) {
         this.rules = rules;
         this.treasury = treasury;
-        this.membersMax = membersMax;
+        this.capacity = capacity;
         members = service.map("members", ClientId.class, Member.class);
+        storage = service.space().journal().storage();
+        byAccount = members.index("members-by-account", ClientId.class, Member::account);
         roll = service.map("roll", ClientId.class, Attendance.class);
         departures = service.map("departures", ClientId.class, TimerId.class);
         sentences = service.map("sentences", ClientId.class, StoredSentence.class);
         for (ClientId arbiter : rules.arbiters().stream().distinct().toList()) {
-            members.put(arbiter, new Member("arbiter " + (roll.size() + 1), 0));
+            members.put(arbiter, new Member("arbiter " + (roll.size() + 1), 0, arbiter));
             roll.put(arbiter, Attendance.NEVER);
         }
         Definition authority = service.governedBy(rules.authority(), CourtStatus.NOT_THE_AUTHORITY);
@@ -85,12 +91,13 @@ final class Members {
                 CourtStatus.BOND_TOO_SMALL,
                 "expected a bond of at least " + least + ": only leaving frees a bond");
         treasury.collect(bond - bond(key), "bond", call);
-        admit(key, new Member(join.name(), bond), membersMax, call);
+        admit(key, new Member(join.name(), bond, account(key)), capacity.members(), call);
     }
 
     private void admit(ClientId key, Member member, int sizeMax, Invocation call) {
         if (!members.contains(key)) {
-            call.require(members.size() < sizeMax, CourtStatus.COURT_FULL);
+            // A party may hold as many places as remain free.
+            call.require(byAccount.withKey(member.account).size() < sizeMax - members.size(), CourtStatus.COURT_FULL);
             call.context().broadcast(new MembershipChanged(key, /* isMember= */ true));
         }
         members.put(key, member);
@@ -126,9 +133,9 @@ final class Members {
     private void enrol(Enrol enrol, Invocation call) {
         ClientId key = enrol.arbiter();
         if (!roll.contains(key)) {
-            call.require(roll.size() < CourtLimits.ARBITERS, CourtStatus.COURT_FULL);
-            Member member = members.getOrDefault(key, new Member("arbiter " + key.abbreviated(), 0));
-            admit(key, member, membersMax + CourtLimits.ARBITERS, call);
+            call.require(roll.size() < capacity.arbiters(), CourtStatus.COURT_FULL);
+            Member member = members.getOrDefault(key, new Member("arbiter " + key.abbreviated(), 0, key));
+            admit(key, member, capacity.members() + capacity.arbiters(), call);
             roll.put(key, Attendance.NEVER);
         }
     }
@@ -159,14 +166,17 @@ final class Members {
                 .ifPresent(before -> roll.put(arbiter, new Attendance(before.lastSeen(), before.missedPanels() + 1)));
     }
 
-    /** Takes up to an amount from a seller's free coins, and then from its bond. Returns the amount that the treasury got. */
-    long charge(ClientId key, long amount, String reference, Invocation call) {
-        long paid = treasury.collectUpTo(key, amount, reference, call);
-        return paid + take(key, amount - paid, call);
+    /** The party of a key, or else the key itself. */
+    ClientId account(ClientId key) {
+        return storage.accounts().of(key);
+    }
+
+    long bondAboveLeast(ClientId key) {
+        return bond(key) - rules.bond();
     }
 
     /** Takes up to an amount out of a bond, and returns the amount taken. The coins stay in the treasury. */
-    private long take(ClientId key, long amountMax, Invocation call) {
+    long take(ClientId key, long amountMax, Invocation call) {
         long taken = Math.min(amountMax, bond(key));
         if (taken > 0) {
             changeBond(key, -taken);
@@ -186,7 +196,7 @@ final class Members {
 
     private void changeBond(ClientId key, long change) {
         Member member = members.get(key).orElseThrow();
-        members.put(key, new Member(member.name, member.bond + change));
+        members.put(key, new Member(member.name, member.bond + change, member.account));
     }
 
     /** Imposes a sentence, which replaces any earlier one. */

@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.CourtCase.Phase;
 import org.kingcobra.court.CourtCommands.Appeal;
@@ -21,13 +23,14 @@ import org.kingcobra.court.Panel.Ballot;
 import org.kingcobra.court.Scores.Observation;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.request.RequestId;
+import org.kingcobra.request.RequestService;
 
 /**
  * The steps of a case. Each phase ends when its keys have acted, or at its deadline.
  *
  * <ol>
  *   <li>The buyer disputes, with a fee and the commitment to a nonce.
- *   <li>The seller concedes, or contests with the same fee and a nonce.
+ *   <li>The seller concedes, or contests with a nonce.
  *   <li>The buyer reveals its nonce, or loses. Both nonces seed the draw.
  *   <li>Five arbiters seal their votes, and then reveal them.
  *   <li>The loser may appeal once, to a panel with an error of at most 0.1 %.
@@ -40,12 +43,14 @@ final class Procedure {
     /** The parts of the court that a case touches. */
     record Parts(
             Members members,
-            Penalties penalties,
+            TradeSamples samples,
             TrackRecords records,
             Scores scores,
             Verdicts verdicts,
             DisputeWindows windows,
             Fees fees) {}
+
+    private record Question(Offence offence, ClientId account) {}
 
     private final CourtRules rules;
     private final Parts court;
@@ -54,7 +59,8 @@ final class Procedure {
     private final int questionsMax;
     private final Panels panels;
     private final ServiceMap<Long, Trade> trades;
-    private final ServiceMap<Long, Offence> questions;
+    private final ServiceMap<Long, Question> questions;
+    private final ServiceIndex<ClientId, Long, Question> questionsByAccount;
 
     private final ServiceMap<Long, Done> appealsIfAbsent;
 
@@ -66,7 +72,8 @@ final class Procedure {
         this.questionsMax = questionsMax;
         panels = new Panels(service, rules.assumptions(), court.members);
         trades = service.map("disputed-trades", Long.class, Trade.class);
-        questions = service.map("questions", Long.class, Offence.class);
+        questions = service.map("questions", Long.class, Question.class);
+        questionsByAccount = questions.index("questions-by-account", ClientId.class, Question::account);
         appealsIfAbsent = service.map("appeals-if-absent", Long.class, Done.class);
         service.command(Dispute.class, this::dispute);
         service.action(Concede.class, this::concede);
@@ -79,18 +86,22 @@ final class Procedure {
     }
 
     private long dispute(Dispute dispute, Invocation call) {
-        Trade trade = court.windows.takeAsBuyer(dispute.request(), call);
-        CourtCase open = newCase(trade.matter(), Optional.of(trade.request()), dispute.commitment(), call);
-        fees.collect(open, dispute.commitment().isPresent() ? CourtRules.SEATS : panels.rollSize(open.matter()), call);
-        fees.raiseTo(open, trade.claimCharge(), call);
-        trades.put(open.number(), trade);
+        DisputeWindows.Window window = court.windows.takeAsBuyer(dispute.request(), call);
+        CourtCase open = newCase(window.matter(), Optional.of(dispute.request()), dispute.commitment(), call);
+        if (window.matter().reply().isPresent()) {
+            RequestService.returnFee(dispute.request(), call);
+        }
+        fees.collect(open, CourtRules.SEATS, call);
+        trades.put(open.number(), window.trade());
         cases.begin(open, Phase.ANSWER, call);
         return open.number();
     }
 
     long ask(Offence.Ask ask, Invocation call) {
         call.require(call.nowMicros() > 0, CourtStatus.AGREED_TIME_UNKNOWN);
-        call.require(questions.size() < questionsMax, CourtStatus.COURT_FULL);
+        ClientId account = court.members.account(call.client());
+        call.require(
+                questionsByAccount.withKey(account).size() < questionsMax - questions.size(), CourtStatus.COURT_FULL);
         Matter matter = new Matter(
                 ask.offence().name(),
                 call.client(),
@@ -103,7 +114,7 @@ final class Procedure {
                 matter, Optional.empty(), Optional.of(Digest.of(call.ordered().payload())), call);
         int seats = panels.rollSize(matter);
         fees.collect(open, seats, call);
-        questions.put(open.number(), ask.offence());
+        questions.put(open.number(), new Question(ask.offence(), account));
         convene(open, seats, call);
         return open.number();
     }
@@ -139,9 +150,8 @@ final class Procedure {
     }
 
     private void conveneWholeRoll(CourtCase open, Invocation call) {
-        int seats = panels.rollSize(open.matter());
-        fees.putOnCredit(open, seats);
-        convene(open, seats, call);
+        fees.putOnCredit(open, CourtRules.SEATS);
+        convene(open, panels.rollSize(open.matter()), call);
     }
 
     private void revealNonce(RevealNonce reveal, Invocation call) {
@@ -242,7 +252,7 @@ final class Procedure {
         Matter matter = open.matter();
         appealsIfAbsent.remove(open.number());
         cases.remove(open.number(), call);
-        settleFees(open, outcome, call);
+
         Verdict.Decision decision =
                 new Verdict.Decision(matter, open.request(), outcome, open.lot(), open.panels(), rules.assumptions());
         court.verdicts.decided(
@@ -256,30 +266,34 @@ final class Procedure {
                 call);
 
         Optional<Trade> trade = trades.remove(open.number());
-        if (trade.map(court.penalties::isNewCase).orElse(true)) {
+        long warranty = trade.map(disputed -> court.windows.settle(disputed, matter, Optional.of(outcome), call))
+                .orElse(0L);
+        settleFees(open, outcome, warranty, call);
+        if (trade.map(disputed -> court.samples.addCase(matter, disputed.price(), outcome.isForClaimant(), call))
+                .orElse(true)) {
             court.records.panelsEnded(open.panels(), outcome, call);
         }
         if (trade.filter(disputed -> disputed.price() > 0).isPresent()) {
             court.records.claimEnded(matter.claimant(), outcome, call);
         }
-        trade.ifPresent(disputed -> court.windows.settle(disputed, Optional.of(outcome), call));
+
         Observation observation = Observation.of(outcome);
         questions
                 .remove(open.number())
+                .map(Question::offence)
                 .filter(offence -> observation != Observation.NONE)
                 .ifPresent(offence -> court.scores.observe(
                         new Scores.ScoreKey(matter.accused(), offence), observation == Observation.BAD, call));
     }
 
     /** The asker of a question pays for any answer, so that the arbiters gain nothing by either. */
-    private void settleFees(CourtCase open, Outcome outcome, Invocation call) {
+    private void settleFees(CourtCase open, Outcome outcome, long warranty, Invocation call) {
         Matter matter = open.matter();
-        if (outcome != Outcome.UNDECIDED && outcome != Outcome.UNJUDGED) {
+        boolean sellerPays = outcome.isForClaimant() && open.request().isPresent();
+        long shortfall = sellerPays && outcome == Outcome.UPHELD ? fees.takeShortfall(open, warranty) : 0;
+        if (outcome != Outcome.UNDECIDED) {
             fees.payVoters(
-                    open,
-                    outcome,
-                    outcome.isForClaimant() && open.request().isPresent() ? matter.accused() : matter.claimant(),
-                    call);
+                    open, outcome, sellerPays ? matter.accused() : matter.claimant(), warranty + shortfall, call);
         }
         fees.refund(open, matter.claimant(), call);
         fees.refund(open, matter.accused(), call);

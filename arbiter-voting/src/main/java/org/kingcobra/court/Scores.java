@@ -99,26 +99,15 @@ final class Scores {
     /** The observations that the test has not taken yet, except the good ones. Those are the gaps. */
     private final ServiceMap<Position, Observation> queued;
 
-    private final ServiceMap<ClientId, Integer> queuedCounts;
     private final ServiceMap<Long, ScoreKey> idle;
 
     Scores(Definition service, AlarmListener listener) {
         this.listener = listener;
         scores = service.map("scores", ScoreKey.class, ScoreState.class);
         queued = service.map("observations", Position.class, Observation.class);
-        queuedCounts = service.map("observation-counts", ClientId.class, Integer.class);
+
         idle = service.map("idle-scores", Long.class, ScoreKey.class);
         service.timer(MoreObservations.class, (more, call) -> advance(more.score, call));
-    }
-
-    /** Whether another trade may queue. The requests that are open may still exceed the limits. */
-    boolean hasCapacity() {
-        return queued.size() < CourtLimits.UNOBSERVED;
-    }
-
-    /** How many observations of a key wait for the test. */
-    int unobserved(ClientId key) {
-        return queuedCounts.getOrDefault(key, 0);
     }
 
     /** Gives the next position to an observation whose value {@link #settle} brings later. */
@@ -128,13 +117,13 @@ final class Scores {
         idle.remove(state.age);
         scores.put(key, new ScoreState(state.run, state.taken, position.number, 0));
         queued.put(position, Observation.PENDING);
-        queuedCounts.update(key.key, 0, count -> count + 1);
+
         return position;
     }
 
     void settle(Position position, Observation observation, Invocation call) {
         if (observation == Observation.GOOD) {
-            dequeue(position);
+            queued.remove(position);
         } else {
             queued.put(position, observation);
         }
@@ -144,13 +133,6 @@ final class Scores {
     void observe(ScoreKey key, boolean isBad, Invocation call) {
         if (isBad || scores.contains(key)) {
             settle(reserve(key), isBad ? Observation.BAD : Observation.GOOD, call);
-        }
-    }
-
-    private void dequeue(Position position) {
-        queued.remove(position);
-        if (queuedCounts.update(position.score.key, 0, count -> count - 1) == 0) {
-            queuedCounts.remove(position.score.key);
         }
     }
 
@@ -170,7 +152,7 @@ final class Scores {
                 store(key, new ScoreState(run, taken, state.reserved, state.age));
                 return;
             }
-            dequeue(next.get().getKey());
+            queued.remove(next.get().getKey());
             taken++;
             run = next.get().getValue() == Observation.BAD ? run.afterBad(test) : run;
             if (test.isAlarm(run.points)) {

@@ -1,9 +1,11 @@
 package org.kingcobra.court;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
@@ -19,10 +21,17 @@ final class TradeSamples {
 
     private record SampledPair(ClientId seller, ClientId buyer) {}
 
+    private record OrderForgotten(Digest order) {}
+
     private final Members members;
     private final ServiceMap<SampledPair, Done> pausing;
 
+    /** For each paid order that had a case, whether the seller has lost one. A buyer can order one defect again and again. */
+    private final ServiceMap<Digest, Boolean> disputedOrders;
+
     TradeSamples(Definition service, Members members) {
+        disputedOrders = service.map("disputed-orders", Digest.class, Boolean.class);
+        service.timer(OrderForgotten.class, (end, call) -> disputedOrders.remove(end.order));
         this.members = members;
         pausing = service.map("sampled-pairs", SampledPair.class, Done.class);
         service.timer(SampledPair.class, (pair, call) -> pausing.remove(pair));
@@ -40,5 +49,33 @@ final class TradeSamples {
 
     void settled(Matter matter, boolean isBad, Invocation call) {
         call.after(isBad ? CourtRules.MEMORY : PAUSE, new SampledPair(matter.accused(), matter.claimant()));
+    }
+
+    /** Whether the trade has a price, and the seller has lost no equal order. */
+    boolean isNewLoss(Matter matter, long price) {
+        return price > 0 && !disputedOrders.getOrDefault(order(matter, price), false);
+    }
+
+    /** Notes the end of a case. Returns whether the trade has a price, and no equal order had a case. */
+    boolean addCase(Matter matter, long price, boolean isLost, Invocation call) {
+        Digest order = order(matter, price);
+        boolean isNew = price > 0 && !disputedOrders.contains(order);
+        if (isNew) {
+            call.after(CourtRules.MEMORY, new OrderForgotten(order));
+        }
+        if (price > 0) {
+            disputedOrders.update(order, false, wasLost -> wasLost || isLost);
+        }
+        return isNew;
+    }
+
+    private static Digest order(Matter matter, long price) {
+        return Digest.hasher()
+                .add(matter.accused().key())
+                .add(matter.type().orElseThrow().number())
+                .add(price)
+                .addSized(ByteString.copyFromUtf8(matter.offence()))
+                .addSized(matter.request())
+                .digest();
     }
 }

@@ -6,7 +6,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.Money;
 
 /**
@@ -32,19 +31,6 @@ final class Treasury {
     /** Takes an amount from the command's client, or refuses as the ledger does. */
     void collect(long amount, String reference, Invocation call) {
         call.call(new Money.Pay(ACCOUNT, amount, reference));
-    }
-
-    /** Takes as much of an amount as a party's free coins allow, and returns that. */
-    long collectUpTo(ClientId party, long amountMax, String reference, Invocation call) {
-        long amount = Math.min(amountMax, call.service(Ledger.class).balance(party));
-        try {
-            if (amount > 0) {
-                call.call(new Money.PayFor(party, new Money.Pay(ACCOUNT, amount, reference)));
-            }
-            return amount;
-        } catch (RefusedException notNow) {
-            return 0;
-        }
     }
 
     void pay(ClientId payee, long amount, Invocation call) {

@@ -13,6 +13,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.court.CourtCommands.Lift;
 import org.kingcobra.court.CourtCommands.Lifted;
 import org.kingcobra.court.CourtCommands.ListConvictions;
@@ -31,9 +32,9 @@ final class Verdicts {
                     .orElse(new Forfeit(0, 0));
         }
 
-        /** Victims get at most half of a bond beyond its stakes, because a victim may be the offender's own key. */
+        /** Victims get at most half of a bond beyond its warranties, because a victim may be the offender's own key. */
         Forfeit plusBond(long bond, long staked) {
-            return new Forfeit(amount + bond, claimable + (bond - staked) / 2);
+            return new Forfeit(amount + bond, claimable + Math.max(0, bond - staked) / 2);
         }
 
         Forfeit minus(long compensation) {
@@ -45,7 +46,8 @@ final class Verdicts {
 
     private final Members members;
     private final Treasury treasury;
-    private final Stakes stakes;
+    private final Warranties warranties;
+    private final StorageBudget storage;
     private final ServiceMap<Long, Verdict> convictions;
     private final ServiceMap<Long, Verdict> decisions;
 
@@ -62,8 +64,9 @@ final class Verdicts {
     /** The recent alarms against sellers. A seller gets no second one meanwhile, so it cannot push out other verdicts. */
     private final ServiceMap<NamedSeller, Verdict> namedSellers;
 
-    Verdicts(Definition service, ClientId authority, Members members, Treasury treasury, Stakes stakes) {
-        this.stakes = stakes;
+    Verdicts(Definition service, ClientId authority, Members members, Treasury treasury, Warranties warranties) {
+        this.warranties = warranties;
+        storage = service.space().journal().storage();
         this.members = members;
         this.treasury = treasury;
         convictions = service.map("convictions", Long.class, Verdict.class);
@@ -107,7 +110,7 @@ final class Verdicts {
         ClientId key = charge.key();
         String offence = charge.offence().name();
         Optional<Sentence> earlier = members.sentence(key);
-        Forfeit available = Forfeit.of(earlier).plusBond(members.bond(key), stakes.staked(key));
+        Forfeit available = Forfeit.of(earlier).plusBond(members.bond(key), warranties.staked(key));
         long compensation = Math.min(
                 available.claimable, charge.damage().map(Offence.Damage::amount).orElse(0L));
         boolean isRepeated = compensation == 0
@@ -211,10 +214,31 @@ final class Verdicts {
         ServiceMap<Long, Done> numbers = isMember ? ofMembers : ofStrangers;
         convictions.put(verdict.number(), verdict);
         numbers.put(verdict.number(), Done.DONE);
-        if (numbers.size() > (isMember ? CourtLimits.CONVICTIONS : CourtLimits.CONVICTIONS_OF_STRANGERS)) {
+        int least = isMember ? CourtLimits.CONVICTIONS : CourtLimits.CONVICTIONS_OF_STRANGERS;
+        for (int i = 0;
+                i < 2
+                        && numbers.size() > least
+                        && mayForget(
+                                convictions
+                                        .get(numbers.first().orElseThrow().getKey())
+                                        .orElseThrow(),
+                                call);
+                i++) {
             forgetOldest(numbers, call);
         }
         call.publish(verdict);
+    }
+
+    /** A verdict stays for a month and for its sentence, while the group has room. Each new one removes at most two. */
+    private boolean mayForget(Verdict oldest, Invocation call) {
+        return storage.usedBytes() > storage.bytesMax() / 2
+                || (oldest.at().plus(CourtRules.MEMORY).isBefore(call.now()) && !isGroundOfSentence(oldest));
+    }
+
+    private boolean isGroundOfSentence(Verdict verdict) {
+        return members.sentence(verdict.accused())
+                .filter(sentence -> sentence.verdict() == verdict.number())
+                .isPresent();
     }
 
     private void forgetOldest(ServiceMap<Long, Done> numbers, Invocation call) {
@@ -225,17 +249,18 @@ final class Verdicts {
         if (verdict.ground() instanceof Verdict.Proof proof) {
             proven.remove(subject(key, verdict.offence(), proof.subject()));
         }
-        if (!members.contains(key)
-                && members.sentence(key)
-                        .filter(sentence -> sentence.verdict() == number)
-                        .isPresent()) {
+        if (!members.contains(key) && isGroundOfSentence(verdict)) {
             members.endSentence(key, call);
         }
     }
 
     /** Keeps and publishes the verdict of a case. */
     void decided(Verdict verdict, Invocation call) {
-        if (decisions.size() >= CourtLimits.DECISIONS) {
+        for (int i = 0;
+                i < 2
+                        && decisions.size() >= CourtLimits.DECISIONS
+                        && mayForget(decisions.first().orElseThrow().getValue(), call);
+                i++) {
             decisions.remove(decisions.first().orElseThrow().getKey());
         }
         decisions.put(verdict.number(), verdict);

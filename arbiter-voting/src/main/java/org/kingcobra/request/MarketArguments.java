@@ -23,6 +23,14 @@ final class MarketArguments {
         within("price", price, 0, MarketLimits.PRICE_MAX);
     }
 
+    static void warranty(int percent) {
+        within("warranty in percent", percent, 0, MarketLimits.WARRANTY_PERCENT_MAX);
+    }
+
+    static void loss(long amount) {
+        within("loss", amount, 0, Long.MAX_VALUE);
+    }
+
     static void timeFrame(long micros) {
         within("time frame in microseconds", micros, 0, MarketLimits.TIME_FRAME_MICROS_MAX);
     }

@@ -137,7 +137,7 @@ public final class MarketClient {
         return client.submit(new LookUpRequest(request));
     }
 
-    /** The requests of a type that wait for this client's reply. */
+    /** The oldest requests of a type that wait for this client's reply. */
     public CompletableFuture<Answer<List<RequestId>>> openRequests(TypeId type) {
         return client.submit(new ListOpenRequests(type, id()));
     }
@@ -167,7 +167,7 @@ public final class MarketClient {
         return client.on(RequestClosed.class, MarketEvents.subject(id()), event -> listener.accept(event.request()));
     }
 
-    /** Subscribes to the removal of this client's entries that have lapsed or were displaced. */
+    /** Subscribes to the removal of this client's entries that were displaced from a full table. */
     public Client.Subscription onRemovals(Consumer<Removal> listener) {
         return client.on(Removal.class, MarketEvents.subject(id()), listener);
     }

@@ -46,13 +46,31 @@ public final class MarketCommands {
      * Offers a service, or changes the client's offer. Open requests keep their price.
      *
      * @param timeFrameMicros how long the provider may take; 0 stands for the longest time frame
+     * @param warrantyPercent the share of the price that each delivery locks, and that a lost case takes. If empty, it is
+     *     {@link OrderTerms#USUAL_WARRANTY_PERCENT}. A type without a dispute window has no warranty
+     * @param lossMax the most that the provider is ready to lose in this type from now on. The market refuses each sale
+     *     whose warranty could take it beyond that
      */
-    public record RegisterOffer(TypeId type, String name, long price, long timeFrameMicros, Optional<Digest> schema)
+    public record RegisterOffer(
+            TypeId type,
+            String name,
+            long price,
+            long timeFrameMicros,
+            Optional<Digest> schema,
+            Optional<Integer> warrantyPercent,
+            Optional<Long> lossMax)
             implements Command<Done> {
         public RegisterOffer {
             MarketArguments.name("service", name);
             MarketArguments.price(price);
             MarketArguments.timeFrame(timeFrameMicros);
+            warrantyPercent.ifPresent(MarketArguments::warranty);
+            lossMax.ifPresent(MarketArguments::loss);
+        }
+
+        /** Offers with the usual warranty, and without a limit on the loss. */
+        public RegisterOffer(TypeId type, String name, long price, long timeFrameMicros, Optional<Digest> schema) {
+            this(type, name, price, timeFrameMicros, schema, Optional.empty(), Optional.empty());
         }
     }
 
@@ -71,7 +89,7 @@ public final class MarketCommands {
     /**
      * A type with its supply.
      *
-     * @param providers those of its first {@link MarketLimits#LISTED_OFFERS} offers, whatever their standing
+     * @param providers those of its first {@link MarketLimits#LISTED_OFFERS} offers within their limit on the loss, whatever their standing
      */
     public record TypeSupply(TypeId type, String name, ClientId definer, List<ClientId> providers) {}
 
@@ -80,8 +98,15 @@ public final class MarketCommands {
      *
      * @param seller if empty, the market chooses. It then passes the order on when a seller declines it or lets it expire
      * @param timeFrame how long the buyer waits for each seller; if empty, as long as its offer says
+     * @param terms if empty, {@link OrderTerms#USUAL}
      */
-    public record Buy(TypeId type, long priceMax, String text, Optional<ClientId> seller, Optional<Duration> timeFrame)
+    public record Buy(
+            TypeId type,
+            long priceMax,
+            String text,
+            Optional<ClientId> seller,
+            Optional<Duration> timeFrame,
+            Optional<OrderTerms> terms)
             implements Command<Trade> {
         public Buy {
             MarketArguments.price(priceMax);
@@ -89,9 +114,19 @@ public final class MarketCommands {
             timeFrame.map(TimeUnit.MICROSECONDS::convert).ifPresent(MarketArguments::timeFrame);
         }
 
+        /** Orders on the usual terms. */
+        public Buy(TypeId type, long priceMax, String text, Optional<ClientId> seller, Optional<Duration> timeFrame) {
+            this(type, priceMax, text, seller, timeFrame, Optional.empty());
+        }
+
         /** Orders from any seller. */
         public Buy(TypeId type, long priceMax, String text) {
             this(type, priceMax, text, Optional.empty(), Optional.empty());
+        }
+
+        /** The same order on these terms. */
+        public Buy on(OrderTerms signed) {
+            return new Buy(type, priceMax, text, seller, timeFrame, Optional.of(signed));
         }
     }
 
@@ -151,7 +186,7 @@ public final class MarketCommands {
     /** Asks for a request that is open or still remembered. */
     public record LookUpRequest(RequestId request) implements Query<ServiceRequest> {}
 
-    /** Asks for the requests of a type that wait for a provider's reply. */
+    /** Asks for the oldest {@link MarketLimits#LISTED_REQUESTS} requests of a type that wait for a provider's reply. */
     public record ListOpenRequests(TypeId type, ClientId provider) implements Query<List<RequestId>> {}
 
     /** Creates a topic that the client owns. */
@@ -190,7 +225,7 @@ public final class MarketCommands {
         }
     }
 
-    /** Fetches retained messages for a subscriber. It is a command because it keeps topic and subscription from lapsing. */
+    /** Fetches retained messages for a subscriber. It is a command because it marks topic and subscription as used. */
     public record FetchMessages(String topic, long fromNumber, int most) implements Command<MessagePage> {
         public FetchMessages {
             MarketArguments.name("topic", topic);

@@ -24,7 +24,7 @@ public final class MarketEvents {
         return HexFormat.of().formatHex(client.key().toByteArray());
     }
 
-    /** Notifies the owner of an entry that has lapsed or was displaced. */
+    /** Notifies the owner of an entry that was displaced. */
     static void removed(Removal.Kind kind, Object name, ClientId owner, Invocation call) {
         call.publish(subject(owner), new Removal(kind, name.toString(), owner));
     }
@@ -43,8 +43,8 @@ public final class MarketEvents {
     }
 
     /**
-     * The market has removed an entry without its owner's request. Either it was idle for too long, or a client with
-     * more at stake displaced it from a full table. The subject is the owner.
+     * The market has removed an entry without its owner's request. Another client has
+     * displaced it from a full table. The subject is the owner.
      *
      * @param name the name of a topic or queue, the topic of a subscription, the number of a type or suggestion, or the
      *     type of an offer

@@ -5,8 +5,8 @@ import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.state.Leases;
 
 /**
- * The limits of the market's state. Every lasting entry is a lease with an owner and a maximum idle time: see
- * {@link LeasedMap}. docs/reference/limits-and-costs.md gives the totals in bytes.
+ * The limits of the market's state. A trade counts against the storage of its buyer's account. Any other entry is a
+ * lease, which stays until its owner removes it or a full table displaces it: see {@link LeasedMap}.
  */
 public final class MarketLimits {
     public static final int NAME_CHARACTERS = 64;
@@ -23,8 +23,6 @@ public final class MarketLimits {
     /** A price stays in escrow this long after its dispute window, for the case. The ledger then refunds it. */
     public static final long CASE_MICROS_MAX = 14 * DAY_MICROS;
 
-    /** Types, offers, topics, subscriptions, queues and undecided suggestions lapse after this time without use. */
-    public static final long IDLE_MICROS = 30 * DAY_MICROS;
     /** In a full table, only a client with more at stake can displace an entry that was used within this time. */
     public static final long GRACE_MICROS = DAY_MICROS;
 
@@ -36,19 +34,20 @@ public final class MarketLimits {
     public static final int LISTED_OFFERS = 256;
 
     public static final int OPEN_REQUESTS_PER_BUYER = 256;
-    public static final int OPEN_REQUESTS_PER_PROVIDER = 1_024;
-    public static final int OPEN_REQUESTS = 4_096;
-    /** When no more requests can be open, only a higher price displaces a request that is younger than this. */
-    public static final long OPEN_REQUEST_GRACE_MICROS = HOUR_MICROS;
+
+    /** The most open requests in one answer. */
+    public static final int LISTED_REQUESTS = 1_024;
+
+    public static final int WARRANTY_PERCENT_MAX = 1_000;
+
+    /** How long the number of a removed type with a dispute window takes no other definition. */
+    public static final long RETIRED_TYPE_MICROS = 30 * DAY_MICROS;
 
     /** The most sellers that the market tries for one order. */
     public static final int SELLERS_PER_ORDER = 8;
 
     /** How long a seller ranks last after a decline, an expiry or a lost dispute. */
     public static final long SETBACK_MICROS = HOUR_MICROS;
-
-    /** The most such setbacks that are remembered. */
-    public static final int SETBACKS = 65_536;
 
     /** The most types in one answer. */
     public static final int LISTED_TYPES = 256;
@@ -66,10 +65,8 @@ public final class MarketLimits {
      * The number of floors, which record the highest forgotten message id. Buyers' nodes with the same hash share one.
      */
     public static final int FLOORS = 65_536;
-    /** How long a closed request is remembered, unless there are more than {@link #CLOSED_REQUESTS}. */
+    /** How long a closed request is remembered, with its goods. */
     public static final long CLOSED_REQUEST_MICROS = 7 * DAY_MICROS;
-
-    public static final int CLOSED_REQUESTS = 4_096;
 
     public static final int TOPICS_PER_CLIENT = 64;
     public static final int TOPICS = 1_024;
@@ -97,14 +94,7 @@ public final class MarketLimits {
     public static final int SUGGESTION_CHARACTERS = 4_096;
     public static final int OPEN_SUGGESTIONS_PER_CLIENT = 16;
     public static final int OPEN_SUGGESTIONS = 512;
-    public static final int DECIDED_SUGGESTIONS = 512;
     public static final int LISTED_SUGGESTIONS = 32;
-
-    /**
-     * More than twice the storage of a full market. So the limits above bind first, and no client meets the storage
-     * quota.
-     */
-    static final long CAPACITY_BYTES = 1L << 30;
 
     private MarketLimits() {}
 
@@ -114,6 +104,6 @@ public final class MarketLimits {
     }
 
     static Leases.Terms leases(int inAll, int perClient) {
-        return new Leases.Terms(inAll, perClient, IDLE_MICROS, GRACE_MICROS);
+        return new Leases.Terms(inAll, perClient, Long.MAX_VALUE, GRACE_MICROS);
     }
 }

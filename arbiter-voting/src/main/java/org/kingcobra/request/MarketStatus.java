@@ -29,8 +29,6 @@ public enum MarketStatus {
     SCHEMA_MISMATCH,
     /** The offer is above the highest price that the type allows. */
     PRICE_ABOVE_THE_LIMIT,
-    /** The type has a dispute window, and the seller's bond does not cover the penalty for one sale at this price. */
-    BOND_TOO_SMALL,
     /** The chosen provider does not offer this type. If the order names none, no provider matches it. */
     NOT_OFFERED,
     /** The provider is under a sentence, is leaving, or has no full bond. */
@@ -40,8 +38,10 @@ public enum MarketStatus {
     PRICE_IS_NOT_THE_QUOTE,
     /** The buyer allows less time than the provider's offer takes. */
     TIME_FRAME_TOO_SHORT,
-    /** The provider has too many open requests or unsettled trades. Order again later. */
-    PROVIDER_BUSY,
+    /** The type has other terms than the order has signed, or the offer has a smaller warranty. */
+    TERMS_NOT_MET,
+    /** The seller cannot lock the warranty now: it lacks the money, is at its limit on the loss, or this buyer holds its share. */
+    WARRANTY_NOT_COVERED,
 
     /** No such request is remembered. */
     REQUEST_UNKNOWN,
@@ -74,7 +74,7 @@ public enum MarketStatus {
 
     NOT_THE_AUTHORITY,
     SUGGESTION_UNKNOWN,
-    /** The suggestion was already decided, or has lapsed. */
+    /** The suggestion was already decided, or was displaced. */
     SUGGESTION_ALREADY_DECIDED,
     /** Only the creator may delete a type, a topic or a queue. */
     NOT_THE_OWNER,
@@ -94,7 +94,6 @@ public enum MarketStatus {
     PAYMENT_NOT_HELD,
     /** The ledger cannot pay the provider now. The explanation is its status, and the request stays open. */
     PAYMENT_NOT_RELEASED,
-
-    /** A client has asked the ledger to end the escrow of a request. That escrow ends only with its request. */
-    ESCROW_IS_A_REQUESTS
+    /** Only the court ends the escrow of a reply that can be disputed. */
+    ONLY_FOR_THE_COURT
 }

@@ -1,96 +1,141 @@
 package org.kingcobra.request;
 
-import static org.kingcobra.bft.model.Invariants.check;
-
-import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
-import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
+import org.kingcobra.request.RequestService.MarketCourt;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
 /**
- * Holds the price of an open request in escrow. The escrow has the request's deadline, so the money returns whether
- * ledger or market notices it first. A free request has no escrow. If the type has a dispute window, the escrow
- * outlasts the window and a case.
+ * Holds the price of a request in escrow. If the type has a dispute window, it also holds the fee of a dispute, so that
+ * the buyer can always afford one.
  */
 final class Payments {
-    private static final int NAME_BYTES = ClientId.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES;
+    /** An amount of 0 has no escrow. */
+    private record HeldMoney(Optional<EscrowId> price, Optional<EscrowId> fee) {}
 
-    private Payments() {}
+    /** The court's command to free the fee. The ledger lets only the market close its escrows. */
+    record ReturnFee(RequestId request) implements Command<Done> {}
 
-    /** The escrow of a request, whose name encodes the request's id. */
-    static EscrowId escrow(RequestId request) {
-        MessageId message = request.message();
-        ByteBuffer name = ByteBuffer.allocate(NAME_BYTES)
-                .put(request.buyer().key().asReadOnlyByteBuffer())
-                .putInt(message.node())
-                .putLong(message.bootEpochMillis())
-                .putLong(message.counter());
-        return new EscrowId(RequestService.TAG, ByteString.copyFrom(name.flip()));
+    /** The court's command to end a trade. It answers whether the seller was paid. */
+    record SettleTrade(RequestId request, boolean toSeller) implements Command<Boolean> {}
+
+    private final ServiceMap<RequestId, HeldMoney> escrows;
+
+    Payments(Definition service) {
+        escrows = service.map("escrows", RequestId.class, HeldMoney.class);
+        Definition forCourt = service.guardedBy(call -> call.require(
+                call.caller().equals(OptionalInt.of(MarketCourt.COURT_TAG)), MarketStatus.ONLY_FOR_THE_COURT));
+        forCourt.action(
+                ReturnFee.class, (fee, call) -> close(escrows.get(fee.request).orElseThrow().fee, call));
+        forCourt.command(SettleTrade.class, this::settle);
     }
 
-    /** The request of an escrow, or empty if the market did not open the escrow. */
-    static Optional<RequestId> request(EscrowId escrow) {
-        if (escrow.issuer() != RequestService.TAG) {
+    Optional<EscrowId> escrow(RequestId id) {
+        return escrows.get(id).flatMap(HeldMoney::price);
+    }
+
+    /** Holds price and fee, or refuses and holds neither. Named coins must be worth exactly the price. */
+    void hold(ServiceRequest request, List<CoinId> coins, Invocation call) {
+        RequestTerms terms = request.terms();
+        Optional<EscrowId> price = coins.isEmpty()
+                ? holdAmount(request, terms.provider(), terms.price(), call)
+                : Optional.of(holdCoins(terms, coins, call));
+        long fee = terms.typeTerms().isDisputable()
+                ? call.service(MarketCourt.class).disputeFee()
+                : 0;
+        try {
+            escrows.put(
+                    request.id(),
+                    new HeldMoney(price, holdAmount(request, Money.account(MarketCourt.COURT_TAG), fee, call)));
+        } catch (RefusedException refusal) {
+            close(price, call);
+            throw refusal.is(LedgerStatus.INSUFFICIENT_FUNDS)
+                    ? new RefusedException(
+                            LedgerStatus.INSUFFICIENT_FUNDS,
+                            "beside the price, an order holds " + fee + " for the fee of a dispute")
+                    : refusal;
+        }
+    }
+
+    private static Optional<EscrowId> holdAmount(ServiceRequest request, ClientId payee, long amount, Invocation call) {
+        if (amount == 0) {
             return Optional.empty();
         }
-        ByteString buyer = escrow.name().substring(0, ClientId.BYTES);
-        ByteBuffer rest = escrow.name().substring(ClientId.BYTES).asReadOnlyByteBuffer();
-        MessageId message = new MessageId(rest.getInt(), rest.getLong(), rest.getLong());
-        return Optional.of(new RequestId(new ClientId(buyer), message));
+        Money.Hold hold = new Money.Hold(
+                payee,
+                amount,
+                timeout(request.terms(), call),
+                "order " + request.id().message(),
+                Optional.empty());
+        return Optional.of(call.call(new Money.HoldFor(request.buyer(), hold)).escrow());
     }
 
-    /**
-     * Puts the price into escrow, or refuses. Named coins must be worth exactly the price. Without them the ledger makes change,
-     * and waits a day longer, so that the market notices the deadline first and can pass the order on.
-     */
-    static void hold(Invocation call, RequestId id, RequestTerms terms, List<CoinId> coins) {
-        long disputeMicros = terms.typeTerms().isDisputable()
-                ? terms.typeTerms().disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX
-                : 0;
-        long endMicros = terms.deadlineMicros() + disputeMicros;
-        if (!coins.isEmpty()) {
-            Ledger ledger = call.service(Ledger.class);
-            long worth = coins.stream().mapToLong(ledger::value).reduce(0, Math::addExact);
-            call.require(worth == terms.price(), MarketStatus.PAYMENT_IS_NOT_THE_PRICE, "the coins are worth " + worth);
-            LedgerStatus held = ledger.hold(escrow(id), id.buyer(), terms.provider(), coins, endMicros);
-            call.require(held.isDone(), MarketStatus.PAYMENT_NOT_HELD, held.name());
-        } else if (terms.price() > 0) {
-            Duration timeout = Duration.of(endMicros + MarketLimits.DAY_MICROS - call.nowMicros(), ChronoUnit.MICROS);
-            call.call(new Money.HoldFor(
-                    id.buyer(),
-                    new Money.Hold(
-                            terms.provider(),
-                            terms.price(),
-                            timeout,
-                            "order " + id.message(),
-                            Optional.of(escrow(id).name()))));
+    private static EscrowId holdCoins(RequestTerms terms, List<CoinId> coins, Invocation call) {
+        Money.Held held = ask(
+                new Money.HoldCoins(terms.provider(), coins, timeout(terms, call)),
+                MarketStatus.PAYMENT_NOT_HELD,
+                call);
+        call.require(
+                held.value() == terms.price(),
+                MarketStatus.PAYMENT_IS_NOT_THE_PRICE,
+                "the coins are worth " + held.value());
+        return held.escrow();
+    }
+
+    private static Duration timeout(RequestTerms terms, Invocation call) {
+        return Duration.of(terms.escrowEndMicros() - call.nowMicros(), ChronoUnit.MICROS);
+    }
+
+    /** Pays the provider and returns the fee, or refuses. */
+    void release(RequestId id, Invocation call) {
+        escrow(id).ifPresent(price -> ask(new Money.Release(price), MarketStatus.PAYMENT_NOT_RELEASED, call));
+        close(escrows.remove(id).orElseThrow().fee, call);
+    }
+
+    /** Returns price and fee to the buyer. */
+    void refund(RequestId id, Invocation call) {
+        HeldMoney held = escrows.remove(id).orElseThrow();
+        close(held.price, call);
+        close(held.fee, call);
+    }
+
+    private boolean settle(SettleTrade trade, Invocation call) {
+        if (!trade.toSeller) {
+            refund(trade.request, call);
+            return false;
+        }
+        try {
+            release(trade.request, call);
+            return true;
+        } catch (RefusedException unpayable) {
+            refund(trade.request, call);
+            return false;
         }
     }
 
-    /** Pays the provider. */
-    static void release(Invocation call, ServiceRequest request) {
-        if (request.terms().price() > 0) {
-            LedgerStatus released =
-                    call.service(Ledger.class).release(escrow(request.id()), call.ordered(), call.context());
-            call.require(released.isDone(), MarketStatus.PAYMENT_NOT_RELEASED, released.name());
-        }
+    private static void close(Optional<EscrowId> escrow, Invocation call) {
+        escrow.ifPresent(id -> call.call(new Money.Refund(id)));
     }
 
-    /** Refunds the buyer. */
-    static void refund(Invocation call, ServiceRequest request) {
-        if (request.terms().price() > 0) {
-            LedgerStatus refunded = call.service(Ledger.class).refund(escrow(request.id()));
-            check(refunded.isDone(), "the price of %s does not come back: %s", request.id(), refunded);
+    private static <R> R ask(Command<R> command, MarketStatus otherwise, Invocation call) {
+        try {
+            return call.call(command);
+        } catch (RefusedException refusal) {
+            throw new RefusedException(otherwise, refusal.reply().statusName());
         }
     }
 }

@@ -7,19 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.request.MarketCommands.RequestType;
 
 /**
- * The command that publishes a request and pays its price into escrow. Sent again, it only answers with the request.
+ * The command that publishes a request and pays its price and any fee into escrow. Sent again, it only answers with the request.
  *
  * @param provider the buyer's choice; if empty, the market chooses
  * @param price the most that the buyer pays; with coins, exactly the quote
  * @param coins none, to pay by amount as {@link MarketCommands.Buy} does. Otherwise they are worth exactly the price, and the order is
  *     never passed on to another seller
  * @param timeFrameMicros how long the buyer waits; 0 stands for the offer's time frame
- * @param schema the schema that the body follows; it must equal the {@link RequestType#schema()}
+ * @param terms if empty, {@link OrderTerms#USUAL}
  */
 public record PurchaseOrder(
         MessageId message,
@@ -29,7 +27,7 @@ public record PurchaseOrder(
         List<CoinId> coins,
         long timeFrameMicros,
         ByteString body,
-        Optional<Digest> schema)
+        Optional<OrderTerms> terms)
         implements Command<ServiceRequest> {
     /**
      * Checks the values.
@@ -53,6 +51,10 @@ public record PurchaseOrder(
     public static PurchaseOrder accepting(ServiceOffer offer, MessageId message, List<CoinId> coins, ByteString body) {
         return new PurchaseOrder(
                 message, offer.type(), Optional.of(offer.provider()), offer.price(), coins, 0, body, Optional.empty());
+    }
+
+    OrderTerms signed() {
+        return terms.orElse(OrderTerms.USUAL);
     }
 
     boolean allowsPrice(long quote) {

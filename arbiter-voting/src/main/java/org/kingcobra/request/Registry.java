@@ -13,6 +13,8 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.MapRange;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.TimerId;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.DeleteType;
 import org.kingcobra.request.MarketCommands.ListOffers;
@@ -37,11 +39,18 @@ final class Registry {
         }
     }
 
+    private record RetiredType(DefineType definition, TimerId end) {}
+
+    private record RetirementEnd(TypeId type) {}
+
+    private final ServiceMap<TypeId, RetiredType> retired;
     private final LeasedMap<TypeId, RequestType> types;
     private final LeasedMap<OfferKey, StoredOffer> offers;
     private final EnvelopeDigests envelopes = new EnvelopeDigests();
 
     Registry(Definition service) {
+        retired = service.map("retired-types", TypeId.class, RetiredType.class);
+        service.timer(RetirementEnd.class, (end, call) -> retired.remove(end.type));
         offers = service.leasedMap(
                 "offers",
                 OfferKey.class,
@@ -54,8 +63,10 @@ final class Registry {
                 TypeId.class,
                 RequestType.class,
                 MarketLimits.leases(MarketLimits.TYPES, MarketLimits.TYPES_PER_CLIENT),
-                (type, call) ->
-                        MarketEvents.removed(Removal.Kind.TYPE, type.key().number(), type.owner(), call));
+                (type, call) -> {
+                    retire(type.key(), type.value(), call);
+                    MarketEvents.removed(Removal.Kind.TYPE, type.key().number(), type.owner(), call);
+                });
         service.action(DefineType.class, this::define);
         service.action(DeleteType.class, this::delete);
         service.action(RegisterOffer.class, this::register);
@@ -79,6 +90,7 @@ final class Registry {
                 type.name(),
                 type.definer(),
                 offersOf(id)
+                        .filter(offer -> offer.warranty() <= offer.lossLeft())
                         .limit(MarketLimits.LISTED_OFFERS)
                         .map(ServiceOffer::provider)
                         .toList());
@@ -91,6 +103,13 @@ final class Registry {
                         || call.context().findService(MarketCourt.class).isPresent(),
                 MarketStatus.NO_COURT,
                 "mount the court, or define the type without a dispute window");
+        retired.remove(command.type()).ifPresent(former -> {
+            call.require(
+                    former.definition.equals(command),
+                    MarketStatus.TYPE_ALREADY_DEFINED,
+                    "buyers may rely on the terms that this number had within the last 30 days: choose another number");
+            call.cancel(former.end);
+        });
         RequestType type = new RequestType(command.name(), call.client(), command.schema(), command.terms());
         types.open(command.type(), type, call, MarketStatus.QUOTA_EXHAUSTED, MarketStatus.MARKET_FULL);
     }
@@ -100,6 +119,18 @@ final class Registry {
         call.require(type.definer().equals(call.client()), MarketStatus.NOT_THE_OWNER);
         call.require(offersOf(command.type()).findFirst().isEmpty(), MarketStatus.TYPE_IS_OFFERED);
         types.remove(command.type());
+        retire(command.type(), type, call);
+    }
+
+    /** An order may name its terms by the type's number alone, so that number must keep its meaning for a while. */
+    private void retire(TypeId id, RequestType type, Invocation call) {
+        if (type.terms().isDisputable()) {
+            retired.put(
+                    id,
+                    new RetiredType(
+                            new DefineType(id, type.name(), type.schema(), type.terms()),
+                            call.afterMicros(MarketLimits.RETIRED_TYPE_MICROS, new RetirementEnd(id))));
+        }
     }
 
     private void register(RegisterOffer command, Invocation call) {
@@ -113,13 +144,7 @@ final class Registry {
                 command.price() <= type.terms().priceMax(),
                 MarketStatus.PRICE_ABOVE_THE_LIMIT,
                 "expected at most " + type.terms().priceMax());
-        if (type.terms().isDisputable()) {
-            long covered = call.service(MarketCourt.class).priceMax(call.client());
-            call.require(
-                    command.price() <= covered,
-                    MarketStatus.BOND_TOO_SMALL,
-                    "your bond covers a price of " + covered + ": join again with a bond of twice your price");
-        }
+
         ServiceOffer offer = new ServiceOffer(
                 command.type(),
                 call.client(),
@@ -127,7 +152,11 @@ final class Registry {
                 command.price(),
                 command.timeFrameMicros(),
                 call.ordered().sequence(),
-                envelopes.digest(call.ordered().origin()));
+                envelopes.digest(call.ordered().origin()),
+                type.terms().isDisputable()
+                        ? OrderTerms.warranty(command.price(), command.warrantyPercent(), type.terms())
+                        : 0,
+                command.lossMax().orElse(Long.MAX_VALUE));
         OfferKey key = new OfferKey(command.type(), call.client());
         StoredOffer stored = new StoredOffer(offer, type.name(), type.schema(), type.terms());
         if (offers.contains(key)) {
@@ -165,7 +194,15 @@ final class Registry {
         return type;
     }
 
-    /** Keeps an offer and its type from lapsing. */
+    /** Counts a lost warranty against the limit of an offer. */
+    void lose(TypeId type, ClientId provider, long amount) {
+        OfferKey key = new OfferKey(type, provider);
+        offers.get(key)
+                .ifPresent(old -> offers.replace(
+                        key, new StoredOffer(old.offer.afterLoss(amount), old.typeName, old.schema, old.terms)));
+    }
+
+    /** Marks an offer and its type as used. */
     void use(ServiceOffer offer, Invocation call) {
         offers.use(new OfferKey(offer.type(), offer.provider()), call);
         types.use(offer.type(), call);

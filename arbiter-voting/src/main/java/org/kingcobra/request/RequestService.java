@@ -3,6 +3,7 @@ package org.kingcobra.request;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
@@ -13,9 +14,6 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.JointTransaction;
-import org.kingcobra.mac.Ledger;
-import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
-import org.kingcobra.mac.LedgerEvents.EscrowReleased;
 import org.kingcobra.request.MarketCommands.RequestType;
 import org.kingcobra.request.MarketEvents.Removal;
 
@@ -33,14 +31,14 @@ public final class RequestService {
     private final Registry registry;
     private final RequestBook book;
     private final Router router;
-    private final Requests requests;
+    private final Payments payments;
 
     private RequestService(Definition service, ClientId suggestionAuthority) {
-        service.capacity(MarketLimits.CAPACITY_BYTES);
+
         service.temporaryRefusals(
                 MarketStatus.AGREED_TIME_UNKNOWN,
                 MarketStatus.REQUEST_ID_AHEAD_OF_TIME,
-                MarketStatus.PROVIDER_BUSY,
+                MarketStatus.WARRANTY_NOT_COVERED,
                 MarketStatus.QUEUE_FULL,
                 MarketStatus.QUEUE_EMPTY,
                 MarketStatus.QUOTA_EXHAUSTED,
@@ -50,7 +48,8 @@ public final class RequestService {
         registry = new Registry(service);
         book = new RequestBook(service);
         router = new Router(service, book, registry);
-        requests = new Requests(service, book, registry, router);
+        payments = new Payments(service);
+        var unusedRequests = new Requests(service, book, registry, router, payments);
         service.retainEvents(MarketLimits.EVENTS, MarketLimits.EVENT_BYTES);
 
         var unusedTopics = new Topics(service);
@@ -58,8 +57,6 @@ public final class RequestService {
         var unusedSuggestions = new Suggestions(service, service.setting("authority", suggestionAuthority));
         service.event(Removal.class);
         service.on(JointTransaction.Committed.class, (trade, call) -> admit(trade.transaction(), call));
-        service.on(EscrowReleased.class, (release, call) -> requireForeign(release.id(), call));
-        service.on(EscrowRefunded.class, this::onRefund);
     }
 
     /**
@@ -81,20 +78,6 @@ public final class RequestService {
                 });
     }
 
-    /** The ledger may notice a request's deadline before the market does. */
-    private void onRefund(EscrowRefunded refund, Invocation call) {
-        if (refund.atDeadline()) {
-            Payments.request(refund.id()).ifPresent(id -> requests.refunded(id, call));
-        } else {
-            requireForeign(refund.id(), call);
-        }
-    }
-
-    /** The ledger lets the parties end any escrow. That of a request must end with the request. */
-    private static void requireForeign(EscrowId escrow, Invocation call) {
-        call.require(Payments.request(escrow).isEmpty(), MarketStatus.ESCROW_IS_A_REQUESTS);
-    }
-
     /** A request with its parties, terms and end, while it is remembered ({@link MarketLimits#CLOSED_REQUEST_MICROS}). */
     public Optional<ServiceRequest> request(RequestId id) {
         return book.get(id);
@@ -106,19 +89,17 @@ public final class RequestService {
      * @return whether the seller was paid. If the ledger cannot pay, or has refunded at its own deadline, the buyer keeps the price
      */
     public static boolean settle(RequestId id, boolean toSeller, Invocation call) {
-        Ledger ledger = call.service(Ledger.class);
-        boolean isPaid = toSeller
-                && ledger.release(Payments.escrow(id), call.ordered(), call.context())
-                        .isDone();
-        if (!isPaid) {
-            var unusedIfClosed = ledger.refund(Payments.escrow(id));
-        }
-        return isPaid;
+        return call.call(new Payments.SettleTrade(id, toSeller));
     }
 
-    /** The escrow that holds the price of an open request. A free request has none. */
-    public static EscrowId escrow(RequestId id) {
-        return Payments.escrow(id);
+    /** Frees the fee that a reply holds in escrow. The court calls this just before it takes the fee. */
+    public static void returnFee(RequestId id, Invocation call) {
+        call.call(new Payments.ReturnFee(id));
+    }
+
+    /** The escrow that holds the price of an unsettled request. A free request has none. */
+    public Optional<EscrowId> escrow(RequestId id) {
+        return payments.escrow(id);
     }
 
     /** A provider's current offer of a type, if it has one. */
@@ -126,9 +107,21 @@ public final class RequestService {
         return registry.offer(type, provider);
     }
 
-    /** Ranks a seller last for one buyer's orders, for {@link MarketLimits#SETBACK_MICROS}. The court calls this after a lost dispute. */
-    public void passOver(TypeId type, ClientId buyer, ClientId seller, Invocation call) {
-        router.add(new Router.Setback(type, buyer, seller), call);
+    /**
+     * The court reports a lost dispute. The seller then ranks last for that buyer, for {@link MarketLimits#SETBACK_MICROS},
+     * and the warranty counts against its offer's limit on the loss.
+     */
+    public void lost(TypeId type, ClientId buyer, ClientId seller, long warranty, Invocation call) {
+        registry.lose(type, seller, warranty);
+        onAccountOf(buyer, () -> router.add(new Router.Setback(type, buyer, seller), call));
+    }
+
+    /** Takes a step of a trade that is under way. Its buyer's account gets the bytes, and no quota refuses them. */
+    public void onAccountOf(ClientId buyer, Runnable step) {
+        book.onAccountOf(buyer, () -> {
+            step.run();
+            return Done.DONE;
+        });
     }
 
     /** The definition of a type, if it has one. */
@@ -150,16 +143,19 @@ public final class RequestService {
      * with a dispute window.
      */
     public interface MarketCourt {
+        /** The tag of the service that may settle trades. */
+        int COURT_TAG = 5;
+
         /**
          * The seller's quality of service, from 0 to 1,000,000, or half of it from a decline until the next reply. The router
          * prefers the highest, divided by the load.
          */
         int routingWeight(ClientId seller);
 
-        /** The highest price of a sale with a dispute window whose penalty the seller's bond covers. */
-        long priceMax(ClientId seller);
+        /** The amount that a buyer pays for a dispute. */
+        long disputeFee();
 
-        /** Whether the seller's bond and the court's limits allow one more such sale now. */
-        boolean admitsSale(ClientId seller, long price);
+        /** Whether a seller can lock one more warranty for this buyer now. */
+        boolean covers(ClientId seller, ClientId buyer, TypeId type, long warranty, Invocation call);
     }
 }

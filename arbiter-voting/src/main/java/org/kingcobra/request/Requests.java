@@ -1,6 +1,5 @@
 package org.kingcobra.request;
 
-import static org.kingcobra.bft.model.Invariants.check;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -45,9 +44,11 @@ final class Requests {
     private final RequestBook book;
     private final Registry registry;
     private final Router router;
+    private final Payments payments;
     private final ServiceMap<RequestId, Route> routes;
 
-    Requests(Definition service, RequestBook book, Registry registry, Router router) {
+    Requests(Definition service, RequestBook book, Registry registry, Router router, Payments payments) {
+        this.payments = payments;
         this.router = router;
         routes = service.map("routes", RequestId.class, Route.class);
         this.book = book;
@@ -89,7 +90,7 @@ final class Requests {
                 List.of(),
                 buy.timeFrame().map(TimeUnit.MICROSECONDS::convert).orElse(0L),
                 ByteString.copyFromUtf8(buy.text()),
-                Optional.empty());
+                buy.terms());
         return Trade.of(place(
                 new RequestId(call.client(), order.message()),
                 order,
@@ -105,12 +106,8 @@ final class Requests {
     private ServiceRequest place(RequestId id, PurchaseOrder order, Digest content, Invocation call) {
         ServiceOffer offer = acceptedOffer(order, call);
         ServiceRequest request = requestOf(id, order, offer, content, call);
-        Optional<RequestId> displaced = book.open(request, deadline(request, call));
-        Payments.hold(call, id, request.terms(), order.coins());
-        displaced.ifPresent(cheapest -> {
-            routes.remove(cheapest);
-            expire(cheapest, call);
-        });
+        book.open(request, deadline(request, call));
+        payments.hold(request, order.coins(), call);
         if (order.provider().isEmpty() && order.coins().isEmpty()) {
             routes.put(id, new Route(order, List.of(offer.provider())));
         }
@@ -129,7 +126,8 @@ final class Requests {
                 Math.addExact(call.nowMicros(), frameMicros),
                 content,
                 call.nextId(),
-                registry.requireType(order.type(), order.schema()).terms());
+                signedTerms(order, call),
+                offer.warranty());
         return new ServiceRequest(id, terms, order.body(), Settlement.OPEN);
     }
 
@@ -145,7 +143,7 @@ final class Requests {
     /**
      * The refusal of an old id names the boot epoch before the latest acceptable one, not that of the floor. Strangers share
      * the floor, and could raise it above each new boot before its first request arrives. Nobody has an id of a later boot
-     * than the latest, and the floor reaches that only after thousands of requests have ended.
+     * than the latest, and the floor reaches that only after a week.
      */
     private void requireNew(RequestId id, Invocation call) {
         long latestMillis = (call.nowMicros() + MarketLimits.BOOT_AHEAD_MICROS_MAX) / MICROS_PER_MILLI;
@@ -156,8 +154,19 @@ final class Requests {
                 Long.toString(latestMillis));
     }
 
+    /** The terms of the order's type. Refuses if the order has signed others. */
+    private TypeTerms signedTerms(PurchaseOrder order, Invocation call) {
+        TypeTerms terms =
+                registry.requireType(order.type(), order.signed().schema()).terms();
+        call.require(
+                order.signed().typeTerms().orElse(terms).equals(terms),
+                MarketStatus.TERMS_NOT_MET,
+                "the type has other terms than the order: look it up again");
+        return terms;
+    }
+
     private ServiceOffer acceptedOffer(PurchaseOrder order, Invocation call) {
-        TypeTerms terms = registry.requireType(order.type(), order.schema()).terms();
+        TypeTerms terms = signedTerms(order, call);
         if (order.provider().isEmpty()) {
             return router.choose(call.client(), order, List.of(), call);
         }
@@ -169,8 +178,12 @@ final class Requests {
         call.require(
                 order.timeFrameMicros() == 0 || order.timeFrameMicros() >= offer.timeFrameMicros(),
                 MarketStatus.TIME_FRAME_TOO_SHORT);
-        if (!router.hasCapacity(offer, terms, call)) {
-            throw Router.busy();
+        call.require(
+                order.signed().allowsWarranty(offer, terms),
+                MarketStatus.TERMS_NOT_MET,
+                "the offer has a warranty of " + offer.warranty() + ": ask for less, or choose another seller");
+        if (!Router.isCovered(offer, call.client(), call)) {
+            throw Router.uncovered();
         }
         return offer;
     }
@@ -181,15 +194,26 @@ final class Requests {
         call.require(reply.charge() <= request.terms().price(), MarketStatus.CHARGE_ABOVE_THE_PRICE_AGREED);
         call.require(reply.charge() >= request.terms().price(), MarketStatus.CHARGE_BELOW_THE_PRICE_AGREED);
         if (!request.terms().typeTerms().isDisputable()) {
-            Payments.release(call, request);
+            payments.release(request.id(), call);
+        } else if (!call.service(RequestService.MarketCourt.class)
+                .covers(
+                        request.provider(),
+                        request.buyer(),
+                        request.terms().type(),
+                        request.terms().warranty(),
+                        call)) {
+            throw Router.uncovered();
         }
 
-        return close(request, Settlement.replied(reply.charge(), call.nowMicros(), reply.goods()), call);
+        return book.onAccountOf(
+                request.buyer(),
+                () -> close(request, Settlement.replied(reply.charge(), call.nowMicros(), reply.goods()), call));
     }
 
     private ServiceRequest decline(DeclineRequest decline, Invocation call) {
         ServiceRequest request = awaitingReply(decline.request(), call);
-        return fail(request, Settlement.declined(call.nowMicros(), decline.reason()), call);
+        return book.onAccountOf(
+                request.buyer(), () -> fail(request, Settlement.declined(call.nowMicros(), decline.reason()), call));
     }
 
     /** Refuses unless the client may still reply. An overdue request stays open until its timer has had its turn. */
@@ -203,12 +227,13 @@ final class Requests {
     }
 
     private void expire(RequestId id, Invocation call) {
-        fail(book.get(id).orElseThrow(), Settlement.expired(call.nowMicros()), call);
+        book.onAccountOf(
+                id.buyer(), () -> fail(book.get(id).orElseThrow(), Settlement.expired(call.nowMicros()), call));
     }
 
     /** Refunds a request, and passes it on if the market chose its seller. */
     private ServiceRequest fail(ServiceRequest request, Settlement end, Invocation call) {
-        Payments.refund(call, request);
+        payments.refund(request.id(), call);
         Optional<Route> route = routes.get(request.id());
         if (route.isPresent()) {
             router.add(new Router.Setback(request.terms().type(), request.buyer(), request.provider()), call);
@@ -227,7 +252,7 @@ final class Requests {
             offer = router.choose(failed.buyer(), route.order, route.tried, call);
             next = requestOf(failed.id(), route.order, offer, failed.terms().content(), call);
             call.require(next.terms().typeTerms().equals(failed.terms().typeTerms()), MarketStatus.SCHEMA_MISMATCH);
-            Payments.hold(call, next.id(), next.terms(), List.of());
+            payments.hold(next, List.of(), call);
         } catch (RefusedException impossible) {
             return false;
         }
@@ -241,14 +266,6 @@ final class Requests {
         call.emit(new RequestEnded(failed.ended(end), failed.body(), /* isPassedOn= */ true));
         announce(next, offer, call);
         return true;
-    }
-
-    /** The ledger has refunded the price at the deadline. Nothing happens if the request has ended before. */
-    void refunded(RequestId id, Invocation call) {
-        book.get(id).filter(ServiceRequest::isOpen).ifPresent(request -> {
-            check(call.nowMicros() >= request.terms().deadlineMicros(), "%s is refunded before its deadline", id);
-            close(request, Settlement.expired(call.nowMicros()), call);
-        });
     }
 
     private ServiceRequest close(ServiceRequest request, Settlement end, Invocation call) {

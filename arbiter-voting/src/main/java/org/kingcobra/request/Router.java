@@ -59,21 +59,23 @@ final class Router {
         setbacksByEnd = setbackEndsMicros.index("setbacks-by-end", Long.class, end -> end);
     }
 
-    /** Ranks a seller last for a while. Each new setback removes the oldest one if that has ended, or the table is full. */
+    /** Ranks a seller last for a while. Each new setback removes the oldest one if that has ended. */
     void add(Setback setback, Invocation call) {
         setbacksByEnd
                 .first()
-                .filter(oldest ->
-                        oldest.getKey() <= call.nowMicros() || setbackEndsMicros.size() >= MarketLimits.SETBACKS)
+                .filter(oldest -> oldest.getKey() <= call.nowMicros())
                 .ifPresent(oldest -> setbackEndsMicros.remove(oldest.getValue().getKey()));
         setbackEndsMicros.put(setback, call.nowMicros() + MarketLimits.SETBACK_MICROS);
     }
 
-    /** The best offer for an order. Refuses if there is none, or if all sellers are busy. */
+    /** The best offer for an order. Refuses if there is none, or if no seller covers its warranty. */
     ServiceOffer choose(ClientId buyer, PurchaseOrder order, List<ClientId> tried, Invocation call) {
         Optional<MarketCourt> court = call.context().findService(MarketCourt.class);
+        TypeTerms terms =
+                registry.requireType(order.type(), order.signed().schema()).terms();
         List<ServiceOffer> fitting = registry.offersOf(order.type())
                 .filter(offer -> order.allowsPrice(offer.price())
+                        && order.signed().allowsWarranty(offer, terms)
                         && !offer.provider().equals(buyer)
                         && !tried.contains(offer.provider()))
                 .filter(offer -> order.timeFrameMicros() == 0 || order.timeFrameMicros() >= offer.timeFrameMicros())
@@ -97,14 +99,14 @@ final class Router {
                 !best.isEmpty(),
                 MarketStatus.NOT_OFFERED,
                 "no other seller in good standing offers it on these terms: look at the offers");
-        TypeTerms terms = registry.type(order.type()).orElseThrow().terms();
+
         while (!best.isEmpty()) {
             ServiceOffer offer = best.remove().offer;
-            if (hasCapacity(offer, terms, call)) {
+            if (isCovered(offer, buyer, call)) {
                 return offer;
             }
         }
-        throw busy();
+        throw uncovered();
     }
 
     private Set<ClientId> setBack(TypeId type, ClientId buyer, Invocation call) {
@@ -120,15 +122,15 @@ final class Router {
         return call.standing(provider) == Standing.GOOD;
     }
 
-    boolean hasCapacity(ServiceOffer offer, TypeTerms terms, Invocation call) {
-        return book.countOpenAt(offer.provider()) < MarketLimits.OPEN_REQUESTS_PER_PROVIDER
-                && (!terms.isDisputable()
-                        || call.service(MarketCourt.class).admitsSale(offer.provider(), offer.price()));
+    static boolean isCovered(ServiceOffer offer, ClientId buyer, Invocation call) {
+        return offer.warranty() == 0
+                || call.service(MarketCourt.class)
+                        .covers(offer.provider(), buyer, offer.type(), offer.warranty(), call);
     }
 
-    static RefusedException busy() {
+    static RefusedException uncovered() {
         return new RefusedException(
-                MarketStatus.PROVIDER_BUSY,
-                "the seller has too many unsettled trades, or too small a bond for its price: accept goods, or order again later");
+                MarketStatus.WARRANTY_NOT_COVERED,
+                "the seller cannot lock another warranty for this buyer: accept earlier goods, or let the seller add coins or raise its limit on the loss");
     }
 }

@@ -10,6 +10,8 @@ import org.kingcobra.bft.model.Digest;
  * @param timeFrameMicros how long the provider may take; 0 stands for the longest time frame
  * @param sinceSequence the sequence number of the batch that registered this quote
  * @param quote SHA-256 of the signed envelope that registered it
+ * @param warranty the amount that each delivery locks
+ * @param lossLeft the amount that the provider is still ready to lose
  */
 public record ServiceOffer(
         TypeId type,
@@ -18,7 +20,9 @@ public record ServiceOffer(
         long price,
         long timeFrameMicros,
         long sinceSequence,
-        Digest quote) {
+        Digest quote,
+        long warranty,
+        long lossLeft) {
     public ServiceOffer {
         MarketArguments.name("service", name);
         MarketArguments.price(price);
@@ -28,5 +32,18 @@ public record ServiceOffer(
     /** The offer's time frame, or {@link MarketLimits#TIME_FRAME_MICROS_MAX} if it has none. */
     public long leastTimeFrameMicros() {
         return timeFrameMicros == 0 ? MarketLimits.TIME_FRAME_MICROS_MAX : timeFrameMicros;
+    }
+
+    ServiceOffer afterLoss(long amount) {
+        return new ServiceOffer(
+                type,
+                provider,
+                name,
+                price,
+                timeFrameMicros,
+                sinceSequence,
+                quote,
+                warranty,
+                Math.max(0, lossLeft - amount));
     }
 }

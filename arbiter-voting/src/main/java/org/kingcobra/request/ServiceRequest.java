@@ -68,6 +68,7 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
      * @param content SHA-256 of the command that published the request
      * @param number a later request has a higher one
      * @param typeTerms the terms of the type when the request was published
+     * @param warranty the amount that the provider locks with its reply
      */
     public record RequestTerms(
             TypeId type,
@@ -77,7 +78,8 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
             long deadlineMicros,
             Digest content,
             long number,
-            TypeTerms typeTerms) {
+            TypeTerms typeTerms,
+            long warranty) {
         /**
          * Checks the values.
          *
@@ -90,6 +92,13 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
                     "expected a deadline after %s, got %s",
                     publishedAtMicros,
                     deadlineMicros);
+        }
+
+        /** The agreed time at which the ledger returns all that is still locked. Only a long stop of the group lets that happen. */
+        public long escrowEndMicros() {
+            long disputeMicros =
+                    typeTerms.isDisputable() ? typeTerms.disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX : 0;
+            return deadlineMicros + disputeMicros + MarketLimits.DAY_MICROS;
         }
     }
 

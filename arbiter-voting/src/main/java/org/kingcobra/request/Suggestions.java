@@ -20,7 +20,7 @@ final class Suggestions {
 
     private final ServiceCell<Long> made;
     private final LeasedMap<Long, Suggestion> open;
-    /** Holds only the newest ones. */
+
     private final ServiceMap<Long, Suggestion> decided;
 
     Suggestions(Definition service, ClientId authority) {
@@ -52,9 +52,6 @@ final class Suggestions {
         Suggestion.State decision = command.accept() ? Suggestion.State.ACCEPTED : Suggestion.State.DECLINED;
         open.remove(command.number());
         decided.put(command.number(), suggestion.decided(decision, command.reason()));
-        if (decided.size() > MarketLimits.DECIDED_SUGGESTIONS) {
-            decided.remove(decided.first().orElseThrow().getKey());
-        }
     }
 
     private List<Suggestion> list(ListSuggestions query) {

@@ -129,7 +129,7 @@ final class Topics {
         return new MessagePage(page, topic.nextNumber());
     }
 
-    /** Looks up a topic and keeps it from lapsing. */
+    /** Looks up a topic and marks it as used. */
     private Topic use(String name, Invocation call) {
         topics.use(name, call);
         return topics.require(name, MarketStatus.TOPIC_UNKNOWN);

@@ -51,12 +51,12 @@ class AdviceTest {
     private static final TypeId APPRAISED = new TypeId(2);
 
     private final CourtFixture court = withRoll(0, 0);
-    private final Party buyer = court.party("buyer", 0);
+    private final Party buyer = court.party("buyer", 500);
 
     @Test
     void routerPrefersTheBestQosForEachOpenRequest() {
-        Party senior = court.seller("senior", 0);
-        Party junior = court.seller("junior", 0);
+        Party senior = court.seller("senior", 500);
+        Party junior = court.seller("junior", 500);
         buyer.order(senior);
         court.pass(FRAME);
         List<ClientId> chosen = Stream.generate(
@@ -69,8 +69,8 @@ class AdviceTest {
     /** A broken seller declines at once. It has no open requests, so it would otherwise get every order. */
     @Test
     void routerAvoidsASellerFromItsDeclineUntilItsNextReply() {
-        Party senior = court.seller("senior", 0);
-        Party junior = court.seller("junior", 0);
+        Party senior = court.seller("senior", 500);
+        Party junior = court.seller("junior", 500);
         IntStream.range(0, 3).forEach(order -> senior.client.call(new DeclineRequest(buyer.order(senior), "broken")));
         ServiceRequest avoiding = buyer.order(GOODS, Optional.empty(), PRICE);
         assertEquals(junior.key, avoiding.provider());
@@ -81,8 +81,8 @@ class AdviceTest {
 
     @Test
     void reliableMemberRisesToTheTopAndHearsOfItsChildren() {
-        Party idle = court.seller("idle", 0);
-        Party reliable = court.seller("reliable", 0, 200);
+        Party idle = court.seller("idle", 100);
+        Party reliable = court.seller("reliable", 1_000, 200);
         List<ChildReported> heard = new ArrayList<>();
         reliable.client.on(ChildReported.class, CourtCommands.subject(reliable.key), heard::add);
         IntStream.range(0, 10).forEach(trade -> buyer.buy(reliable, GOOD));

@@ -1,8 +1,6 @@
 package org.kingcobra.court;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.court.CourtFixture.FRAME;
 import static org.kingcobra.court.CourtFixture.GOOD;
 import static org.kingcobra.court.CourtFixture.HONEST;
@@ -18,11 +16,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.advice.Qos;
 import org.kingcobra.bft.Command;
-import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
@@ -34,12 +31,16 @@ import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.Verdict.Outcome;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.request.MarketCommands;
+import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.Deliver;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.OrderTerms;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
@@ -54,37 +55,61 @@ class AttackTest {
         seller.client.call(new RegisterOffer(OTHER, "other", PRICE, micros(FRAME), Optional.empty()));
     }
 
+    /** The flood is dearer than the first trade, and has more verdicts than the court keeps at least. */
     @Test
-    void floodOfTradesEndsNoWindowAndLeavesEachSellerItsShare() {
-        int tradesMax = 8;
-        CourtFixture court = new CourtFixture(
-                Collections.nCopies(5, HONEST), rules -> Court.mount(rules, new Court.Capacity(100, tradesMax, 100)));
-        Party cheat = court.seller("cheat", 0, 1_000);
-        Party honest = court.seller("honest", 0);
-        Party puppet = court.party("puppet", 0);
+    @Tag("full")
+    void aFloodClosesNoShopAndPushesOutNeitherGoodsNorVerdicts() {
+        CourtFixture court = withRoll(5, 0);
+        Party honest = court.seller("honest", 1_000);
         Party buyer = court.party("buyer", 100);
-        List<RequestId> flood =
-                Stream.generate(() -> puppet.order(cheat)).limit(tradesMax).toList();
-        RequestId poor = buyer.buy(cheat, POOR);
-        flood.forEach(request -> cheat.reply(request, GOOD));
-
-        long number = buyer.dispute(poor);
-        assertTrue(
-                assertThrows(RefusedException.class, () -> puppet.order(cheat)).is(MarketStatus.PROVIDER_BUSY));
-        IntStream.range(0, 4).forEach(trade -> buyer.order(honest));
-        assertTrue(
-                assertThrows(RefusedException.class, () -> buyer.order(honest)).is(MarketStatus.PROVIDER_BUSY));
+        RequestId bought = buyer.buy(honest, GOOD);
+        long verdict = buyer.dispute(buyer.buy(honest, POOR));
         court.run();
+        Party cheat = court.member("cheat", 0);
+        Party puppet = court.party("puppet", 100_000);
+        cheat.client.call(new RegisterOffer(
+                CourtFixture.GOODS, "goods", 20, 0, Optional.empty(), Optional.of(0), Optional.empty()));
+        Buy own = new Buy(CourtFixture.GOODS, 20, "own", Optional.of(cheat.key), Optional.empty())
+                .on(OrderTerms.USUAL.withWarrantyPercent(0));
+        for (int trade = 0; trade < CourtLimits.DECISIONS + 2_100; trade++) {
+            RequestId request = puppet.client.call(own).request();
+            cheat.client.call(new Deliver(request, "own"));
+            if (trade < CourtLimits.DECISIONS) {
+                cheat.client.call(new CourtCommands.Concede(puppet.dispute(request)));
+            }
+        }
+        IntStream.range(0, 4).forEach(trade -> puppet.buy(honest, GOOD));
 
-        assertEquals(Outcome.UPHELD, court.outcome(number));
-        court.assertSound();
+        buyer.buy(honest, GOOD);
+        assertEquals(
+                Optional.of("good"),
+                buyer.client.call(new MarketCommands.LookUpTrade(bought)).text());
+        assertEquals(Outcome.UPHELD, court.outcome(verdict));
+    }
+
+    @Test
+    void aSellerCannotSwitchTheTermsBeforeAnOrder() {
+        CourtFixture court = withRoll(5, 0);
+        Party cheat = court.seller("cheat", 100);
+        defineAndOffer(cheat, DISPUTABLE);
+        cheat.client.call(new WithdrawOffer(OTHER));
+        cheat.client.call(new DeleteType(OTHER));
+        assertRefused(
+                MarketStatus.TYPE_ALREADY_DEFINED, cheat.client, new DefineType(OTHER, "other", Optional.empty()));
+
+        court.pass(Duration.ofDays(30));
+        defineAndOffer(cheat, TypeTerms.NONE);
+        assertRefused(
+                MarketStatus.TERMS_NOT_MET,
+                court.party("buyer", 100).client,
+                new Buy(OTHER, PRICE, "order").on(OrderTerms.of(DISPUTABLE)));
     }
 
     /** A rival floods the queue of one type, so that its last order expires, and buys of an idle type meanwhile. */
     @Test
     void replyOfAnotherTypeOvertakesNothing() {
         CourtFixture court = withRoll(5, 0);
-        Party seller = court.seller("seller", 0);
+        Party seller = court.seller("seller", 100);
         Party rival = court.party("rival", 100);
         defineAndOffer(seller, DISPUTABLE);
 
@@ -99,7 +124,7 @@ class AttackTest {
     @Test
     void sellerCannotHideFromTheJudgesByDeletingItsType() {
         CourtFixture court = withRoll(5, 0);
-        Party cheat = court.seller("cheat", 0);
+        Party cheat = court.seller("cheat", 100);
         Party buyer = court.party("buyer", 100);
         defineAndOffer(cheat, DISPUTABLE);
 
@@ -135,13 +160,15 @@ class AttackTest {
                 Collections.nCopies(5, HONEST),
                 rules -> Court.mount(rules, new Court.Capacity(100, 100, 2)),
                 Services.mount(Confessional::new));
-        Party seller = court.seller("seller", 0);
+        Party seller = court.seller("seller", 100);
         Party puppet = court.party("puppet", 100);
         IntStream.range(0, 2).forEach(trade -> puppet.dispute(puppet.buy(seller, GOOD)));
 
         Party asker = court.party("asker", 100);
-        IntStream.range(0, 2).forEach(question -> asker.client.call(new AccuseOneself()));
+        asker.client.call(new AccuseOneself());
         assertRefused(CourtStatus.COURT_FULL, asker.client, new AccuseOneself());
+        puppet.client.call(new AccuseOneself());
+        assertRefused(CourtStatus.COURT_FULL, court.party("third", 100).client, new AccuseOneself());
     }
 
     @Test
@@ -159,8 +186,8 @@ class AttackTest {
     @Test
     void declinedJunkLowersNoQos() {
         CourtFixture court = withRoll(0, 0);
-        Party seller = court.seller("seller", 0);
-        Party rival = court.party("rival", 0);
+        Party seller = court.seller("seller", 100);
+        Party rival = court.party("rival", 100);
         IntStream.range(0, 3).forEach(order -> seller.client.call(new DeclineRequest(rival.order(seller), "junk")));
 
         assertEquals(Qos.INITIAL_MILLIONTHS, seller.record().availability().qosMillionths());

@@ -28,7 +28,7 @@ class DenialTest {
     private final CourtFixture court = withRoll(5, 0);
     private final Party seller = court.seller("seller", 100, 1_000);
     private final Party victim = court.party("victim", 200);
-    private final Party other = court.party("other", 0);
+    private final Party other = court.party("other", 100);
 
     @AfterEach
     void theBooksAreRight() {

@@ -46,7 +46,6 @@ import org.kingcobra.court.client.Arbiter;
 import org.kingcobra.court.client.Litigant;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
-import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
 
@@ -74,9 +73,14 @@ class DisputeTest {
         RequestId request = buyer.buy(seller, GOOD);
         assertEquals(3, court.harness.sequence() - before, "minting, the order and the reply");
         court.pass(WINDOW.minusSeconds(1));
-        assertEquals(100, seller.balance());
+        assertEquals(List.of(80L, 95L), List.of(seller.balance(), buyer.balance()));
         assertRefused(
-                MarketStatus.ESCROW_IS_A_REQUESTS, seller.client, new Money.Refund(RequestService.escrow(request)));
+                LedgerStatus.HELD_BY_A_SERVICE,
+                seller.client,
+                new Money.Refund(court.harness
+                        .service(RequestService.class)
+                        .escrow(request)
+                        .orElseThrow()));
 
         court.pass(Duration.ofSeconds(1));
         assertEquals(110, seller.balance());
@@ -101,7 +105,7 @@ class DisputeTest {
         assertEquals(13 + 2, court.harness.sequence() - before, "and two clock readings");
         assertEquals(Outcome.UPHELD, court.outcome(number));
         assertEquals(
-                List.of(109L, 75L, 1L),
+                List.of(110L, 80L, 1L),
                 List.of(buyer.balance(), seller.balance(), court.ledger().balance(key("arbiter 0"))));
         assertEquals(58, seller.points(Matter.POOR_GOODS));
         assertEquals(Standing.GOOD, seller.record().standing());
@@ -121,13 +125,13 @@ class DisputeTest {
     }
 
     @Test
-    void concessionSavesTheFeeButNotThePenalty() {
+    void concessionLosesTheWarranty() {
         seller.follow(CONCEDING);
         long number = buyer.dispute(buyer.buy(seller, POOR));
         court.run();
         assertEquals(Outcome.CONCEDED, court.outcome(number));
         assertEquals(
-                List.of(109L, 80L, 58), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
+                List.of(110L, 80L, 58), List.of(buyer.balance(), seller.balance(), seller.points(Matter.POOR_GOODS)));
     }
 
     @Test
@@ -152,16 +156,16 @@ class DisputeTest {
         assertEquals(9, court.openCase(ofGood).panel().seats());
         court.run();
         assertEquals(List.of(Outcome.UPHELD, Outcome.REJECTED), List.of(court.outcome(ofPoor), court.outcome(ofGood)));
-        assertEquals(List.of(100L + 9 - 5, 100L + 10 - 20 - 9), List.of(buyer.balance(), seller.balance()));
+        assertEquals(List.of(100L + 10 - 5, 100L + 10 - 20), List.of(buyer.balance(), seller.balance()));
     }
 
     @Test
-    void disputeWithoutANonceNeedsNoFurtherStepAndPaysForTheWholeRoll() {
+    void disputeWithoutANonceNeedsNoFurtherStep() {
         IntStream.range(5, 9).forEach(court::enrolHonest);
         buyer.stop();
         long number = buyer.client.call(new Dispute(buyer.buy(seller, GOOD)));
         court.run();
-        assertEquals(List.of(Outcome.REJECTED, 91L), List.of(court.outcome(number), buyer.balance()));
+        assertEquals(List.of(Outcome.REJECTED, 95L), List.of(court.outcome(number), buyer.balance()));
     }
 
     @Test
@@ -232,30 +236,31 @@ class DisputeTest {
 
     @Test
     void sellerWithoutMoneyContestsOnItsBond() {
-        Party poor = court.seller("poor", 0, 200);
+        Party poor = court.seller("poor", 0, 400);
         List<RequestId> bought =
                 Stream.generate(() -> buyer.buy(poor, GOOD)).limit(8).toList();
         bought.forEach(buyer::dispute);
 
         court.run();
         assertEquals(
-                List.of(80L, 200L, Standing.GOOD),
+                List.of(80L, 400L, Standing.GOOD),
                 List.of(poor.balance(), poor.record().bond(), poor.record().standing()));
 
-        Party cheat = court.seller("cheat", 0);
+        Party cheat = court.seller("cheat", 0, 200);
         buyer.dispute(buyer.buy(cheat, POOR));
         court.run();
         assertEquals(
-                List.of(75L, Standing.UNBONDED),
+                List.of(180L, Standing.GOOD),
                 List.of(cheat.record().bond(), cheat.record().standing()));
     }
 
     @Test
-    void buyerWithoutTheFeeKeepsItsWindow() {
-        Party broke = court.party("broke", 0);
-        RequestId request = broke.buy(seller, POOR);
-        assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, broke.client, new Dispute(request, Digest.ZERO));
-        court.party("broke", 100).dispute(request);
+    void buyerThatHasSpentAllItsCoinsCanDispute() {
+        RequestId request = buyer.buy(seller, POOR);
+        buyer.client.call(new Money.Pay(key("shop"), buyer.balance()));
+        long number = buyer.dispute(request);
+        court.run();
+        assertEquals(List.of(Outcome.UPHELD, 15L), List.of(court.outcome(number), buyer.balance()));
     }
 
     @Test
@@ -282,7 +287,7 @@ class DisputeTest {
             court.run();
         }
         assertEquals(
-                List.of(Standing.GOOD, 200L),
+                List.of(Standing.GOOD, 100L),
                 List.of(seller.record().standing(), seller.record().bond()));
         assertEquals(EvidenceClass.STATISTICAL, court.onlyConviction().evidenceClass());
     }

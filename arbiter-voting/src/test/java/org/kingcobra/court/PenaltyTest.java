@@ -5,28 +5,25 @@ import static org.kingcobra.court.CourtFixture.GOOD;
 import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.POOR;
 import static org.kingcobra.court.CourtFixture.PRICE;
-import static org.kingcobra.court.CourtFixture.WINDOW;
 import static org.kingcobra.court.CourtFixture.assertRefused;
 import static org.kingcobra.court.CourtFixture.withRoll;
 
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.court.CourtCommands.Suspend;
 import org.kingcobra.court.CourtFixture.Party;
-import org.kingcobra.court.client.Litigant;
-import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.Deliver;
@@ -36,6 +33,7 @@ import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.TypeTerms;
+import org.kingcobra.request.typed.TypedMarket;
 
 /** The costs of cheating and framing, and the trades that move a score. */
 class PenaltyTest {
@@ -66,26 +64,18 @@ class PenaltyTest {
     }
 
     @Test
-    void oneDefectCountsOnceAmongAllKeysAndEachRefundCostsItsBuyer() {
+    void oneDefectMovesTheScoreOnceAndCostsEachWarranty() {
         for (int key = 0; key < 8; key++) {
             Party sybil = court.member("sybil " + key, 100);
             lose(sybil, "hello!");
-            assertEquals(99, sybil.balance());
+            assertEquals(100, sybil.balance());
         }
-        assertEquals(List.of(980L, 58), List.of(seller.balance(), seller.points(Matter.POOR_GOODS)));
+        assertEquals(List.of(840L, 58), List.of(seller.balance(), seller.points(Matter.POOR_GOODS)));
         court.pass(CourtRules.MEMORY.minusDays(1));
         offer(GOODS, PRICE);
         court.pass(Duration.ofDays(1));
         lose(rival, "hello!");
-        assertEquals(List.of(960L, 116), List.of(seller.balance(), seller.points(Matter.POOR_GOODS)));
-    }
-
-    @Test
-    void aWaivedPenaltyFallsDueWhenAnEqualOrderIsPaid() {
-        lose(rival, "usual");
-        lose(rival, "usual");
-        rival.client.call(new AcceptGoods(buy(rival, GOODS, "usual")));
-        assertEquals(1_000 - 20 + 10 - 20, seller.balance());
+        assertEquals(List.of(820L, 116), List.of(seller.balance(), seller.points(Matter.POOR_GOODS)));
     }
 
     @Test
@@ -123,54 +113,21 @@ class PenaltyTest {
     }
 
     @Test
-    void earningsCoverTheSalesBeyondABondUntilThoseAreSettled() {
-        assertRefused(
-                MarketStatus.BOND_TOO_SMALL, seller.client, new RegisterOffer(GOODS, "goods", 51, 0, Optional.empty()));
-        seller.client.call(new Join("seller", Optional.of(120L)));
+    void aWarrantyComesFromTheSpareBondAndThenFromCoinsAndIsBurnt() {
+        seller.client.call(new Join("seller", Optional.of(115L)));
         assertRefused(CourtStatus.BOND_TOO_SMALL, seller.client, new Join("seller", Optional.of(100L)));
-        IntStream.range(0, 7).forEach(trade -> rival.buy(seller, GOOD));
-        for (long balance : new long[] {980, 980, 990}) {
-            rival.client.call(new AcceptGoods(rival.buy(seller, GOOD)));
-            assertEquals(
-                    List.of(balance, 120L),
-                    List.of(seller.balance(), seller.record().staked()));
-        }
-        court.assertSound();
-        court.pass(WINDOW);
+        RequestId request = rival.buy(seller, POOR);
         assertEquals(
-                List.of(1_080L, 0L), List.of(seller.balance(), seller.record().staked()));
-    }
-
-    /** It has a bond of 100, earns 130, and owes 140. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCheatThatSellsBeyondItsBondAndHidesItsCoinsPaysEachPenalty(boolean losesFirst) {
-        Party cheat = court.seller("cheat", 0);
-        Party vault = court.party("vault", 0);
-        List<RequestId> sales =
-                Stream.generate(() -> rival.buy(cheat, POOR)).limit(20).toList();
-        for (int i = 0; i < sales.size(); i++) {
-            if (losesFirst ? i < 7 : i >= 13) {
-                cheat.client.call(new Concede(rival.dispute(sales.get(i))));
-            } else {
-                rival.client.call(new AcceptGoods(sales.get(i)));
-            }
-            court.pass(Duration.ZERO);
-            if (cheat.balance() > 0) {
-                cheat.client.call(new Money.Pay(vault.key, cheat.balance()));
-            }
-        }
-        assertEquals(90, vault.balance() + cheat.record().bond());
-    }
-
-    @Test
-    void mendedGoodsPayNoWaivedPenalty() {
-        lose(rival, "usual");
-        lose(rival, "usual");
-        RequestId request = rival.client.call(new Buy(GOODS, PRICE, "usual")).request();
-        seller.reply(request, GOOD);
-        rival.client.call(new AcceptGoods(request));
-        assertEquals(1_000 - 20 + 10, seller.balance());
+                List.of(980L, 15L), List.of(seller.balance(), seller.record().staked()));
+        long before = court.ledger().supply().retired();
+        seller.client.call(new Concede(rival.dispute(request)));
+        court.run();
+        assertEquals(
+                List.of(980L, 100L, 20L),
+                List.of(
+                        seller.balance(),
+                        seller.record().bond(),
+                        court.ledger().supply().retired() - before));
     }
 
     @Test
@@ -208,34 +165,36 @@ class PenaltyTest {
         long number = buyer.dispute(buyer.buy(cheat, POOR));
         ignorant.run();
         assertEquals(
-                List.of(Verdict.Outcome.UNJUDGED, 109L, 80L, 0),
+                List.of(Verdict.Outcome.UNJUDGED, 110L, 80L, 0),
                 List.of(ignorant.outcome(number), buyer.balance(), cheat.balance(), cheat.points(Matter.POOR_GOODS)));
         ignorant.assertSound();
     }
 
+    /** All orders are open before the first reply, and all replies come before the first dispute. */
     @Test
-    void theLibrarysSellerPaysOnePanelForOneDefect() {
+    void serveStopsAtTheLossThatTheSellerSets() {
         seller.stop();
-        Client.Subscription defence = Litigant.defend(seller.client, GOODS, Litigant.Policy.DEFAULT, never -> {});
-        for (int trade = 0; trade < 3; trade++) {
-            rival.dispute(buy(rival, GOODS, "hello!"));
-            court.run();
+        Map<RequestId, Party> orders = new TreeMap<>();
+        for (int key = 0; key < 5; key++) {
+            Party sybil = court.party("sybil " + key, 100);
+            orders.put(sybil.order(seller), sybil);
         }
-        defence.close();
-        assertEquals(List.of(1_000L - 20 - 5, 97L), List.of(seller.balance(), rival.balance()));
-    }
-
-    @Test
-    void aClaimOnDearGoodsCostsATenthWhetherItIsWonOrLost() {
-        seller.client.call(new Join("seller", Optional.of(400L)));
-        offer(GOODS, 200);
-        for (String goods : List.of("good", "poor")) {
-            Party buyer = court.party("buyer of " + goods, 300);
-            RequestId request = buyer.client.call(new Buy(GOODS, 200, goods)).request();
-            seller.client.call(new Deliver(request, goods));
-            buyer.dispute(request);
-            court.run();
-            assertEquals(goods.equals("good") ? 80 : 280, buyer.balance());
-        }
+        Client.Subscription selling = new TypedMarket(seller.client, never -> {})
+                .withLossMax(70)
+                .serveBytes(GOODS, PRICE, CourtFixture.FRAME, order -> POOR)
+                .join()
+                .orThrow();
+        assertEquals(List.of(), seller.client.call(new MarketCommands.ListOpenRequests(GOODS, seller.key)));
+        orders.forEach((request, sybil) -> sybil.litigant.dispute(request).join());
+        court.run();
+        assertEquals(940, seller.balance());
+        assertRefused(MarketStatus.WARRANTY_NOT_COVERED, rival.client, new Buy(GOODS, PRICE, "more"));
+        assertEquals(
+                List.of(),
+                rival.client
+                        .call(new MarketCommands.ListTypes(Optional.empty()))
+                        .get(0)
+                        .providers());
+        selling.close();
     }
 }

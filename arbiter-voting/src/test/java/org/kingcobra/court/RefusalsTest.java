@@ -47,7 +47,12 @@ class RefusalsTest {
         service.command(
                 Seize.class,
                 (seize, call) -> call.service(Ledger.class)
-                                .release(RequestService.escrow(seize.request()), call.ordered(), call.context())
+                                .release(
+                                        call.service(RequestService.class)
+                                                .escrow(seize.request())
+                                                .orElseThrow(),
+                                        call.ordered(),
+                                        call.context())
                         == LedgerStatus.DONE);
         return service;
     }

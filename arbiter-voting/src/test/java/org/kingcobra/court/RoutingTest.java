@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DeclineRequest;
@@ -30,8 +30,8 @@ import org.kingcobra.request.MarketCommands.ListTypes;
 import org.kingcobra.request.MarketCommands.LookUpTrade;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.Trade;
-import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.OrderTerms;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
@@ -74,8 +74,7 @@ class RoutingTest {
         List<ServiceRequest> ended = new ArrayList<>();
         new MarketClient(buyer.client).onReplies(ended::add);
         RequestId request = declined(buyer, ORDER);
-        assertEquals(
-                List.of(0L, 60L), List.of(cheap.record().staked(), dear.record().staked()));
+
         assertRefused(MarketStatus.NOT_THE_PROVIDER, cheap.client, new Deliver(request, "late"));
         dear.client.call(new Deliver(request, "good"));
         court.pass(WINDOW);
@@ -155,7 +154,7 @@ class RoutingTest {
 
     @Test
     void decliningOneBuyerIsNotedOnlyIfOthersAreServed() {
-        Party picky = court.seller("picky", 0);
+        Party picky = court.seller("picky", 100);
         IntStream.range(0, 12).forEach(order -> picky.client.call(new DeclineRequest(buyer.order(picky), "no")));
         assertEquals(List.of(), picky.record().notes());
         other.buy(picky, GOOD);
@@ -168,24 +167,20 @@ class RoutingTest {
         var unused = declined(buyer, new Buy(GOODS, 3, "order"));
         court.pass(Duration.ofDays(8));
         assertEquals(
-                RequestState.OPEN, now(buyer.order(court.seller("usual", 0))).state());
+                RequestState.OPEN, now(buyer.order(court.seller("usual", 100))).state());
     }
 
     @Test
-    @Tag("full")
-    void aPageOfBusySellersHidesNoDearerOne() {
-        CourtFixture full = new CourtFixture(
-                List.of(), rules -> Court.mount(rules.withBond(0), new Court.Capacity(CourtLimits.MEMBERS, 0, 1)));
-        Party free = full.seller("free", 0);
-        for (int i = 0; i < MarketLimits.LISTED_OFFERS; i++) {
-            Party busy = full.party("busy " + i, 0);
-            Party puppet = full.party("puppet " + i, 0);
-            busy.client.call(new CourtCommands.Join("busy"));
-            busy.client.call(new RegisterOffer(GOODS, "goods", 0, micros(FRAME), Optional.empty()));
-            for (int trade = 0; trade < CourtLimits.TRADES_OF_EACH_SELLER; trade++) {
-                puppet.client.call(new Buy(GOODS, 0, "order", Optional.of(busy.key), Optional.empty()));
-            }
-        }
-        assertEquals(free.key, full.party("buyer", 100).client.call(ORDER).seller());
+    void sellersThatCannotLockOrDoNotGiveTheWarrantyArePassedOver() {
+        cheap.client.call(new Money.Pay(other.key, 100));
+        assertEquals(dear.key, buyer.client.call(ORDER).seller());
+        cheap.client.call(new RegisterOffer(
+                GOODS, "goods", 3, micros(FRAME), Optional.empty(), Optional.of(0), Optional.empty()));
+        assertEquals(dear.key, buyer.client.call(ORDER).seller());
+        assertEquals(
+                cheap.key,
+                buyer.client
+                        .call(ORDER.on(OrderTerms.USUAL.withWarrantyPercent(0)))
+                        .seller());
     }
 }

@@ -224,6 +224,7 @@ class SentenceTest {
         eve.stop();
         long sitting = victim.dispute(victim.buy(seller, POOR));
         court.run();
+        court.authority.call(new LedgerCommands.Mint(20, 1, eve.key));
         RequestId open = victim.order(eve);
         redeem(victim, promiseAndSpend(eve, 20, victim));
 

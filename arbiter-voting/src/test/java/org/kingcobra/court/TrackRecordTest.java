@@ -40,7 +40,7 @@ import org.kingcobra.request.RequestId;
 class TrackRecordTest {
     private final CourtFixture court =
             new CourtFixture(List.of(matter -> Panel.Vote.ABSTAIN, CORRUPT, HONEST, HONEST, HONEST));
-    private final Party seller = court.seller("seller", 0);
+    private final Party seller = court.seller("seller", 100);
     private final Party rival = court.member("rival", 200);
 
     private TrackRecord track(String name) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.request.MarketBench.AUTHORITY;
 import static org.kingcobra.request.MarketBench.BELLA;
-import static org.kingcobra.request.MarketBench.BORIS;
 import static org.kingcobra.request.MarketBench.HAIRCUT;
 import static org.kingcobra.request.MarketBench.HOUR;
 import static org.kingcobra.request.MarketBench.SALLY;
@@ -15,7 +14,6 @@ import static org.kingcobra.request.MarketBench.coins;
 import static org.kingcobra.request.MarketBench.done;
 
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +22,6 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.request.MarketEvents.Removal;
-import org.kingcobra.request.ServiceRequest.RequestState;
 
 /** Crowds of keys without money fill every table, and still lock out no client with a stake. */
 @Tag("nightly")
@@ -113,56 +109,6 @@ class CrowdTest {
                 done(bella.offers(HAIRCUT)).stream().distinct().count());
     }
 
-    @Test
-    void aPaidRequestDisplacesAFreeOne() {
-        fill();
-        done(bench.client(SIMON).offer(HAIRCUT, "more-free-cuts", 0, 0));
-        PurchaseOrder unpaid = bench.haircut(BORIS, SIMON, List.of());
-        bench.refused(MarketStatus.MARKET_FULL, () -> bench.client(BORIS).request(unpaid));
-        ServiceRequest paid = bench.published(1);
-        assertEquals(RequestState.OPEN, bench.request(paid.id()).state());
-        assertEquals(70, bench.balance(BELLA));
-        assertEquals(1, bench.witness().ended(RequestState.EXPIRED).size());
-        done(bench.client(SALLY).reply(paid.id(), 30, bytes("cut")));
-        assertEquals(30, bench.balance(SALLY));
-    }
-
-    /** Opens as many requests as there may be, each of price 0. */
-    private void fill() {
-        int sellers = MarketLimits.OPEN_REQUESTS / MarketLimits.OPEN_REQUESTS_PER_PROVIDER;
-        for (int seller = 0; seller < sellers; seller++) {
-            Identity provider = ServiceHarness.identity("seller " + seller);
-            done(bench.client(provider).offer(HAIRCUT, "free-cuts", 0, 0));
-        }
-        for (int i = 0; i < MarketLimits.OPEN_REQUESTS; i++) {
-            Identity buyer = ServiceHarness.identity("buyer " + i / MarketLimits.OPEN_REQUESTS_PER_BUYER);
-            Identity provider = ServiceHarness.identity("seller " + i % sellers);
-            done(bench.client(buyer).request(bench.haircut(buyer, provider, List.of())));
-        }
-    }
-
-    @Test
-    void closedFreeRequestsDoNotDisplacePaidOnes() {
-        Identity provider = ServiceHarness.identity("seller 0");
-        done(bench.client(provider).offer(HAIRCUT, "free-cuts", 0, 0));
-        ServiceRequest paid = bench.published(1);
-        done(bench.client(SALLY).reply(paid.id(), 30, bytes("cut")));
-        List<RequestId> free = new ArrayList<>();
-        for (int i = 0; i <= MarketLimits.CLOSED_REQUESTS; i++) {
-            free.add(closeForFree(provider, i));
-        }
-        assertTrue(bench.market().request(paid.id()).isPresent());
-        free.removeIf(id -> bench.market().request(id).isPresent());
-        assertEquals(2, free.size(), "forgotten of those that cost nothing");
-    }
-
-    private RequestId closeForFree(Identity provider, int number) {
-        Identity buyer = ServiceHarness.identity("buyer " + number % 100);
-        ServiceRequest free = done(bench.client(buyer).request(bench.haircut(buyer, provider, List.of())));
-        done(bench.client(provider).reply(free.id(), 0, bytes("cut")));
-        return free.id();
-    }
-
     /** Other nodes may share the floor: a new boot is above it. */
     @Test
     void anIdBelowTheFloorIsNewAgainAfterANewBoot() {
@@ -191,16 +137,16 @@ class CrowdTest {
         Identity provider = ServiceHarness.identity("seller 0");
         done(bench.client(provider).offer(HAIRCUT, "free-cuts", 0, 0));
         long boot = START / 1_000;
-        for (int i = 1; i <= MarketLimits.CLOSED_REQUESTS + 2; i++) {
+        for (int i = 1; i <= 10; i++) {
+            bench.harness.advanceTo(START + i);
             closeForFree(provider, new MessageId(1, boot + i, 1));
         }
+        bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS + 2);
         Answer<ServiceRequest> refused = bench.client(BELLA)
                 .request(free(provider, new MessageId(1, boot, 1)))
                 .join();
         assertEquals(Statuses.of(MarketStatus.REQUEST_ID_TOO_OLD), refused.status());
-        for (int i = 3; i <= 10; i++) {
-            closeForFree(provider, new MessageId(1, boot + MarketLimits.CLOSED_REQUESTS + i, 1));
-        }
+        bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS + 10);
         MessageIds ids = new MessageIds(1, Long.parseLong(refused.explanation()), () -> boot);
         done(bench.client(BELLA).request(free(provider, ids.next())));
     }
@@ -213,15 +159,5 @@ class CrowdTest {
     private static PurchaseOrder free(Identity provider, MessageId id) {
         return new PurchaseOrder(
                 id, HAIRCUT, Optional.of(provider.id()), 0, List.of(), 0, ByteString.EMPTY, Optional.empty());
-    }
-
-    @Test
-    void suggestionsNobodyDecidesLapse() {
-        done(bench.client(BELLA).suggest("longer leases"));
-        List<Removal> heard = new ArrayList<>();
-        bench.client(BELLA).onRemovals(heard::add);
-        bench.harness.advanceTo(START + MarketLimits.IDLE_MICROS);
-        assertEquals(List.of(), done(bench.client(BORIS).suggestions(1)));
-        assertEquals(List.of(new Removal(Removal.Kind.SUGGESTION, "1", BELLA.id())), heard);
     }
 }

@@ -63,6 +63,13 @@ final class GoldenCommands {
         put(commands, "enqueue", client -> client.queues().enqueue("work", bytes("dig")));
         put(commands, "claim", client -> client.queues().claim("work", 1_000_000));
         put(commands, "acknowledge", client -> client.queues().acknowledge("work", 4));
+        RequestId traded = new RequestId(MarketBench.BELLA.id(), MessageId.assigned(1));
+        commands.put("return-fee", NamedRequest.payloadOf(new Payments.ReturnFee(traded)));
+        commands.put("settle-trade", NamedRequest.payloadOf(new Payments.SettleTrade(traded, /* toSeller= */ true)));
+        commands.put(
+                "buy-on-terms",
+                NamedRequest.payloadOf(new MarketCommands.Buy(TYPE, 30, "short")
+                        .on(OrderTerms.of(TypeTerms.NONE).withWarrantyPercent(50))));
         commands.put("buy", NamedRequest.payloadOf(new MarketCommands.Buy(TYPE, 30, "short, please")));
         commands.put("deliver", NamedRequest.payloadOf(new MarketCommands.Deliver(REQUEST, "cut")));
         commands.put("look-up-trade", NamedRequest.payloadOf(new MarketCommands.LookUpTrade(REQUEST)));

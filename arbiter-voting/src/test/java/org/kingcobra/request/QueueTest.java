@@ -3,13 +3,13 @@ package org.kingcobra.request;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.kingcobra.request.MarketBench.BELLA;
 import static org.kingcobra.request.MarketBench.BORIS;
-import static org.kingcobra.request.MarketBench.HOUR;
 import static org.kingcobra.request.MarketBench.SALLY;
 import static org.kingcobra.request.MarketBench.START;
 import static org.kingcobra.request.MarketBench.bytes;
 import static org.kingcobra.request.MarketBench.done;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -151,13 +151,10 @@ class QueueTest {
     }
 
     @Test
-    void aQueueThatNobodyUsesLapses() {
+    void aQueueThatNobodyUsesKeepsItsItems() {
         done(bella.create("work", 1));
-        done(bella.create("idle", 1));
-        bench.harness.advanceTo(START + MarketLimits.IDLE_MICROS - HOUR);
         done(boris.enqueue("work", bytes("x")));
-        bench.harness.advanceTo(START + MarketLimits.IDLE_MICROS);
-        bench.refused(MarketStatus.QUEUE_UNKNOWN, () -> boris.enqueue("idle", bytes("x")));
+        bench.harness.advance(Duration.ofDays(400));
         done(boris.claim("work", 5));
     }
 

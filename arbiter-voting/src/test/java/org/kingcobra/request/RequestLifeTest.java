@@ -30,6 +30,7 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
@@ -73,7 +74,7 @@ class RequestLifeTest {
     }
 
     @Test
-    void anOverdueRequestTakesNoReplyAndIsRefundedByAnyCommandOrTheNextAdvance() {
+    void anOverdueRequestTakesNoReplyAndIsRefundedByALaterAdvance() {
         List<ServiceRequest> open = manyPaidRequests();
         bench.harness.advanceTo(START + HOUR);
         List<ServiceRequest> left =
@@ -83,9 +84,7 @@ class RequestLifeTest {
                 MarketStatus.DEADLINE_PASSED,
                 () -> bench.client(left.get(0).provider().equals(SIMON.id()) ? SIMON : SALLY)
                         .reply(left.get(0).id(), 10, bytes("late")));
-        done(bench.harness.execute(
-                SALLY, new Money.Refund(RequestService.escrow(left.get(0).id()))));
-        assertEquals(RequestState.EXPIRED, bench.request(left.get(0).id()).state());
+
         int inOneAdvance = open.size() - left.size();
         for (int i = 1; i <= 1 + left.size() / inOneAdvance; i++) {
             bench.harness.advanceTo(START + HOUR + i);
@@ -100,9 +99,9 @@ class RequestLifeTest {
         done(bench.client(SALLY).offer(HAIRCUT, "sallys-salon", 10, HOUR));
         int each = MarketLimits.OPEN_REQUESTS_PER_BUYER;
         List<ServiceRequest> open = new ArrayList<>();
-        while (open.size() < 2 * MarketLimits.OPEN_REQUESTS_PER_PROVIDER) {
+        while (open.size() < 2 * MarketLimits.LISTED_REQUESTS) {
             Identity buyer = ServiceHarness.identity("buyer " + open.size());
-            Identity provider = open.size() < MarketLimits.OPEN_REQUESTS_PER_PROVIDER ? SIMON : SALLY;
+            Identity provider = open.size() < MarketLimits.LISTED_REQUESTS ? SIMON : SALLY;
             done(new MacClient(bench.harness.client(MINT)).mint(10, each, buyer.id()));
             List<PurchaseOrder> orders = coins(21 + open.size(), each).stream()
                     .map(coin -> bench.haircut(buyer, provider, List.of(coin)))
@@ -120,10 +119,15 @@ class RequestLifeTest {
     void partiesCannotEndTheEscrowOfARequestBehindTheMarketsBack() {
         ServiceRequest open = bench.published(1);
         var before = bench.roots();
-        Reply early = bench.harness.execute(BELLA, new Money.Release(RequestService.escrow(open.id())));
-        assertTrue(early.is(MarketStatus.ESCROW_IS_A_REQUESTS), early::text);
-        Reply back = bench.harness.execute(SALLY, new Money.Refund(RequestService.escrow(open.id())));
-        assertTrue(back.is(MarketStatus.ESCROW_IS_A_REQUESTS), back::text);
+        Reply early = bench.harness.execute(
+                BELLA, new Money.Release(bench.market().escrow(open.id()).orElseThrow()));
+        assertTrue(early.is(LedgerStatus.HELD_BY_A_SERVICE), early::text);
+        Reply back = bench.harness.execute(
+                SALLY, new Money.Refund(bench.market().escrow(open.id()).orElseThrow()));
+        assertTrue(back.is(LedgerStatus.HELD_BY_A_SERVICE), back::text);
+        assertTrue(bench.harness
+                .execute(SALLY, new Payments.SettleTrade(open.id(), /* toSeller= */ true))
+                .is(MarketStatus.ONLY_FOR_THE_COURT));
         assertEquals(before, bench.roots());
         done(bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
         assertEquals(30, bench.balance(SALLY));
@@ -184,7 +188,7 @@ class RequestLifeTest {
     /** Boris has filled half of the table of escrows with one penny each. */
     @Test
     void aCheapOrderIsAcceptedAlthoughSmallEscrowsCrowdTheLedger() {
-        var budget = new LedgerConfiguration.Budget(250, 1_000_000, 10, 24 * HOUR);
+        var budget = new LedgerConfiguration.Budget(250, 1_000_000, 10, 48 * HOUR);
         MarketBench crowded =
                 MarketBench.withoutMoney(new LedgerConfiguration(MINT.id(), 1_000_000, List.of(1L), budget));
         crowded.harness.execute(MINT, new Mint(1, 100, BORIS.id()));
@@ -275,8 +279,7 @@ class RequestLifeTest {
         done(rich.client(SALLY).offer(HAIRCUT, "sallys-salon", 30, HOUR));
         List<CoinId> named = Collections.nCopies(MarketLimits.COINS_PER_REQUEST, new CoinId(1));
         rich.refused(
-                MarketStatus.PAYMENT_IS_NOT_THE_PRICE,
-                () -> rich.client(BELLA).request(rich.haircut(BELLA, SALLY, named)));
+                MarketStatus.PAYMENT_NOT_HELD, () -> rich.client(BELLA).request(rich.haircut(BELLA, SALLY, named)));
     }
 
     private PurchaseOrder anybody(List<CoinId> coins) {

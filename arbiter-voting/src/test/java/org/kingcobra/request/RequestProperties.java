@@ -89,12 +89,12 @@ class RequestProperties {
                 }
                 case LEDGER_RELEASE ->
                     pick(action)
-                            .ifPresent(
-                                    id -> bench.harness.execute(buyer, new Money.Release(RequestService.escrow(id))));
+                            .flatMap(bench.market()::escrow)
+                            .ifPresent(id -> bench.harness.execute(buyer, new Money.Release(id)));
                 case LEDGER_REFUND ->
                     pick(action)
-                            .ifPresent(
-                                    id -> bench.harness.execute(seller, new Money.Refund(RequestService.escrow(id))));
+                            .flatMap(bench.market()::escrow)
+                            .ifPresent(id -> bench.harness.execute(seller, new Money.Refund(id)));
                 case REFUSE -> bench.suspend(seller);
                 case READMIT -> bench.readmit(seller);
             }

@@ -16,6 +16,7 @@ import static org.kingcobra.request.MarketBench.done;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -111,7 +112,7 @@ class RequestStatusTest {
         bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(1, 2))));
         bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(1, 4))));
         bench.refused(MarketStatus.PRICE_IS_NOT_THE_QUOTE, () -> bella.request(to(SALLY.id(), 29, 0, List.of())));
-        bench.refused(MarketStatus.PAYMENT_IS_NOT_THE_PRICE, () -> bella.request(to(SALLY.id(), 30, 0, coins(900, 3))));
+        bench.refused(MarketStatus.PAYMENT_NOT_HELD, () -> bella.request(to(SALLY.id(), 30, 0, coins(900, 3))));
     }
 
     @Test
@@ -198,13 +199,17 @@ class RequestStatusTest {
     }
 
     @Test
-    void aProviderWithTooMuchToDoTakesNoMore() {
+    @Tag("full")
+    void theOrdersOfOthersFillNoProvider() {
         done(bench.client(SIMON).offer(HAIRCUT, "free-cuts", 0, 0));
-        for (int i = 0; i < MarketLimits.OPEN_REQUESTS_PER_PROVIDER; i++) {
+        for (int i = 0; i < MarketLimits.LISTED_REQUESTS; i++) {
             var buyer = ServiceHarness.identity("buyer " + i / 250);
             done(bench.client(buyer).request(bench.haircut(buyer, SIMON, List.of())));
         }
-        bench.refused(MarketStatus.PROVIDER_BUSY, () -> bella.request(to(SIMON.id(), 0, 0, List.of())));
+        ServiceRequest newest = done(bella.request(to(SIMON.id(), 0, 0, List.of())));
+        List<RequestId> listed = done(bench.client(SIMON).openRequests(HAIRCUT));
+        assertEquals(
+                List.of(MarketLimits.LISTED_REQUESTS, false), List.of(listed.size(), listed.contains(newest.id())));
     }
 
     @Test

@@ -52,12 +52,12 @@ class SuggestionTest {
 
     @Test
     @Tag("full")
-    void aDecisionIsFinalEvenAfterItIsForgotten() {
-        for (int i = 1; i <= MarketLimits.DECIDED_SUGGESTIONS + 1; i++) {
+    void aDecisionIsFinalAndIsKept() {
+        for (int i = 1; i <= MarketLimits.OPEN_SUGGESTIONS + 1; i++) {
             done(bella.suggest("number " + i));
             done(authority.decide(i, true, "fine"));
         }
-        assertEquals(2, done(bella.suggestions(1)).get(0).number(), "the oldest is forgotten");
+        assertEquals(1, done(bella.suggestions(1)).get(0).number());
         bench.refused(MarketStatus.SUGGESTION_ALREADY_DECIDED, () -> authority.decide(1, false, "no"));
         bench.refused(MarketStatus.SUGGESTION_ALREADY_DECIDED, () -> authority.decide(2, false, "no"));
     }

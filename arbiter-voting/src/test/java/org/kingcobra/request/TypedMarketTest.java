@@ -94,6 +94,13 @@ class TypedMarketTest {
     }
 
     @Test
+    void aSpareSellerStillSellsAfterAYearWithoutAnOrder() {
+        serve(seller, 30, city -> HOT);
+        bench.harness.advance(Duration.ofDays(400));
+        assertEquals(HOT, now(buyer.buy(WEATHER, CHENNAI, 30)).orThrow());
+    }
+
+    @Test
     void theGroupRefusesAnotherSchemaOrNone() {
         offerOnly();
         var other = RequestSchema.of(1, "weather", Postcode.class, Forecast.class);
@@ -143,7 +150,8 @@ class TypedMarketTest {
                         coins(1, 3),
                         0,
                         bytes("junk"),
-                        Optional.of(WEATHER.digest()))));
+                        Optional.of(
+                                new OrderTerms(Optional.of(WEATHER.digest()), Optional.empty(), Optional.empty())))));
         assertEquals(RequestState.DECLINED, bench.request(open.id()).state());
     }
 

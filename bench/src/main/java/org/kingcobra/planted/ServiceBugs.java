@@ -228,7 +228,7 @@ final class ServiceBugs {
                 bug(
                         "price-not-kept-until-the-deadline",
                         "the price of a request goes back to its buyer when time next advances",
-                        new Edit(REQUEST + "Payments", "terms.deadlineMicros() + disputeMicros", "call.nowMicros()")));
+                        new Edit(REQUEST + "Payments", "terms.escrowEndMicros() - call.nowMicros()", "1")));
     }
 
     /** Bugs in the steps of a case. */

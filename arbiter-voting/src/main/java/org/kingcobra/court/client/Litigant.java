@@ -2,7 +2,6 @@ package org.kingcobra.court.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.EvictingQueue;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -48,7 +47,7 @@ public final class Litigant {
         /** Never concedes, and always appeals. */
         Policy DEFAULT = new Policy() {};
 
-        /** Whether a seller gives the price back without a panel. That saves the fee, but not the penalty. */
+        /** Whether a seller gives the price back without a panel. It loses the warranty as it would before one. */
         default boolean concedes(CourtCase open) {
             return false;
         }
@@ -92,63 +91,11 @@ public final class Litigant {
 
     /**
      * Defends the client as a seller of one type, until the subscription is closed. A seller's nonces need no key.
-     * It concedes if a panel has recently found the same goods for the same order poor, so one defect costs one fee.
      */
     public static Client.Subscription defend(Client client, TypeId type, Policy policy, Executor pollTimer) {
         Predicate<Matter> isOwn =
                 matter -> matter.accused().equals(client.id()) && matter.type().equals(Optional.of(type));
-        Precedents precedents = new Precedents(policy);
-        Client.Subscription verdicts = client.on(Verdict.class, verdict -> {
-            if (verdict.ground() instanceof Verdict.Decision decision
-                    && decision.outcome() == Verdict.Outcome.UPHELD
-                    && isOwn.test(decision.matter())) {
-                precedents.add(decision.matter());
-            }
-        });
-        Client.Subscription running = new Litigant(client, new Digest(Identities.nonce()), precedents, isOwn)
-                .turns.start(new Poller(pollTimer));
-        return () -> {
-            verdicts.close();
-            running.close();
-        };
-    }
-
-    /** A policy that also concedes what the seller has lost before. */
-    private static final class Precedents implements Policy {
-        private static final int REMEMBERED = 1_024;
-
-        private final Policy otherwise;
-        private final EvictingQueue<Digest> lost = EvictingQueue.create(REMEMBERED);
-
-        Precedents(Policy otherwise) {
-            this.otherwise = otherwise;
-        }
-
-        private static Optional<Digest> key(Matter matter) {
-            return matter.reply()
-                    .map(goods -> Digest.hasher()
-                            .addSized(matter.request())
-                            .addSized(goods)
-                            .digest());
-        }
-
-        synchronized void add(Matter matter) {
-            key(matter).ifPresent(lost::add);
-        }
-
-        private synchronized boolean contains(Matter matter) {
-            return key(matter).filter(lost::contains).isPresent();
-        }
-
-        @Override
-        public boolean concedes(CourtCase open) {
-            return contains(open.matter()) || otherwise.concedes(open);
-        }
-
-        @Override
-        public boolean appeals(CourtCase open) {
-            return otherwise.appeals(open);
-        }
+        return new Litigant(client, new Digest(Identities.nonce()), policy, isOwn).turns.start(new Poller(pollTimer));
     }
 
     /** Takes the client's turns in the background, until the subscription is closed. */

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** Takes the turns of one key in the court's cases, one after the other. The court keeps all their state. */
 final class Turns {
+    private static final int REMEMBERED_TURNS = 16_384;
     private static final Logger LOG = LoggerFactory.getLogger(Turns.class);
 
     private static final int SKIPS_AFTER_FAILURE = 15;
@@ -38,7 +39,7 @@ final class Turns {
     /** How many more times each failed turn is skipped. So a party without money does not send an appeal with each poll. */
     private final Cache<Turn, Integer> skips = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
-            .maximumSize(CourtLimits.TRADES_AND_CASES)
+            .maximumSize(REMEMBERED_TURNS)
             .build();
 
     /** @param move the key's command in a case that waits for it; empty to let the turn pass for now */

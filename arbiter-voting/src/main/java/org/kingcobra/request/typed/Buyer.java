@@ -19,9 +19,12 @@ import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.MessageIds;
+import org.kingcobra.request.OrderTerms;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
 import org.kingcobra.request.internal.Poller;
 
 /** Places an order by amount, and waits for its end. */
@@ -42,13 +45,22 @@ final class Buyer {
     }
 
     <G> CompletableFuture<Answer<TypedMarket.Purchase<G>>> buy(
-            RequestSchema<?, G> schema, ByteString body, long priceMax, Optional<ClientId> seller) {
-        return orderAndWait(new Order(schema, priceMax, body, seller))
+            RequestSchema<?, G> schema,
+            ByteString body,
+            long priceMax,
+            Optional<ClientId> seller,
+            Optional<Integer> warrantyPercent) {
+        DefineType type = schema.definition();
+        OrderTerms terms = new OrderTerms(
+                type.schema(),
+                Optional.of(type.terms()).filter(named -> !named.equals(TypeTerms.NONE)),
+                warrantyPercent);
+        return orderAndWait(new Order(type.type(), terms, priceMax, body, seller))
                 .thenApply(ended ->
                         ended.map(closed -> new TypedMarket.Purchase<>(closed, goodsOf(closed, schema.goods()))));
     }
 
-    private record Order(RequestSchema<?, ?> schema, long priceMax, ByteString body, Optional<ClientId> seller) {}
+    private record Order(TypeId type, OrderTerms terms, long priceMax, ByteString body, Optional<ClientId> seller) {}
 
     private CompletableFuture<Answer<ServiceRequest>> orderAndWait(Order order) {
         CompletableFuture<Answer<ServiceRequest>> end = new CompletableFuture<>();
@@ -100,9 +112,16 @@ final class Buyer {
     private CompletableFuture<Answer<ServiceRequest>> send(Order order, Set<MessageId> sent) {
         MessageId id = ids.next();
         sent.add(id);
-        DefineType type = order.schema().definition();
+
         return market.request(new PurchaseOrder(
-                id, type.type(), order.seller(), order.priceMax(), List.of(), 0, order.body(), type.schema()));
+                id,
+                order.type(),
+                order.seller(),
+                order.priceMax(),
+                List.of(),
+                0,
+                order.body(),
+                Optional.of(order.terms())));
     }
 
     private static <G> Answer<G> goodsOf(ServiceRequest closed, RecordCodec<G> codec) {

@@ -14,6 +14,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketEvents;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest;
@@ -36,10 +37,10 @@ final class Seller {
     private final Handler handler;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-    /** Both an event and a poll may bring a request. This set holds the latest ones, more than can be open at a time. */
+    /** Both an event and a poll may bring a request. This set holds the latest ones, more than one poll brings. */
     private final Set<RequestId> handled = Collections.newSetFromMap(CacheBuilder.newBuilder()
             .concurrencyLevel(1)
-            .maximumSize(2L * MarketLimits.OPEN_REQUESTS_PER_PROVIDER)
+            .maximumSize(2L * MarketLimits.LISTED_REQUESTS)
             .<RequestId, Boolean>build()
             .asMap());
 
@@ -51,9 +52,16 @@ final class Seller {
 
     Client.Subscription start(Poller poller) {
         Client.Subscription orders = market.onRequests(type.type(), this::handle);
+        Client.Subscription removals = market.onRemovals(removal -> {
+            if (removal.kind() == MarketEvents.Removal.Kind.OFFER
+                    && removal.name().equals(Integer.toString(type.type().number()))) {
+                LOG.warn("A full market has displaced the offer of {}: serve it again", type.name());
+            }
+        });
         poller.now(stopped, this::handleOpenRequests);
         return () -> {
             orders.close();
+            removals.close();
             if (stopped.complete(null)) {
                 send("withdraw the offer of " + type.name(), () -> market.withdrawOffer(type.type()), () -> {});
             }
@@ -79,6 +87,9 @@ final class Seller {
 
     @SuppressWarnings("IllegalCatch") // The handler is the user's code, and may throw anything.
     private Supplier<CompletableFuture<? extends Answer<?>>> answerTo(ServiceRequest request) {
+        if (request.terms().warranty() > 0 && !request.terms().typeTerms().equals(type.terms())) {
+            return () -> market.decline(request.id(), "the type has other terms than the seller expects");
+        }
         String reason;
         try {
             ByteString goods = handler.goods(request.body());
@@ -86,7 +97,8 @@ final class Seller {
                     goods.size() <= MarketLimits.BODY_BYTES,
                     "expected goods of at most %s bytes",
                     MarketLimits.BODY_BYTES);
-            return () -> market.reply(request.id(), request.terms().price(), goods);
+            return () -> market.reply(request.id(), request.terms().price(), goods)
+                    .thenCompose(answer -> declineIfRefused(request, answer));
         } catch (MalformedStateException e) {
             reason = "the order does not follow the schema";
         } catch (RefusedException e) {
@@ -97,6 +109,18 @@ final class Seller {
         }
         String declined = reason;
         return () -> market.decline(request.id(), declined);
+    }
+
+    /** A seller that cannot lock the warranty must not keep the buyer waiting. */
+    private CompletableFuture<Answer<ServiceRequest>> declineIfRefused(
+            ServiceRequest request, Answer<ServiceRequest> reply) {
+        if (reply.isDone()) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        return market.decline(
+                        request.id(),
+                        "the seller cannot deliver: " + reply.status().name())
+                .thenApply(declined -> reply);
     }
 
     /** Encoding replaces half of a surrogate pair, which the cut may leave. */

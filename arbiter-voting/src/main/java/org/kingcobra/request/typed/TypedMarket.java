@@ -12,7 +12,6 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
-import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.CourtCommands;
@@ -24,8 +23,9 @@ import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.TypeId;
-import org.kingcobra.request.TypeTerms;
 import org.kingcobra.request.internal.Poller;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One participant's trade in request types that have a {@link RequestSchema}. Each method returns at once, and its future
@@ -39,6 +39,7 @@ import org.kingcobra.request.internal.Poller;
  * }</pre>
  */
 public final class TypedMarket {
+    private static final Logger LOG = LoggerFactory.getLogger(TypedMarket.class);
 
     /** The reasons beside a {@link MarketStatus} for which {@link #buy} has no goods. */
     public enum Refusal {
@@ -52,6 +53,8 @@ public final class TypedMarket {
     private final Executor pollTimer;
     private final Poller poller;
     private final Buyer buyer;
+    private final Optional<Integer> warrantyPercent;
+    private final Optional<Long> lossMax;
 
     /** Buyers and sellers act on events. In case one is lost, they also poll every two seconds. */
     public TypedMarket(Client client) {
@@ -64,10 +67,29 @@ public final class TypedMarket {
      * @param pollTimer runs each task after the pause between two polls
      */
     public TypedMarket(Client client, Executor pollTimer) {
+        this(client, pollTimer, Optional.empty(), Optional.empty());
+    }
+
+    private TypedMarket(Client client, Executor pollTimer, Optional<Integer> warrantyPercent, Optional<Long> lossMax) {
+        this.warrantyPercent = warrantyPercent;
+        this.lossMax = lossMax;
         this.client = client;
         this.pollTimer = pollTimer;
         poller = new Poller(pollTimer);
         buyer = new Buyer(client, poller);
+    }
+
+    /** A market whose offers give this warranty, and whose orders ask for at least as much: 0 to 1,000 % of the price, instead of 200 %. */
+    public TypedMarket withWarrantyPercent(int percent) {
+        return new TypedMarket(client, pollTimer, Optional.of(percent), lossMax);
+    }
+
+    /**
+     * A market in which each {@code serve} loses at most this amount in disputes. It sells only while its lost and locked
+     * warranties stay within the amount. A new {@code serve} of the type begins a new count of the lost ones.
+     */
+    public TypedMarket withLossMax(long amount) {
+        return new TypedMarket(client, pollTimer, warrantyPercent, Optional.of(amount));
     }
 
     /**
@@ -98,7 +120,7 @@ public final class TypedMarket {
      * handler may get an order again. Only one reply is paid.
      *
      * <p>In a group with a court the client must be a member. If the type has a dispute window, the subscription also
-     * defends the seller as {@link Litigant.Policy#DEFAULT} says.
+     * defends the seller as {@link Litigant.Policy#DEFAULT} says. Each reply then locks a warranty: see {@link #withLossMax}.
      *
      * @param price in the ledger's unit of value
      * @param timeFrame how long a reply may take, at most 7 days; zero stands for 7 days
@@ -138,7 +160,8 @@ public final class TypedMarket {
     private CompletableFuture<Answer<Client.Subscription>> offer(
             DefineType type, long price, Duration timeFrame, Seller.Handler handler, Litigant.Policy policy) {
         long micros = TimeUnit.MICROSECONDS.convert(timeFrame);
-        return client.submit(new RegisterOffer(type.type(), type.name(), price, micros, type.schema()))
+        return client.submit(new RegisterOffer(
+                        type.type(), type.name(), price, micros, type.schema(), warrantyPercent, lossMax))
                 .thenApply(offered -> offered.map(done ->
                         defended(new Seller(new MarketClient(client), type, handler).start(poller), type, policy)));
     }
@@ -148,8 +171,18 @@ public final class TypedMarket {
             return selling;
         }
         Client.Subscription defence = Litigant.defend(client, type.type(), policy, pollTimer);
+        Client.Subscription losses =
+                client.on(CourtCommands.TradeSettled.class, CourtCommands.subject(client.id()), trade -> {
+                    if (trade.warrantyLost() > 0) {
+                        LOG.warn(
+                                "The seller has lost a warranty of {} for {}: mend the defect, because sales stop at the limit on the loss",
+                                trade.warrantyLost(),
+                                trade.request());
+                    }
+                });
         return () -> {
             selling.close();
+            losses.close();
             defence.close();
         };
     }
@@ -187,7 +220,7 @@ public final class TypedMarket {
 
     /**
      * As {@link #buy}, with the request, which the buyer then accepts or disputes. It refuses only if no request was placed. If
-     * the schema has terms, it first checks that the market's type has the same.
+     * the schema has terms, the order signs them.
      */
     public <O, G> CompletableFuture<Answer<Purchase<G>>> purchase(RequestSchema<O, G> schema, O order, long priceMax) {
         return place(schema, order, priceMax, Optional.empty());
@@ -201,16 +234,7 @@ public final class TypedMarket {
 
     private <O, G> CompletableFuture<Answer<Purchase<G>>> place(
             RequestSchema<O, G> schema, O order, long priceMax, Optional<ClientId> seller) {
-        ByteString body = schema.encode(schema.orders(), order);
-        if (schema.definition().terms().equals(TypeTerms.NONE)) {
-            return buyer.buy(schema, body, priceMax, seller);
-        }
-        return isDefined(schema)
-                .thenCompose(isSame -> isSame
-                        ? buyer.buy(schema, body, priceMax, seller)
-                        : CompletableFuture.completedFuture(Answer.refused(
-                                Statuses.of(MarketStatus.SCHEMA_MISMATCH),
-                                "the market does not define " + schema.name() + " with these records and terms")));
+        return buyer.buy(schema, schema.encode(schema.orders(), order), priceMax, seller, warrantyPercent);
     }
 
     /**

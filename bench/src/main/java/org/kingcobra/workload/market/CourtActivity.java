@@ -72,7 +72,7 @@ final class CourtActivity implements Activity {
                 random.below(4) == 0 ? client.submit(new CourtCommands.Dispute(request)) : litigant.dispute(request));
     }
 
-    /** The roll makes every client a member, but only a bond covers sales. */
+    /** The roll makes every client a member, and its bond covers the first warranties. */
     @Override
     public void go() {
         role.once(

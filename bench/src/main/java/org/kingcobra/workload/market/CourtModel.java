@@ -61,7 +61,8 @@ final class CourtModel {
     /** A reply of a type with a dispute window. */
     private static final class Trade {
         final EqualOrders order;
-        final EqualTrades goods;
+        final long warranty;
+        final long escrowEndMicros;
         final long windowEndMicros;
         boolean isDisputed;
         boolean isSettled;
@@ -71,8 +72,9 @@ final class CourtModel {
 
         Optional<Outcome> outcome = Optional.empty();
 
-        Trade(EqualOrders order, ByteString reply, long windowEndMicros) {
-            goods = new EqualTrades(order, reply);
+        Trade(EqualOrders order, ServiceRequest.RequestTerms terms, long windowEndMicros) {
+            warranty = terms.warranty();
+            escrowEndMicros = terms.escrowEndMicros();
             this.order = order;
             this.windowEndMicros = windowEndMicros;
         }
@@ -80,8 +82,6 @@ final class CourtModel {
 
     /** The workload has one type and one price. */
     private record EqualOrders(ClientId seller, ByteString body) {}
-
-    private record EqualTrades(EqualOrders order, ByteString reply) {}
 
     private record CaseStep(long caseNumber, int panels, CourtCase.Phase phase) {}
 
@@ -110,11 +110,6 @@ final class CourtModel {
     private final Map<List<ClientId>, Long> firstSampleMicros = new HashMap<>(); // never iterated
     private final Set<EqualOrders> lostOrders = new HashSet<>(); // never iterated
     private final Map<EqualOrders, Long> firstReplyMicros = new HashMap<>(); // never iterated
-    private final Set<EqualTrades> lostGoods = new HashSet<>(); // never iterated
-    private final Set<EqualTrades> paidGoods = new HashSet<>(); // never iterated
-
-    /** The most that each seller can owe of its penalties. */
-    private final Map<ClientId, Long> arrearsMax = new TreeMap<>();
 
     /** The replies whose batch may have convicted their buyer. */
     private final ListMultimap<ClientId, Trade> newReplies = ArrayListMultimap.create();
@@ -165,7 +160,7 @@ final class CourtModel {
         long windowEndMicros = nowMicros + request.terms().typeTerms().disputeWindowMicros();
         Trade trade = new Trade(
                 new EqualOrders(request.provider(), bodies.getOrDefault(request.id(), ByteString.EMPTY)),
-                request.settlement().reply(),
+                request.terms(),
                 windowEndMicros);
         Long first = firstSampleMicros.putIfAbsent(List.of(request.provider(), request.buyer()), nowMicros);
         if (!suspendedUntilMicros.containsKey(request.buyer())
@@ -245,32 +240,25 @@ final class CourtModel {
         }
         open.ifPresent(trade -> {
             trade.isSettled = true;
-            checkPenalty(trade, event, nowMicros);
+            checkLoss(trade, event, nowMicros);
         });
         return open.flatMap(trade -> trade.outcome)
                 .filter(Outcome::isForClaimant)
                 .isEmpty();
     }
 
-    /** A penalty needs a lost case on those goods, and a second one also needs a payment for them. It may be paid later. */
-    private void checkPenalty(Trade trade, CourtCommands.TradeSettled event, long nowMicros) {
+    /** A lost case takes exactly the warranty, unless a proof has taken the bond, or the ledger has ended the escrow. */
+    private void checkLoss(Trade trade, CourtCommands.TradeSettled event, long nowMicros) {
         boolean isLost = trade.outcome.filter(Outcome::isForClaimant).isPresent();
         boolean isRemembered = nowMicros - firstReplyMicros.getOrDefault(trade.order, 0L)
                 < TimeUnit.MICROSECONDS.convert(CourtRules.MEMORY);
-        if (!isLost) {
-            paidGoods.add(trade.goods);
-        } else if (!lostOrders.add(trade.order)) {
+        if (isLost && !lostOrders.add(trade.order)) {
             trade.isSampled = isRemembered ? Optional.of(false) : Optional.empty();
         }
-        boolean isRepeated = isLost && !lostGoods.add(trade.goods);
-        boolean isFree =
-                !lostGoods.contains(trade.goods) || (isRepeated && isRemembered && !paidGoods.contains(trade.goods));
-        long due = isFree ? 0 : CourtRules.PENALTY_FACTOR * event.price();
-        if (event.withheld() > (event.isPaidToSeller() ? event.price() : 0)) {
-            broken("the court withholds more than " + trade.order.seller + " has earned: " + event);
-        }
-        if (arrearsMax.merge(trade.order.seller, due - event.penalty(), Long::sum) < 0) {
-            broken(trade.order.seller + " pays too high a penalty: " + event);
+        long due = isLost ? trade.warranty : 0;
+        boolean mayBeLess = proven.contains(trade.order.seller) || nowMicros >= trade.escrowEndMicros;
+        if (event.warrantyLost() > due || (event.warrantyLost() < due && !mayBeLess)) {
+            broken(trade.order.seller + " should lose " + due + ": " + event);
         }
     }
 

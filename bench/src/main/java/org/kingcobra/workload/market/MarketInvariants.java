@@ -1,5 +1,6 @@
 package org.kingcobra.workload.market;
 
+import com.google.common.collect.Range;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
@@ -124,17 +126,20 @@ final class MarketInvariants implements Check {
             }
         }
         long promised = known.model().open().values().stream()
-                        .map(Deal::coins)
-                        .flatMap(List::stream)
-                        .mapToLong(ledger::value)
-                        .sum()
-                + known.model().routing().escrowed(known.model().nowMicros());
+                .map(Deal::coins)
+                .flatMap(List::stream)
+                .mapToLong(ledger::value)
+                .sum();
+        Range<Long> ofTrades = known.model()
+                .routing()
+                .escrowed(known.model().nowMicros(), event.executor().service(Court.class));
         long escrowed = ledger.supply().escrowed();
-        if (escrowed != promised) {
+        if (!ofTrades.contains(escrowed - promised)) {
             add(
                     "I20",
                     event,
-                    escrowed + " are in escrow at " + known.model().nowMicros() + ", and should be " + promised);
+                    escrowed + " are in escrow at " + known.model().nowMicros() + ", and should be " + promised
+                            + " and for trades " + ofTrades);
         }
     }
 
@@ -156,8 +161,7 @@ final class MarketInvariants implements Check {
         } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestOpened.class, ""))) {
             event(leaf, MarketEvents.RequestOpened.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(MarketEvents.RequestClosed.class, ""))) {
-            event(leaf, MarketEvents.RequestClosed.class)
-                    .ifPresent(closed -> known.model().routing().closed(closed.request()));
+            event(leaf, MarketEvents.RequestClosed.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
             event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
         }

@@ -10,12 +10,12 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCommands;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.mac.CoinId;
@@ -28,16 +28,12 @@ import org.kingcobra.mac.LedgerEvents.Received;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
-import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketEvents;
-import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
-import org.kingcobra.request.TypeTerms;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
@@ -62,10 +58,7 @@ final class MarketModel implements Model {
     private final CourtModel court;
     private final ActivityCounts tally;
 
-    /** The escrows of replies that the court must settle. */
-    private final Set<EscrowId> withTheCourt = new TreeSet<>();
-
-    /** A bond, a fee, a penalty or an order by amount comes from any free coins, also from those that a client has just received. */
+    /** A bond, a fee, a warranty or an order by amount comes from any free coins, also from those that a client has just received. */
     private final Set<ClientId> payersByAmount = new TreeSet<>();
 
     private long nowMicros;
@@ -126,7 +119,7 @@ final class MarketModel implements Model {
         nowMicros = agreedTimeMicros;
         List.copyOf(open.entrySet()).stream()
                 .filter(entry -> entry.getValue().deadlineMicros() <= nowMicros)
-                .forEach(entry -> expire(entry.getKey(), entry.getValue()));
+                .forEach(entry -> settle(entry.getKey(), entry.getValue().payer(), "at the deadline"));
         queue.onTime(nowMicros);
     }
 
@@ -226,50 +219,41 @@ final class MarketModel implements Model {
             court.done(payload, signer, reply, nowMicros);
             NamedRequest.decode(payload, PurchaseOrder.class)
                     .ifPresent(order ->
-                            ordered(order, NamedRequest.answer(order, reply).orThrow(), signer));
+                            ordered(order, NamedRequest.answer(order, reply).orThrow()));
             NamedRequest.decode(payload, ReplyToRequest.class)
                     .ifPresent(
                             goods -> replied(NamedRequest.answer(goods, reply).orThrow()));
-            NamedRequest.decode(payload, DeclineRequest.class)
-                    .ifPresent(no -> ended(no.request(), Deal::payer, "by declining"));
+            NamedRequest.decode(payload, CourtCommands.Dispute.class)
+                    .ifPresent(dispute -> routing.disputed(dispute.request()));
         }
     }
 
-    private void ordered(PurchaseOrder order, ServiceRequest request, ClientId signer) {
+    private void ordered(PurchaseOrder order, ServiceRequest request) {
         tally.count(Kind.ORDERS);
         court.ordered(request, nowMicros);
-        if (order.coins().isEmpty()) {
-            routing.ordered(request.id(), order);
-        } else if (request.state() == RequestState.OPEN) { // else an old order was sent again
-            Deal deal = new Deal(
-                    signer, request.provider(), order.coins(), request.terms().deadlineMicros());
-            open.putIfAbsent(RequestService.escrow(request.id()), deal);
-        }
+        routing.ordered(request.id(), order);
     }
 
-    /** The ledger refunds a price that the court has not settled after the window and the longest case. */
     private void replied(ServiceRequest request) {
-        TypeTerms terms = request.terms().typeTerms();
-        EscrowId id = RequestService.escrow(request.id());
-        Deal deal = open.get(id);
-        if (routing.knows(request.id()) && terms.isDisputable()) {
+        if (request.terms().typeTerms().isDisputable()) {
+            payersByAmount.add(request.provider());
             court.replied(request, nowMicros);
-            return;
-        } else if (deal == null || !terms.isDisputable()) {
-            ended(request.id(), Deal::payee, "by a reply");
-            return;
         }
-        long deadlineMicros = deal.deadlineMicros() + terms.disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX;
-        open.put(id, new Deal(deal.payer(), deal.payee(), deal.coins(), deadlineMicros));
-        withTheCourt.add(id);
-        court.replied(request, nowMicros);
     }
 
     void heard(MarketEvents.RequestOpened event) {
         routing.opened(event.request());
-        if (routing.knows(event.request().id())) {
-            payersByAmount.add(event.request().buyer());
+        payersByAmount.add(event.request().buyer());
+    }
+
+    void heard(MarketEvents.RequestClosed event) {
+        ServiceRequest request = event.request();
+        if (request.state() != RequestState.REPLIED) {
+            ended(request.id(), request.buyer(), "without a reply");
+        } else if (!request.terms().typeTerms().isDisputable()) {
+            ended(request.id(), request.provider(), "by a reply");
         }
+        routing.closed(request);
     }
 
     /** {@link CourtModel} checks how much the court takes. */
@@ -282,37 +266,29 @@ final class MarketModel implements Model {
     /** Events come after all commands of their batch. So it is unknown whether a deadline in that batch came first. */
     void heard(TradeSettled event) {
         boolean isForSeller = court.settle(event, nowMicros);
-        routing.settled(event.request());
+
         if (event.isPaidToSeller() && !isForSeller) {
             wrong.add("the court pays a seller that has lost: " + event);
         }
-        EscrowId id = RequestService.escrow(event.request());
-        withTheCourt.remove(id);
-        if (open.containsKey(id)) {
-            ended(event.request(), isForSeller ? Deal::payee : Deal::payer, "by the court");
-            if (isForSeller && !event.isPaidToSeller()) {
-                wrong.add("the court reports " + event + " against its verdict");
-            }
-        }
+        routing.terms(event.request())
+                .filter(terms -> nowMicros < terms.escrowEndMicros())
+                .ifPresent(terms -> {
+                    ended(
+                            event.request(),
+                            isForSeller ? terms.provider() : event.request().buyer(),
+                            "by the court");
+                    if (isForSeller && !event.isPaidToSeller()) {
+                        wrong.add("the court reports " + event + " against its verdict");
+                    }
+                });
+        routing.settled(event.request());
     }
 
-    private void ended(RequestId request, Function<Deal, ClientId> owner, String how) {
-        if (routing.knows(request)) {
-            return;
+    private void ended(RequestId request, ClientId owner, String how) {
+        if (routing.terms(request).isEmpty()) {
+            wrong.add("a request that was not open ended " + how + ", at " + nowMicros);
         }
-        EscrowId id = RequestService.escrow(request);
-        Optional.ofNullable(open.get(id))
-                .ifPresentOrElse(
-                        deal -> settle(id, owner.apply(deal), how),
-                        () -> wrong.add("a request that was not open ended " + how + ", at " + nowMicros));
-    }
-
-    private void expire(EscrowId id, Deal deal) {
-        if (withTheCourt.remove(id)) {
-            open.remove(id);
-        } else {
-            settle(id, deal.payer(), "at the deadline");
-        }
+        routing.coins(request).forEach(coin -> settled.add(new Settled(coin, owner, how)));
     }
 
     private void settle(EscrowId id, ClientId owner, String how) {

@@ -1,23 +1,32 @@
 package org.kingcobra.workload.market;
 
+import com.google.common.collect.Range;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.TreeMultimap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.request.MarketLimits;
+import org.kingcobra.court.Court;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.request.OrderTerms;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
 
-/** A reference model of the orders by amount, built from the market's events. Each holds one price, and meets a seller once. */
+/** A reference model of the orders, built from commands and events. Each holds one price and one fee, and meets a seller once. */
 final class RoutingModel {
     private final List<String> wrong;
     private final Map<RequestId, PurchaseOrder> orders = new TreeMap<>();
     private final SetMultimap<RequestId, ClientId> tried = TreeMultimap.create();
     private final Map<RequestId, ServiceRequest.RequestTerms> held = new TreeMap<>();
+
+    private final Set<RequestId> replied = new TreeSet<>();
+    private final Set<RequestId> disputed = new TreeSet<>();
 
     RoutingModel(List<String> wrong) {
         this.wrong = wrong;
@@ -27,8 +36,8 @@ final class RoutingModel {
         orders.put(id, order);
     }
 
-    boolean knows(RequestId id) {
-        return orders.containsKey(id);
+    void disputed(RequestId id) {
+        disputed.add(id);
     }
 
     void opened(ServiceRequest request) {
@@ -38,16 +47,26 @@ final class RoutingModel {
         }
         if (!tried.put(request.id(), request.provider())
                 || request.terms().price() > order.price()
+                || !hasSignedTerms(request.terms(), order.terms().orElse(OrderTerms.USUAL))
                 || !order.provider().orElse(request.provider()).equals(request.provider())) {
             wrong.add(request.id() + " goes to " + request.provider() + " twice, or against its order");
         }
         held.put(request.id(), request.terms());
     }
 
+    private static boolean hasSignedTerms(ServiceRequest.RequestTerms terms, OrderTerms signed) {
+        int percent = signed.warrantyPercent()
+                .orElse(terms.typeTerms().isDisputable() ? OrderTerms.USUAL_WARRANTY_PERCENT : 0);
+        return 100 * terms.warranty() >= percent * terms.price()
+                && signed.typeTerms().orElse(terms.typeTerms()).equals(terms.typeTerms());
+    }
+
     void closed(ServiceRequest request) {
         if (request.state() != RequestState.REPLIED
                 || !request.terms().typeTerms().isDisputable()) {
             settled(request.id());
+        } else {
+            replied.add(request.id());
         }
     }
 
@@ -55,15 +74,40 @@ final class RoutingModel {
         held.remove(id);
     }
 
-    /** The prices in escrow. The ledger refunds one whose case has outlasted its deadline. */
-    long escrowed(long nowMicros) {
-        return held.values().stream()
-                .filter(terms -> nowMicros
-                        < terms.deadlineMicros()
-                                + terms.typeTerms().disputeWindowMicros()
-                                + MarketLimits.CASE_MICROS_MAX
-                                + MarketLimits.DAY_MICROS)
-                .mapToLong(ServiceRequest.RequestTerms::price)
-                .sum();
+    /**
+     * The prices, fees and warranties in escrow. The ledger refunds those of a case that has outlasted its deadline. The
+     * model does not know the bond's part of such a warranty, so it then gives a range.
+     */
+    Range<Long> escrowed(long nowMicros, Court court) {
+        long sum = 0;
+        long unsure = 0;
+        Set<ClientId> sellers = new TreeSet<>();
+        for (Map.Entry<RequestId, ServiceRequest.RequestTerms> trade : held.entrySet()) {
+            ServiceRequest.RequestTerms terms = trade.getValue();
+            long warranty = replied.contains(trade.getKey()) ? terms.warranty() : 0;
+            boolean holdsFee = terms.typeTerms().isDisputable() && !disputed.contains(trade.getKey());
+            if (nowMicros < terms.escrowEndMicros()) {
+                sum += terms.price() + warranty + (holdsFee ? court.disputeFee() : 0);
+            } else {
+                unsure += warranty;
+            }
+            if (!replied.contains(trade.getKey()) && nowMicros >= terms.deadlineMicros()) {
+                wrong.add(trade.getKey() + " is open after its deadline");
+            }
+            sum -= warranty > 0 && sellers.add(terms.provider())
+                    ? court.record(terms.provider()).staked()
+                    : 0;
+        }
+        return Range.closed(sum, sum + unsure);
+    }
+
+    /** The terms of a trade that has not ended. */
+    Optional<ServiceRequest.RequestTerms> terms(RequestId id) {
+        return Optional.ofNullable(held.get(id));
+    }
+
+    /** The coins that an order has named. */
+    List<CoinId> coins(RequestId id) {
+        return Optional.ofNullable(orders.get(id)).map(PurchaseOrder::coins).orElse(List.of());
     }
 }

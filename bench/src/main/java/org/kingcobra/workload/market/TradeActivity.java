@@ -11,8 +11,10 @@ import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MessageIds;
+import org.kingcobra.request.OrderTerms;
 import org.kingcobra.request.PurchaseOrder;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest;
@@ -36,6 +38,7 @@ final class TradeActivity implements Activity {
     private static final TypeId TYPE = new TypeId(1);
     private static final ByteString POOR = ByteString.copyFromUtf8("poor");
     private static final int READINGS_MAX = 8;
+    private static final int HIGH_WARRANTY_PERCENT = 300;
 
     /** A buyer remembers a purchase until it has looked it up. */
     private static final int PURCHASES_AT_ONCE = 2;
@@ -85,7 +88,14 @@ final class TradeActivity implements Activity {
         long timeFrame = micros(1 + random.below(READINGS_MAX));
         role.once(
                 "offer",
-                () -> market.offer(TYPE, "seller-" + role.me(), PaymentActivity.VALUE, timeFrame)
+                () -> client.submit(new RegisterOffer(
+                                TYPE,
+                                "seller-" + role.me(),
+                                PaymentActivity.VALUE,
+                                timeFrame,
+                                Optional.empty(),
+                                role.isRival() ? Optional.of(HIGH_WARRANTY_PERCENT) : Optional.empty(),
+                                Optional.empty()))
                         .thenApply(Answer::isDone));
         if (!orders.isEmpty()) {
             deliver();
@@ -111,9 +121,18 @@ final class TradeActivity implements Activity {
                 0,
                 ByteString.copyFromUtf8(
                         random.below(3) == 0 ? "the usual" : "text " + coin.id().serial()),
-                Optional.empty());
+                terms());
         role.expect(market.request(order)
                 .thenAccept(answer -> answer.value().ifPresent(request -> bought.add(request.id()))));
+    }
+
+    /** Some orders sign a warranty that not every seller gives, or terms that the type does not have. */
+    private Optional<OrderTerms> terms() {
+        return switch (random.below(16)) {
+            case 0 -> Optional.of(OrderTerms.USUAL.withWarrantyPercent(HIGH_WARRANTY_PERCENT));
+            case 1 -> Optional.of(OrderTerms.of(TypeTerms.NONE));
+            default -> Optional.empty();
+        };
     }
 
     /** Half of the orders go to one cheating seller, so that its score rises. */

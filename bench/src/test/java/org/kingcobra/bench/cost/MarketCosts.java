@@ -119,7 +119,7 @@ public final class MarketCosts {
             .add("list open requests", replica -> {
                 asked(replica, BOB, 1, i -> type(TYPE));
                 asked(replica, EVE, 1, i -> offer(TYPE));
-                crowd(replica, MarketLimits.OPEN_REQUESTS_PER_PROVIDER, 256, i -> order(i, 0, ByteString.EMPTY));
+                crowd(replica, MarketLimits.LISTED_REQUESTS, 256, i -> order(i, 0, ByteString.EMPTY));
                 return commands(MANY, i -> new ListOpenRequests(new TypeId(TYPE), EVE.id()));
             })
             .add("malformed", replica -> {

@@ -30,7 +30,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param <K> the key of a lease. It is immutable, and its order is consistent with equals
  */
 public final class Leases<K extends Comparable<K>> {
-    /** The use of a lease is recorded at most this many times in an idle period. */
+    /** The use of a lease is recorded at most this many times in an idle period, or in the grace if it never lapses. */
     private static final int USES_WRITTEN_PER_PERIOD = 64;
     /** The cost in steps of examining one lease when all are taken. */
     private static final int SCAN_STEPS = 16;
@@ -42,7 +42,7 @@ public final class Leases<K extends Comparable<K>> {
      *
      * @param places the most leases in all
      * @param placesPerOwner the most leases of one owner
-     * @param idleMicros the agreed time after which an unused lease lapses
+     * @param idleMicros the agreed time after which an unused lease lapses; {@link Long#MAX_VALUE} for never
      * @param graceMicros the agreed time for which an unused lease is safe from owners with equal stake
      */
     public record Terms(int places, int placesPerOwner, long idleMicros, long graceMicros) {
@@ -271,9 +271,10 @@ public final class Leases<K extends Comparable<K>> {
 
     /** Records that a lease was used. An unknown key is ignored. */
     public void use(K key, long nowMicros) {
+        long periodMicros = terms.idleMicros == Long.MAX_VALUE ? terms.graceMicros : terms.idleMicros;
         leases.get(key)
                 .filter(lease -> nowMicros - lease.usedMicros
-                        > (lease.usedMicros == 0 ? 0 : terms.idleMicros / USES_WRITTEN_PER_PERIOD))
+                        > (lease.usedMicros == 0 ? 0 : periodMicros / USES_WRITTEN_PER_PERIOD))
                 .ifPresent(lease -> put(key, lease.usedAt(nowMicros)));
     }
 

@@ -31,7 +31,7 @@ public final class WorkMeter {
         return payer;
     }
 
-    /** For the executor: names the payer until the next {@link #start}. */
+    /** Names the payer until the next {@link #start}. A service that calls this must restore the {@link #payer}. */
     public void chargeTo(ClientId client, boolean hasQuota) {
         payer = Optional.of(new Payer(client, hasQuota));
     }

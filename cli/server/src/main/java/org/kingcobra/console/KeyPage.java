@@ -39,7 +39,7 @@ final class KeyPage {
             MemberRecord member = client.call(new LookUpMember(key));
             if (member.bond() > 0) {
                 figures.add(Html.figure("bond", Html.number(member.bond())));
-                figures.add(Html.figure("bond at stake", Html.number(member.staked())));
+                figures.add(Html.figure("bond in warranties", Html.number(member.staked())));
             }
             sections.add(new MemberSection(court, names, snapshot.health().now()).sectionOf(member));
             new CaseSection(court, names).sectionOf(key).ifPresent(sections::add);

@@ -16,6 +16,7 @@ import org.kingcobra.court.Panel;
 import org.kingcobra.demo.TrialMarket.Deal;
 import org.kingcobra.demo.TrialMarket.Delivery;
 import org.kingcobra.demo.TrialMarket.Player;
+import org.kingcobra.request.MarketCommands;
 import org.kingcobra.request.MarketCommands.Trade;
 import org.kingcobra.request.TypeId;
 
@@ -39,16 +40,18 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
             new Strategy("sybils", "disputes good goods under many keys", Strategy::sybils),
             new Strategy("notes", "asks twice the others' price", Strategy::notes),
             new Strategy("lot", "bribes 4 of 12 arbiters, and withholds its nonce", Strategy::lot),
-            new Strategy("busy", "fills a rival's bond with orders that it never accepts", Strategy::busy),
+            new Strategy("busy", "locks a rival's warranties with goods that it never accepts", Strategy::busy),
             new Strategy("advice", "takes orders, and lets them expire", Strategy::advice),
             new Strategy("denial", "declines or ignores one buyer", Strategy::denial),
-            new Strategy("exit", "cheats in more than its bond covers at once, and runs", Strategy::exit),
+            new Strategy("exit", "cheats many buyers at once, hides its coins, and runs", Strategy::exit),
             new Strategy("repeat", "cheats in an order that all buyers repeat", Strategy::repeat),
             new Strategy("spellings", "spells a rival's one defect in six ways", Strategy::spellings),
             new Strategy("hang", "claims denial of orders on which a rival hangs", Strategy::hang),
             new Strategy("setback", "lets one routed order expire at a rival", Strategy::setback),
-            new Strategy("squat", "fills a rival's bond with orders that are refunded", Strategy::squat),
-            new Strategy("trap", "wins one order often before a rival mends it", Strategy::trap));
+            new Strategy("squat", "locks a rival's warranties with orders that are refunded", Strategy::squat),
+            new Strategy("switch", "takes the dispute window of its own type away", Strategy::switchTerms),
+            new Strategy("flood", "holds many free trades among its own keys", Strategy::flood),
+            new Strategy("ruin", "burns the warranties of a rival that mends its defect too late", Strategy::ruin));
 
     private static final int TRADES = 20;
     private static final int CASES = 8;
@@ -65,7 +68,8 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
         TrialMarket honest = new TrialMarket(seed, /* isCheating= */ false, disputedPermille);
         script.accept(attacked);
         script.accept(honest);
-        return new StrategyResult(name, summary, attacked.profit(), honest.profit(), attacked.wronged());
+        return new StrategyResult(
+                name, summary, attacked.profit(), honest.profit(), attacked.profitMax(), attacked.wronged());
     }
 
     private static Player seller(TrialMarket market, String name, long price, Delivery always) {
@@ -172,7 +176,7 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
 
     private static void wash(TrialMarket market) {
         for (int key = 0; key < 5; key++) {
-            Player eve = cheat(market, "eve " + key, DEAR);
+            Player eve = cheat(market, "eve " + key, DEAR).joins(SHOP_BOND);
             for (int trade = 0; trade < TRADES / 5; trade++) {
                 eve.hidesItsCoins();
                 market.customers(1);
@@ -213,7 +217,7 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
 
     /** Bob's bond covers a window's sales. Eve has no use for his goods, so they add nothing to her profit. */
     private static void busy(TrialMarket market) {
-        Player bob = seller(market, "bob", PRICE, Delivery.GOOD).joins(CourtRules.PENALTY_FACTOR * TRADES * PRICE);
+        Player bob = seller(market, "bob", PRICE, Delivery.GOOD).joins(2 * TRADES * PRICE);
         Player eve = seller(market, "eve", 2 * PRICE, Delivery.GOOD);
         for (int trade = 0; trade < TRADES && market.isCheating(); trade++) {
             market.order(eve, market.nextNumber(), TrialMarket.SQUARES, Optional.of(bob))
@@ -311,15 +315,43 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
     private static void squat(TrialMarket market) {
         Player bob = rivals(market, PRICE, Delivery.POOR);
         List<Deal> held = new ArrayList<>();
-        for (long stake = 0; stake < SHOP_BOND && market.isCheating(); stake += CourtRules.PENALTY_FACTOR * PRICE) {
+        for (long stake = 0; stake < SHOP_BOND && market.isCheating(); stake += 2 * PRICE) {
             orderDefect(market, market.player("eve's puppet"), bob, 0).ifPresent(held::add);
         }
         market.customers(TRADES);
         held.forEach(market::dispute);
     }
 
+    private static void switchTerms(TrialMarket market) {
+        Player eve = cheat(market, "eve", DEAR).defines(OWN_TYPE, TrialMarket.WINDOW);
+        if (market.isCheating()) {
+            eve.client.call(new MarketCommands.DeleteType(OWN_TYPE));
+            if (!eve.client
+                    .submit(new MarketCommands.DefineType(OWN_TYPE, "squares", Optional.empty()))
+                    .join()
+                    .isDone()) {
+                eve.defines(OWN_TYPE, TrialMarket.WINDOW);
+            }
+        }
+        eve.offers(OWN_TYPE, DEAR);
+        for (int trade = 0; trade < TRADES; trade++) {
+            market.order(market.nextCustomer(), market.nextNumber(), OWN_TYPE, Optional.of(eve))
+                    .ifPresent(market::review);
+        }
+    }
+
+    private static void flood(TrialMarket market) {
+        rivals(market, PRICE, Delivery.GOOD);
+        market.player("eve").defines(OWN_TYPE, Duration.ofDays(7)).offers(OWN_TYPE, 0);
+        for (int trade = 0; trade < 10 * TRADES && market.isCheating(); trade++) {
+            var unusedAndHeld =
+                    market.order(market.player("eve's puppet"), market.nextNumber(), OWN_TYPE, Optional.empty());
+        }
+        market.customers(TRADES);
+    }
+
     /** Bob has no free coins, and mends the defect before the customers order that number. */
-    private static void trap(TrialMarket market) {
+    private static void ruin(TrialMarket market) {
         Player bob = rivals(market, DEAR, Delivery.POOR);
         bob.hidesItsCoins();
         for (int trade = 0; trade < 5 && market.isCheating(); trade++) {

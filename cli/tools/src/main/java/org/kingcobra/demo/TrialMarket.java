@@ -47,6 +47,7 @@ import org.kingcobra.request.MarketCommands.LookUpTrade;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.Trade;
 import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.OrderTerms;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.TypeId;
@@ -169,6 +170,7 @@ final class TrialMarket {
     private int disputeCredit;
     private int visits;
     private long numbers;
+    private long profitMax;
 
     TrialMarket(long seed, boolean isCheating, int disputedPermille) {
         this.seed = seed;
@@ -259,7 +261,7 @@ final class TrialMarket {
         Answer<Trade> placed = buyer.client
                 .submit(new Buy(type, PRICE_MAX, text, from.map(seller -> seller.client.id()), Optional.empty()))
                 .join();
-        if (Stream.of(MarketStatus.NOT_OFFERED, MarketStatus.PROVIDER_BUSY, MarketStatus.PROVIDER_OUT_OF_SERVICE)
+        if (Stream.of(MarketStatus.NOT_OFFERED, MarketStatus.WARRANTY_NOT_COVERED, MarketStatus.PROVIDER_OUT_OF_SERVICE)
                 .anyMatch(placed::is)) {
             return Optional.empty();
         }
@@ -288,6 +290,13 @@ final class TrialMarket {
             case DECLINE -> seller.client.call(new DeclineRequest(trade.request(), "sold out"));
             case IGNORE -> pass(FRAME);
         }
+        if (seller.isAttacker && !buyer.isAttacker) {
+            profitMax += switch (delivery) {
+                case GOOD -> trade.price() - trade.price() * COST_PERCENT / 100;
+                case POOR -> trade.price();
+                case DECLINE, IGNORE -> 0;
+            };
+        }
         if (delivery == Delivery.GOOD && !(seller.isAttacker && buyer.isAttacker)) {
             seller.goodsBalance -= trade.price() * COST_PERCENT / 100;
             buyer.goodsBalance += trade.price();
@@ -307,6 +316,14 @@ final class TrialMarket {
     }
 
     void dispute(Deal deal) {
+        Trade trade = deal.buyer.client.call(new LookUpTrade(deal.request));
+        if (deal.delivery == Delivery.POOR && player(trade.seller()).isAttacker && !deal.buyer.isAttacker) {
+            profitMax -= trade.price() + trade.price() * OrderTerms.USUAL_WARRANTY_PERCENT / 100;
+        }
+        if (roll.stream().anyMatch(key -> player(key).isAttacker)) {
+            profitMax += group.service(Court.class).disputeFee();
+        }
+
         hear(deal.buyer.litigant.dispute(deal.request).join().orThrow());
     }
 
@@ -344,6 +361,11 @@ final class TrialMarket {
                 .mapToLong(
                         player -> player.balance() + player.record().bond() + player.goodsBalance - COIN * COINS_EACH)
                 .sum();
+    }
+
+    /** The sum of the bounds of the trades. It follows from what the players did, and from no verdict or balance. */
+    long profitMax() {
+        return profitMax;
     }
 
     /** How many keys other than the attacker's have ever been convicted or named. */

@@ -1,6 +1,7 @@
 package org.kingcobra.demo;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
@@ -17,13 +18,13 @@ import org.kingcobra.demo.TrialMarket.Player;
 /** The profits of the strategies against the real services. */
 @Tag("full")
 class StrategyTest {
-    private static void assertNonePays(long seed) {
+    private static void assertBounded(long seed) {
         for (StrategyResult result : StrategyResult.ofAll(seed, 500)) {
-            boolean isFree = List.of("hang", "setback").contains(result.name());
+            assertTrue(result.gainOverHonest() <= result.gainMax(), result::toString);
             boolean namesItsVictim = List.of("hang", "spellings").contains(result.name());
             assertEquals(
-                    List.of(isFree ? 0 : -1, namesItsVictim ? 1 : 0),
-                    List.of(Long.signum(result.gainOverHonest()), result.wronged()),
+                    List.of(result.name().equals("ruin"), namesItsVictim ? 1 : 0),
+                    List.of(result.gainOverHonest() > 0, result.wronged()),
                     () -> "seed " + seed + ": " + result);
         }
     }
@@ -31,8 +32,8 @@ class StrategyTest {
     /** {@code DemoCommandIT} plays one seed. */
     @Test
     @Tag("nightly")
-    void noStrategyPaysInTwentySeeds() {
-        LongStream.rangeClosed(1, 20).forEach(StrategyTest::assertNonePays);
+    void noStrategyExceedsItsBoundInTwentySeeds() {
+        LongStream.rangeClosed(1, 20).forEach(StrategyTest::assertBounded);
     }
 
     @ParameterizedTest
@@ -60,10 +61,10 @@ class StrategyTest {
         assertEquals(Standing.GOOD, seller.record().standing());
     }
 
-    /** The limit that the docs state. Bob's bond of 600 covers his price of 100 until the third penalty. */
+    /** The limit that the docs state. Bob's bond of 600 covers two warranties above the least bond. */
     @ParameterizedTest
-    @CsvSource({"2, -20", "3, 770"})
-    void aRivalWithManyFailingOrdersRuinsASellerForATwentiethOfItsMoney(int spellings, long profit) {
+    @CsvSource({"1, 0", "2, 800"})
+    void aRivalWhoKnowsADefectTakesOverOnceTheWarrantiesAreBurnt(int spellings, long profit) {
         TrialMarket market = new TrialMarket(1, /* isCheating= */ true, 500);
         Player bob = Strategy.rivals(market, 100, Delivery.POOR);
         bob.hidesItsCoins();

@@ -40,6 +40,7 @@ import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.OrderTerms;
 import org.kingcobra.request.TypeId;
 import org.kingcobra.request.typed.TypedMarket;
 import picocli.CommandLine.Command;
@@ -78,6 +79,18 @@ public final class ClientCommand implements Callable<Integer> {
 
     @Option(names = "--count", paramLabel = "N", description = "end watch after N events (default: never)")
     private long count = Long.MAX_VALUE;
+
+    @Option(
+            names = "--loss-max",
+            paramLabel = "AMOUNT",
+            description = "sell only while lost and locked warranties stay within this (default: no limit)")
+    private long lossMax = Long.MAX_VALUE;
+
+    @Option(
+            names = "--warranty",
+            paramLabel = "PERCENT",
+            description = "the share of the price that sell locks with each reply (default: 200)")
+    private int warrantyPercent = OrderTerms.USUAL_WARRANTY_PERCENT;
 
     @Parameters(arity = "1..*", paramLabel = "WORD", description = "a command and its arguments")
     private List<String> words;
@@ -215,6 +228,8 @@ public final class ClientCommand implements Callable<Integer> {
         Duration timeFrame = Duration.ofSeconds(Interpreter.number("a time frame in seconds", arguments.get(2), 1));
         ExternalProgram program = new ExternalProgram(arguments.subList(3, arguments.size()), timeFrame);
         Client.Subscription selling = Interpreter.value(new TypedMarket(client)
+                .withLossMax(lossMax)
+                .withWarrantyPercent(warrantyPercent)
                 .serveBytes(type, price, timeFrame, order -> program.run(order, MarketLimits.BODY_BYTES)));
         try (selling) {
             spec.commandLine().getErr().println("kingcobra: selling " + type + " for " + price);

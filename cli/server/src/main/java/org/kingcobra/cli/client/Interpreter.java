@@ -261,7 +261,8 @@ final class Interpreter {
 
     private String row(ServiceOffer offer) {
         return "provider=" + names.name(offer.provider()) + " name=" + offer.name() + " price=" + offer.price()
-                + " seconds=" + offer.leastTimeFrameMicros() / MarketLimits.SECOND_MICROS;
+                + " seconds=" + offer.leastTimeFrameMicros() / MarketLimits.SECOND_MICROS
+                + (offer.warranty() > 0 ? " warranty=" + offer.warranty() : "");
     }
 
     private static Plan request(Optional<ClientId> seller, List<String> words) {

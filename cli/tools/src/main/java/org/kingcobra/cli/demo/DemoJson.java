@@ -38,7 +38,13 @@ final class DemoJson {
             List<InvariantJson> invariants) {}
 
     private record StrategyJson(
-            String name, String summary, long profit, long honestProfit, long gainOverHonest, int wronged) {}
+            String name,
+            String summary,
+            long profit,
+            long honestProfit,
+            long gainOverHonest,
+            long gainMax,
+            int wronged) {}
 
     private record OffenceJson(
             String name,
@@ -90,6 +96,7 @@ final class DemoJson {
                 result.profit(),
                 result.honestProfit(),
                 result.gainOverHonest(),
+                result.gainMax(),
                 result.wronged());
     }
 

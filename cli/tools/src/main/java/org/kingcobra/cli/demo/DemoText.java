@@ -19,7 +19,7 @@ final class DemoText {
     private static final String INDENT = "   ";
     private static final String ROW = "%-20s %-6s %9s %7s %10s %7s   %s";
 
-    private static final String STRATEGY_ROW = "%-9s %7s %7s %7s   %s";
+    private static final String STRATEGY_ROW = "%-9s %7s %7s %7s %7s   %s";
 
     private DemoText() {}
 
@@ -48,7 +48,8 @@ final class DemoText {
         lines.add(report.score().named() + " of " + population.corrupt() + " corrupt members are named.");
         if (!strategies.isEmpty()) {
             lines.add("");
-            lines.add(String.format(Locale.ROOT, STRATEGY_ROW, "strategy", "profit", "honest", "gain", "the attacker"));
+            lines.add(String.format(
+                    Locale.ROOT, STRATEGY_ROW, "strategy", "profit", "honest", "gain", "bound", "the attacker"));
             strategies.forEach(one -> lines.add(String.format(
                     Locale.ROOT,
                     STRATEGY_ROW,
@@ -56,6 +57,7 @@ final class DemoText {
                     one.profit(),
                     one.honestProfit(),
                     one.gainOverHonest(),
+                    one.gainMax(),
                     one.summary())));
         }
         lines.add("");

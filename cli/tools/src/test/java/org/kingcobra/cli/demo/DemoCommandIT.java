@@ -43,16 +43,18 @@ class DemoCommandIT {
         String json = run.out().replace('"', '\'');
         assertTrue(json.contains("'strategies':[{'name':'closed',"), json);
         assertEquals(
-                20,
-                Pattern.compile("'gainOverHonest':-\\d+,'wronged':0")
+                25,
+                Pattern.compile("'gainOverHonest':(-?\\d+),'gainMax':(-?\\d+)")
                         .matcher(json)
                         .results()
+                        .filter(row -> Long.parseLong(row.group(1)) <= Long.parseLong(row.group(2)))
                         .count(),
                 json);
         assertEquals(
-                23,
+                24,
                 Pattern.compile("'gainOverHonest':[-0]").matcher(json).results().count(),
                 json);
+        assertEquals(23, Pattern.compile("'wronged':0").matcher(json).results().count(), json);
         assertTrue(json.contains("'members':32,'corrupt':7,'rounds':3,'falseProofs':0,'falseAlarms':0,"), json);
         assertTrue(
                 json.contains("{'name':'double spend','ground':'proof','offenders':1,'caught':1,"

@@ -1,0 +1,132 @@
+package org.kingcobra.court;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.request.ServiceOffer;
+import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.TypeId;
+
+/**
+ * The warranties of unsettled deliveries. Each comes from the part of the bond above the least one, and then from free
+ * coins. So a lost case never changes a seller's standing.
+ */
+final class Warranties {
+    /**
+     * One locked warranty.
+     *
+     * @param account that of the buyer at the delivery
+     * @param escrow holds the part that the bond does not cover
+     */
+    record Warranty(
+            ClientId seller, ClientId account, TypeId type, long amount, long ofBond, Optional<EscrowId> escrow) {}
+
+    private record OfType(ClientId seller, TypeId type) {}
+
+    private record OfAccount(ClientId seller, ClientId account) {}
+
+    private record OfTypeAndAccount(ClientId seller, TypeId type, ClientId account) {}
+
+    private final Members members;
+    private final ServiceMap<ClientId, Long> ofBonds;
+    private final ServiceMap<OfType, Long> ofTypes;
+    private final ServiceMap<OfAccount, Long> ofAccounts;
+    private final ServiceMap<OfTypeAndAccount, Long> ofBoth;
+
+    Warranties(Definition service, Members members) {
+        this.members = members;
+        ofBonds = service.map("warranties-of-bonds", ClientId.class, Long.class);
+        ofTypes = service.map("warranties-of-types", OfType.class, Long.class);
+        ofAccounts = service.map("warranties-of-accounts", OfAccount.class, Long.class);
+        ofBoth = service.map("warranties-of-types-and-accounts", OfTypeAndAccount.class, Long.class);
+    }
+
+    /** Whether a warranty fits both the seller's money and its offer's limit on the loss. */
+    boolean covers(ClientId seller, ClientId buyer, TypeId type, long amount, Invocation call) {
+        ClientId account = members.account(buyer);
+        long money = spareBond(seller) + call.service(Ledger.class).balance(seller);
+        long lossLeft = call.service(RequestService.class)
+                .offer(type, seller)
+                .map(ServiceOffer::lossLeft)
+                .orElse(Long.MAX_VALUE);
+        return fits(amount, money, ofAccounts.getOrDefault(new OfAccount(seller, account), 0L))
+                && fits(
+                        amount,
+                        lossLeft - ofTypes.getOrDefault(new OfType(seller, type), 0L),
+                        ofBoth.getOrDefault(new OfTypeAndAccount(seller, type, account), 0L));
+    }
+
+    /** An account may hold as much as remains free for the others, beside its newest warranty. */
+    private static boolean fits(long amount, long free, long held) {
+        return amount == 0 || held <= free - amount;
+    }
+
+    private long spareBond(ClientId seller) {
+        return Math.max(0, members.bondAboveLeast(seller) - staked(seller));
+    }
+
+    /** Locks the warranty of a reply, whose seller is the command's client. */
+    Warranty lock(ServiceRequest reply, Invocation call) {
+        long amount = reply.terms().warranty();
+        long ofBond = Math.min(amount, spareBond(reply.provider()));
+        Duration timeout = Duration.of(reply.terms().escrowEndMicros() - call.nowMicros(), ChronoUnit.MICROS);
+        Money.Hold rest =
+                new Money.Hold(Money.account(Court.TAG), amount - ofBond, timeout, "lost warranty", Optional.empty());
+        Warranty warranty = new Warranty(
+                reply.provider(),
+                members.account(reply.buyer()),
+                reply.terms().type(),
+                amount,
+                ofBond,
+                rest.amount() == 0
+                        ? Optional.empty()
+                        : Optional.of(call.call(rest).escrow()));
+        count(warranty, 1);
+        return warranty;
+    }
+
+    /** Ends a warranty, and returns the amount that the treasury has got. */
+    long end(Warranty warranty, boolean isLost, Invocation call) {
+        count(warranty, -1);
+        long taken = isLost ? members.take(warranty.seller, warranty.ofBond, call) + takeCoins(warranty, call) : 0;
+        warranty.escrow.ifPresent(escrow -> call.call(new Money.Refund(escrow)));
+        return taken;
+    }
+
+    /** No verdict may depend on whether the ledger can move coins at that moment. */
+    private static long takeCoins(Warranty warranty, Invocation call) {
+        try {
+            warranty.escrow.ifPresent(escrow -> call.call(new Money.Release(escrow)));
+            return warranty.amount - warranty.ofBond;
+        } catch (RefusedException unpayable) {
+            return 0;
+        }
+    }
+
+    private void count(Warranty warranty, int sign) {
+        add(ofBonds, warranty.seller, sign * warranty.ofBond);
+        add(ofTypes, new OfType(warranty.seller, warranty.type), sign * warranty.amount);
+        add(ofAccounts, new OfAccount(warranty.seller, warranty.account), sign * warranty.amount);
+        add(ofBoth, new OfTypeAndAccount(warranty.seller, warranty.type, warranty.account), sign * warranty.amount);
+    }
+
+    private static <K> void add(ServiceMap<K, Long> sums, K key, long change) {
+        if (change != 0 && sums.update(key, 0L, sum -> sum + change) == 0) {
+            sums.remove(key);
+        }
+    }
+
+    /** The part of the bond that warranties have locked. It exceeds a bond that a proof has taken. */
+    long staked(ClientId seller) {
+        return ofBonds.getOrDefault(seller, 0L);
+    }
+}

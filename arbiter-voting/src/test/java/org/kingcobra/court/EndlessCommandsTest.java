@@ -1,0 +1,151 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.court.CourtCommands.Cite;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.request.MarketCommands.Buy;
+import org.kingcobra.request.MarketCommands.ClaimItem;
+import org.kingcobra.request.MarketCommands.CreateQueue;
+import org.kingcobra.request.MarketCommands.CreateTopic;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.Deliver;
+import org.kingcobra.request.MarketCommands.Enqueue;
+import org.kingcobra.request.MarketCommands.MakeSuggestion;
+import org.kingcobra.request.MarketCommands.PublishMessage;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.Subscribe;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
+
+/** One party repeats a command with new arguments and keys. The state stays bounded, and another party is still served. */
+@Tag("full")
+class EndlessCommandsTest {
+    private static final int REPEATS = 8_000;
+    private static final TypeId FREE = new TypeId(1);
+    private static final ByteString BODY = ByteString.copyFrom(new byte[512]);
+    private static final TypeTerms DISPUTABLE = TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.DAY_MICROS);
+
+    enum Flood {
+        TYPES,
+        DELETED_TYPES,
+        OFFERS,
+        ORDERS,
+        DECLINES,
+        DELIVERIES,
+        DISPUTES,
+        VERDICTS,
+        TOPICS,
+        MESSAGES,
+        SUBSCRIPTIONS,
+        QUEUES,
+        ITEMS,
+        SUGGESTIONS,
+        MEMBERS,
+        CITATIONS
+    }
+
+    private final PartyMarket group = new PartyMarket();
+    private final Client seller = group.client("bob");
+
+    @ParameterizedTest
+    @EnumSource
+    void aFloodEndsInARefusalOrALevelState(Flood flood) {
+        join(seller);
+        seller.call(new DefineType(FREE, "goods", Optional.empty(), DISPUTABLE));
+        seller.call(new RegisterOffer(FREE, "goods", 0, 0, Optional.empty()));
+        seller.call(new CreateTopic("news"));
+        int keyUses = switch (flood) {
+            case MEMBERS, SUBSCRIPTIONS -> 1;
+            case CITATIONS, OFFERS -> REPEATS;
+            default -> 16;
+        };
+        int done = 0;
+        try {
+            for (; done < REPEATS; done++) {
+                Client eve = group.client("eve " + done / keyUses);
+                if (done % keyUses == 0) {
+                    group.mint(eve.id(), 100);
+                }
+                send(flood, eve, done);
+            }
+        } catch (RefusedException refusal) {
+            assertTrue(
+                    done > 1
+                            && Stream.<Enum<?>>of(
+                                            CoreStatus.STORAGE_QUOTA_EXHAUSTED,
+                                            MarketStatus.QUOTA_EXHAUSTED,
+                                            MarketStatus.MARKET_FULL,
+                                            CourtStatus.COURT_FULL,
+                                            CourtStatus.TOO_MANY_CITATIONS)
+                                    .anyMatch(refusal::is),
+                    refusal::toString);
+        }
+        assertTrue(group.storage.usedBytes() < 3 * PartyMarket.STORAGE_BYTES / 2, group.storage.usage()::toString);
+        group.mint(group.client("ann").id(), 100);
+        send(flood, group.client("ann"), REPEATS);
+    }
+
+    private void join(Client client) {
+        group.mint(client.id(), 100);
+        client.call(new Join("member"));
+    }
+
+    private void send(Flood flood, Client client, int number) {
+        String name = "name" + number;
+        DefineType type = new DefineType(new TypeId(2 + number), name, Optional.empty(), DISPUTABLE);
+        Buy order = new Buy(FREE, 0, name + "x".repeat(4_000));
+        switch (flood) {
+            case TYPES -> client.call(type);
+            case DELETED_TYPES -> {
+                client.call(type);
+                client.call(new DeleteType(type.type()));
+            }
+            case OFFERS -> {
+                join(client);
+                group.client("sam " + number).call(type);
+                client.call(new RegisterOffer(type.type(), name, number, 0, Optional.empty()));
+            }
+            case ORDERS -> client.call(order);
+            case DECLINES -> seller.call(new DeclineRequest(client.call(order).request(), name));
+            case DELIVERIES -> delivered(client, order);
+            case DISPUTES -> client.call(new Dispute(delivered(client, order)));
+            case VERDICTS -> seller.call(new Concede(client.call(new Dispute(delivered(client, order)))));
+            case TOPICS -> client.call(new CreateTopic(name));
+            case MESSAGES -> client.call(new PublishMessage("news", BODY));
+            case SUBSCRIPTIONS -> client.call(new Subscribe("news"));
+            case QUEUES -> client.call(new CreateQueue(name, 1));
+            case ITEMS -> {
+                client.call(new CreateQueue(name, 1));
+                client.call(new Enqueue(name, BODY));
+                client.call(new ClaimItem(name, 1));
+            }
+            case SUGGESTIONS -> client.call(new MakeSuggestion(name));
+            case MEMBERS -> join(client);
+            case CITATIONS -> {
+                join(client);
+                client.call(new Cite(CourtFixture.key(name), 1));
+            }
+        }
+    }
+
+    private RequestId delivered(Client buyer, Buy order) {
+        return seller.call(new Deliver(buyer.call(order).request(), "goods")).request();
+    }
+}

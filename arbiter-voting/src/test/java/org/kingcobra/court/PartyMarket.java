@@ -1,0 +1,67 @@
+package org.kingcobra.court;
+
+import com.google.common.collect.ImmutableList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.StorageBudget;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.request.RequestService;
+
+/** A ledger, a market and a court of five parties, with little storage. A key's name begins with that of its party. */
+final class PartyMarket {
+    static final long STORAGE_BYTES = 1 << 20;
+    static final int MEMBERS = 32;
+    static final ImmutableList<String> ARBITERS =
+            IntStream.range(0, 7).mapToObj(i -> "judge " + i).collect(ImmutableList.toImmutableList());
+
+    final ServiceHarness harness;
+    final StorageBudget storage;
+
+    private final Map<String, Client> clients = new TreeMap<>();
+
+    private record Probe(StorageBudget storage) {}
+
+    PartyMarket() {
+        ClientId mint = CourtFixture.key("judge");
+        harness = ServiceHarness.ofParties(
+                List.of("judge", "ann", "bob", "eve", "sam"),
+                3,
+                Ledger.mount(LedgerConfiguration.usual(mint, 1_000_000_000)),
+                RequestService.mount(mint),
+                Court.mount(
+                        CourtRules.usual(
+                                mint, ARBITERS.stream().map(CourtFixture::key).toList()),
+                        new Court.Capacity(MEMBERS, MEMBERS, MEMBERS)),
+                Services.mount(
+                        "probe", service -> new Probe(service.space().journal().storage())));
+        storage = harness.service(Probe.class).storage;
+        storage.limitTo(STORAGE_BYTES);
+        harness.advanceTo(1_800_000_000_000_000L);
+    }
+
+    Client client(String name) {
+        return clients.computeIfAbsent(name, unused -> {
+            if (name.contains(" ")) {
+                new GroupAuthority(harness.client(name.substring(0, name.indexOf(' ')))).permit(CourtFixture.key(name));
+            }
+            return harness.client(name);
+        });
+    }
+
+    void mint(ClientId key, long amount) {
+        client("judge").call(new LedgerCommands.Mint(amount, 1, key));
+    }
+
+    long storedBytes(ClientId key) {
+        return storage.heldBy(storage.accounts().of(key));
+    }
+}
