@@ -20,7 +20,10 @@ public enum CourtStatus {
     NOT_NAMED,
     /** The key is not on the roll. */
     NOT_AN_ARBITER,
-    /** The court has as many members, arbiters or questions as {@link CourtLimits} allows, or this account holds as many as remain free. */
+    /**
+     * The court has as many members, arbiters or questions as {@link CourtLimits} allows, or this account holds as many
+     * as remain free.
+     */
     COURT_FULL,
     /** The request has no dispute window, or that has ended. An expired request must also have been overtaken. */
     NOT_DISPUTABLE,

@@ -48,7 +48,10 @@ final class Fees {
                 old -> new Deposit(old.paid, old.credit + feePerSeat * seats));
     }
 
-    /** The claimant pays the part of the first fee that a warranty lacks. Otherwise two keys could keep the roll busy for nothing. */
+    /**
+     * The claimant pays the part of the first fee that a warranty lacks. Otherwise two keys could keep the roll busy
+     * for nothing.
+     */
     long takeShortfall(CourtCase open, long warranty) {
         long lack = Math.max(0, feePerSeat * CourtRules.SEATS - warranty);
         deposits.update(
@@ -62,7 +65,10 @@ final class Fees {
         treasury.pay(party, take(open, party).paid, call);
     }
 
-    /** Shares a party's fees among those who voted for the outcome, with any remainder for the last panel first. Without voters they are burnt, as is the rest of a lost warranty. */
+    /**
+     * Shares a party's fees among those who voted for the outcome, with any remainder for the last panel first. Without
+     * voters they are burnt, as is the rest of a lost warranty.
+     */
     void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId party, long warranty, Invocation call) {
         Deposit deposit = take(open, party);
         long total = deposit.paid + Math.min(deposit.credit, warranty);

@@ -40,7 +40,10 @@ public enum MarketStatus {
     TIME_FRAME_TOO_SHORT,
     /** The type has other terms than the order has signed, or the offer has a smaller warranty. */
     TERMS_NOT_MET,
-    /** The seller cannot lock the warranty now: it lacks the money, is at its limit on the loss, or this buyer holds its share. */
+    /**
+     * The seller cannot lock the warranty now: it lacks the money, is at its limit on the loss, or this buyer holds its
+     * share.
+     */
     WARRANTY_NOT_COVERED,
 
     /** No such request is remembered. */

@@ -94,7 +94,10 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
                     deadlineMicros);
         }
 
-        /** The agreed time at which the ledger returns all that is still locked. Only a long stop of the group lets that happen. */
+        /**
+         * The agreed time at which the ledger returns all that is still locked. Only a long stop of the group lets that
+         * happen.
+         */
         public long escrowEndMicros() {
             long disputeMicros =
                     typeTerms.isDisputable() ? typeTerms.disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX : 0;

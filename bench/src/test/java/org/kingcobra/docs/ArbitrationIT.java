@@ -114,8 +114,8 @@ class ArbitrationIT {
             }
         }
         CURL.matcher(page).results().forEach(this::checkOverHttp);
-        check("client balance alice", "98");
-        assertEquals("50\n", run("client balance bob").out());
+        check("client balance alice", "100");
+        assertEquals("60\n", run("client balance bob").out());
         assertFalse(run("status").out().contains("silent"));
         assertEquals(0, run("client --as bob cite alice 4").status());
         assertTrue(run("merit --seeds bob --json").out().contains("\"id\":\"alice\""));

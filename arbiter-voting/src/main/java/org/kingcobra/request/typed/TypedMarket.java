@@ -79,7 +79,10 @@ public final class TypedMarket {
         buyer = new Buyer(client, poller);
     }
 
-    /** A market whose offers give this warranty, and whose orders ask for at least as much: 0 to 1,000 % of the price, instead of 200 %. */
+    /**
+     * A market whose offers give this warranty, and whose orders ask for at least as much: 0 to 1,000 % of the price,
+     * instead of 200 %.
+     */
     public TypedMarket withWarrantyPercent(int percent) {
         return new TypedMarket(client, pollTimer, Optional.of(percent), lossMax);
     }

@@ -58,7 +58,10 @@ final class MarketModel implements Model {
     private final CourtModel court;
     private final ActivityCounts tally;
 
-    /** A bond, a fee, a warranty or an order by amount comes from any free coins, also from those that a client has just received. */
+    /**
+     * A bond, a fee, a warranty or an order by amount comes from any free coins, also from those that a client has just
+     * received.
+     */
     private final Set<ClientId> payersByAmount = new TreeSet<>();
 
     private long nowMicros;

@@ -117,8 +117,8 @@ class TextClientTest {
                 bob join Bob 150 => OK .*
                 alice request-from authority 1 20 hello => REFUSED NOT_OFFERED
                 alice request-from bob 1 20 hello => OK request=alice/.* provider=bob price=20
-                alice members bob => OK member=bob .* bond=150 .* staked=40
                 bob reply $R bonjour => OK .*
+                alice members bob => OK member=bob .* bond=150 .* staked=40
                 alice dispute $R => OK case=2
                 bob contest 2 => OK contested=2
                 alice cite bob 3 => REFUSED NOT_A_MEMBER .*
