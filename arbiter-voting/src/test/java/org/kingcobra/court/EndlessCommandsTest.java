@@ -97,7 +97,7 @@ class EndlessCommandsTest {
                                     .anyMatch(refusal::is),
                     refusal::toString);
         }
-        assertTrue(group.storage.usedBytes() < 3 * PartyMarket.STORAGE_BYTES / 2, group.storage.usage()::toString);
+        assertTrue(group.storage.usedBytes() < 3 * PartyMarket.STORAGE_BYTES / 2, "the storage is overdrawn");
         group.mint(group.client("ann").id(), 100);
         send(flood, group.client("ann"), REPEATS);
     }
