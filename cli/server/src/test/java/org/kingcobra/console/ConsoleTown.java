@@ -49,6 +49,7 @@ import org.kingcobra.fusion.service.SensorValue;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -146,6 +147,9 @@ public final class ConsoleTown {
     }
 
     public RequestId order(String buyer, String seller) {
+        if (new MacClient(authority).balance(key(buyer)).join().orThrow() == 0) {
+            authority.call(new Mint(PRICE, 1, key(buyer))); // An order also holds the fee of a dispute.
+        }
         authority.call(new Mint(PRICE, 1, key(buyer)));
         return client(buyer)
                 .call(new Buy(GOODS, PRICE, "Monday, station " + ++orders, Optional.of(key(seller)), Optional.empty()))
