@@ -164,7 +164,7 @@ class ConsolePageTest {
         String page = page();
         assertEquals(ConsolePage.html(ConsoleSnapshot.read(harness.client("other"), NAMES, NOW), List.of()), page);
         assertHas(page, "26 participants are proven corrupt. 1 other is");
-        assertHas(between(page, "money", "legend"), "<b>620</b><small>minted", "data-label='Amount'>10<");
+        assertHas(between(page, "money", "legend"), "<b>630</b><small>minted", "data-label='Amount'>10<");
         assertHas(between(page, "sensors", "tree"), "statistics'>alarm", "missed 4 of 8");
         assertEquals(sequence, harness.sequence());
     }
