@@ -1,22 +1,23 @@
 package org.kingcobra.formats;
 
-import org.kingcobra.bft.internal.execution.BatchExecutor;
-import java.util.Optional;
-import org.kingcobra.bft.internal.history.CertifiedHistory;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
-import java.nio.file.Path;
-import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import java.util.ArrayList;
-import com.google.common.collect.Lists;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.history.CertifiedHistory;
+import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.model.Digest;
-import java.util.List;
-import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 /**
  * Replicas of two releases run side by side, and an auditor replays old batches with a new one. So each build must execute
