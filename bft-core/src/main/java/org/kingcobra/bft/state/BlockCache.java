@@ -1,20 +1,24 @@
 package org.kingcobra.bft.state;
 
-import java.util.ArrayDeque;
-import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /**
- * Bounds the verified blocks that all maps of one replica keep in the heap. The oldest leave first. Services do not use it.
+ * Bounds the verified blocks that all maps of one replica keep in the heap. They leave page by page, the oldest first. Services do not use it.
  *
  * <p>Its contents differ between replicas, so a hit must count as much work as a miss.
  */
 public final class BlockCache {
     private static final long DEFAULT_PAGES = 32;
 
-    @SuppressWarnings("ArrayRecordComponent") // Places are never compared.
-    private record Place(@Nullable Object[] blocks, int number, int heapBytes) {}
+    /** A page with blocks in the heap. */
+    public interface Holder {
+        /** Lets go of all blocks. */
+        void dropBlocks();
+    }
 
-    private final ArrayDeque<Place> places = new ArrayDeque<>();
+    private final Map<Holder, Long> bytesByPage = new LinkedHashMap<>();
     private long bytesMax;
     private long bytes;
 
@@ -27,14 +31,23 @@ public final class BlockCache {
         bytesMax = heapBytes;
     }
 
-    /** Counts the block that a page has put into its array, and sets older ones to null until all fit. */
-    public void admit(@Nullable Object[] blocks, int number, int heapBytes) {
-        places.add(new Place(blocks, number, heapBytes));
+    /** Counts a further block of a page, and evicts pages until all fit. */
+    public void admit(Holder page, long heapBytes) {
+        bytesByPage.merge(page, heapBytes, Long::sum);
         bytes += heapBytes;
         while (bytes > bytesMax) {
-            Place oldest = places.remove();
-            oldest.blocks[oldest.number] = null;
-            bytes -= oldest.heapBytes;
+            evict(bytesByPage.keySet().iterator().next());
         }
+    }
+
+    /** Frees the blocks of a page. */
+    public void evict(Holder page) {
+        bytes -= Objects.requireNonNullElse(bytesByPage.remove(page), 0L);
+        page.dropBlocks();
+    }
+
+    /** The heap that the blocks take now. */
+    public long heapBytes() {
+        return bytes;
     }
 }

@@ -78,7 +78,7 @@ public final class EventNetClient {
         return then(summary(net), summary -> collect(net, summary.newest(), new EventId(0, 1), new ArrayList<>()));
     }
 
-    /** Reports each net that is deleted, lapses or is displaced from now on. */
+    /** Reports each net that is deleted or displaced from now on. */
     public Client.Subscription onRemovals(Consumer<NetId> listener) {
         return client.on(NetRemoved.class, removed -> listener.accept(removed.net()));
     }

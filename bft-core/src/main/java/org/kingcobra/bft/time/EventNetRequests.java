@@ -87,7 +87,7 @@ public final class EventNetRequests {
      */
     public record NetSummary(List<ClientId> writers, List<Long> newest) {}
 
-    /** A net was deleted, has lapsed or was displaced. */
+    /** A net was deleted or displaced. */
     public record NetRemoved(NetId net) {}
 
     private static void checkName(String name) {

@@ -2,7 +2,7 @@ package org.kingcobra.bft.time;
 
 /** Why {@link EventNetService} refuses a command or a query, in descending precedence. */
 public enum EventNetStatus {
-    /** The net was never created, was deleted, has lapsed or was displaced. */
+    /** The net was never created, was deleted or was displaced. */
     NET_UNKNOWN,
     /** Only its creator deletes a net. */
     NOT_THE_NET_OWNER,

@@ -148,7 +148,7 @@ class EventNetServiceTest {
     }
 
     @Test
-    void netsAreLimitedAndUnusedOnesYieldOrLapse() {
+    void netsAreLimitedAndUnusedOnesYieldButNeverLapse() {
         replica.advanceTo(DAY_MICROS);
         IntStream.range(0, 64)
                 .forEach(i -> call(i < 8 ? ALICE : ServiceHarness.identity("owner " + i / 8), create("n" + i)));
@@ -158,8 +158,8 @@ class EventNetServiceTest {
         call(ALICE, append(0));
         call(BOB, create("more"));
         refused(EventNetStatus.NET_UNKNOWN, ALICE, new DeleteNet(new NetId(2)));
-        replica.advanceTo(32 * DAY_MICROS);
-        refused(EventNetStatus.NET_UNKNOWN, ALICE, new DeleteNet(new NetId(3)));
+        replica.advanceTo(400 * DAY_MICROS);
+        call(ALICE, new DeleteNet(new NetId(3)));
         call(ALICE, append(0));
     }
 

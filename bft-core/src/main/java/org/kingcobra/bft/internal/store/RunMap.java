@@ -168,6 +168,9 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         for (KeyRange range : old) {
             ranges.remove(range.lower);
             range.isReplaced = true;
+            range.runs.stream()
+                    .filter(run -> made.stream().noneMatch(next -> next.runs.contains(run)))
+                    .forEach(run -> run.pages().forEach(journal.blockCache()::evict));
             count(range, -1);
         }
         for (KeyRange range : made) {

@@ -2,12 +2,13 @@ package org.kingcobra.bft.internal.store;
 
 import com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.state.BlockCache;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.WorkMeter;
 
 /** One page of a {@link SortedRun}, which is read block by block. No read returns bytes that were not verified. */
-final class RunPage {
+final class RunPage implements BlockCache.Holder {
     private static final int BLOCK_STEPS = 8;
     private static final int BLOCK_BYTES_PER_STEP = 32;
 
@@ -98,9 +99,14 @@ final class RunPage {
         if (block == null) {
             block = read(number);
             kept[number] = block;
-            journal.blockCache().admit(kept, number, block.heapBytes());
+            journal.blockCache().admit(this, block.heapBytes());
         }
         return block;
+    }
+
+    @Override
+    public void dropBlocks() {
+        kept = null;
     }
 
     /** On a wrong checksum: read the whole page, which throws unless it has its digest. */

@@ -224,7 +224,7 @@ class RunMapProperties {
     }
 
     @Example
-    void theBlockCacheSavesReadsWithinItsBoundAndChangesNoWork() {
+    void theBlockCacheSavesReadsWithinItsBoundAndChangesNoWork() throws MalformedStateException {
         List<Long> steps = new ArrayList<>();
         List<Integer> reads = new ArrayList<>();
         for (long cacheBytes : List.of(0L, 400_000L, 4_000_000L)) {
@@ -243,6 +243,8 @@ class RunMapProperties {
             new Random(1).ints(5_000, 0, 8_000).forEach(i -> map.get(SortKey.of(i)));
             steps.add(journal.work().stepsLeft());
             reads.add(count.get());
+            map.restore(List.of());
+            assertEquals(0, journal.blockCache().heapBytes(), "the blocks of replaced pages");
         }
         assertEquals(Collections.nCopies(3, steps.get(0)), steps);
         assertTrue(reads.get(1) > reads.get(0) / 2 && reads.get(2) < reads.get(0) / 5, reads.toString());
