@@ -34,10 +34,16 @@ final class Fees {
 
     /** Takes a fee from the claimant, who is the command's client. */
     void collect(CourtCase open, int seats, Invocation call) {
-        long fee = feePerSeat * seats;
-        treasury.collect(fee, "fee for case " + open.number(), call);
+        treasury.collect(feePerSeat * seats, "fee for case " + open.number(), call);
+        addPaid(open, seats);
+    }
+
+    /** Books a fee of the claimant that the treasury has got. */
+    void addPaid(CourtCase open, int seats) {
         deposits.update(
-                new Payer(open.number(), call.client()), Deposit.NONE, old -> new Deposit(old.paid + fee, old.credit));
+                new Payer(open.number(), open.matter().claimant()),
+                Deposit.NONE,
+                old -> new Deposit(old.paid + feePerSeat * seats, old.credit));
     }
 
     /** A seller's fees come out of a lost warranty, so it can afford every defence. */

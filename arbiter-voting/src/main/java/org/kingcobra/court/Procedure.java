@@ -89,9 +89,11 @@ final class Procedure {
         DisputeWindows.Window window = court.windows.takeAsBuyer(dispute.request(), call);
         CourtCase open = newCase(window.matter(), Optional.of(dispute.request()), dispute.commitment(), call);
         if (window.matter().reply().isPresent()) {
-            RequestService.returnFee(dispute.request(), call);
+            RequestService.payFee(dispute.request(), call);
+            fees.addPaid(open, CourtRules.SEATS);
+        } else {
+            fees.collect(open, CourtRules.SEATS, call);
         }
-        fees.collect(open, CourtRules.SEATS, call);
         trades.put(open.number(), window.trade());
         cases.begin(open, Phase.ANSWER, call);
         return open.number();

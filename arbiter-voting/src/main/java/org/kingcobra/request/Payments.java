@@ -27,8 +27,8 @@ final class Payments {
     /** An amount of 0 has no escrow. */
     private record HeldMoney(Optional<EscrowId> price, Optional<EscrowId> fee) {}
 
-    /** The court's command to free the fee. The ledger lets only the market close its escrows. */
-    record ReturnFee(RequestId request) implements Command<Done> {}
+    /** The court's command to pay it the fee. The ledger lets only the market close its escrows. */
+    record PayFee(RequestId request) implements Command<Done> {}
 
     /** The court's command to end a trade. It answers whether the seller was paid. */
     record SettleTrade(RequestId request, boolean toSeller) implements Command<Boolean> {}
@@ -40,7 +40,9 @@ final class Payments {
         Definition forCourt = service.guardedBy(call -> call.require(
                 call.caller().equals(OptionalInt.of(MarketCourt.COURT_TAG)), MarketStatus.ONLY_FOR_THE_COURT));
         forCourt.action(
-                ReturnFee.class, (fee, call) -> close(escrows.get(fee.request).orElseThrow().fee, call));
+                PayFee.class,
+                (fee, call) ->
+                        escrows.get(fee.request).orElseThrow().fee.ifPresent(id -> call.call(new Money.Release(id))));
         forCourt.command(SettleTrade.class, this::settle);
     }
 

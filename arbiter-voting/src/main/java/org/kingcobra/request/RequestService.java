@@ -92,9 +92,9 @@ public final class RequestService {
         return call.call(new Payments.SettleTrade(id, toSeller));
     }
 
-    /** Frees the fee that a reply holds in escrow. The court calls this just before it takes the fee. */
-    public static void returnFee(RequestId id, Invocation call) {
-        call.call(new Payments.ReturnFee(id));
+    /** Pays the court the fee that a reply holds in escrow. This needs no change, so it works in a full ledger. */
+    public static void payFee(RequestId id, Invocation call) {
+        call.call(new Payments.PayFee(id));
     }
 
     /** The escrow that holds the price of an unsettled request. A free request has none. */

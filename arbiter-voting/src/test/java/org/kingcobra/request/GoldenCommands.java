@@ -64,7 +64,7 @@ final class GoldenCommands {
         put(commands, "claim", client -> client.queues().claim("work", 1_000_000));
         put(commands, "acknowledge", client -> client.queues().acknowledge("work", 4));
         RequestId traded = new RequestId(MarketBench.BELLA.id(), MessageId.assigned(1));
-        commands.put("return-fee", NamedRequest.payloadOf(new Payments.ReturnFee(traded)));
+        commands.put("pay-fee", NamedRequest.payloadOf(new Payments.PayFee(traded)));
         commands.put("settle-trade", NamedRequest.payloadOf(new Payments.SettleTrade(traded, /* toSeller= */ true)));
         commands.put(
                 "buy-on-terms",

@@ -1,0 +1,102 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.court.CourtFixture.GOODS;
+import static org.kingcobra.court.CourtFixture.PRICE;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands.Buy;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.Deliver;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.TypeTerms;
+
+/** Disputes and settlements while the ledger cannot make change. */
+class StrainedLedgerTest {
+    private static final long HEAP_BYTES = 1 << 19;
+
+    private final PartyMarket market = new PartyMarket();
+    private final Client mint = market.client("judge");
+    private final Client buyer = market.client("ann");
+    private final Client seller = market.client("sam");
+    private final Ledger ledger = market.harness.service(Ledger.class);
+
+    private RequestId trade(long price) {
+        seller.call(new Join("sam"));
+        seller.call(new DefineType(
+                GOODS, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.HOUR_MICROS)));
+        seller.call(new RegisterOffer(GOODS, "goods", price, 0, Optional.empty()));
+        RequestId request = buyer.call(new Buy(GOODS, price, "order")).request();
+        seller.call(new Deliver(request, "poor"));
+        return request;
+    }
+
+    private RequestId tradeInWholeCoins() {
+        market.mint(seller.id(), 1_000);
+        mint.call(new MintAmount(PRICE + 5, buyer.id()));
+        return trade(PRICE);
+    }
+
+    /** Takes one party beyond its share, and the table beyond its first half. */
+    private void useUpTheCoinsOf(String party) {
+        splitUntilRefused(party);
+        splitUntilRefused("eve");
+    }
+
+    private void splitUntilRefused(String party) {
+        Client splitter = market.client(party + " splitter");
+        market.storage.assumeHeap(HEAP_BYTES);
+        market.mint(splitter.id(), 400_000_000);
+        Answer<?> answer;
+        int payee = 0;
+        do {
+            answer = splitter.submit(new Money.Pay(CourtFixture.key("payee " + payee++ % 75), 888_888))
+                    .join();
+        } while (answer.isDone());
+        assertTrue(answer.explanation().contains("no room for more coins"), answer::toString);
+    }
+
+    /** Gifts of small coins make the ledger merge the next coin that their receiver gets. */
+    private void sendDust(ClientId receiver, int coins) {
+        IntStream.range(0, coins).forEach(coin -> mint.call(new MintAmount(5, receiver)));
+    }
+
+    @Test
+    void aDisputeNeedsNoChange() {
+        RequestId request = tradeInWholeCoins();
+        sendDust(buyer.id(), 31);
+        mint.call(new MintAmount(10, buyer.id()));
+        useUpTheCoinsOf("ann");
+        buyer.call(new Dispute(request, Optional.empty()));
+        assertEquals(
+                List.of(165L, 105L), List.of(ledger.balance(buyer.id()), ledger.balance(Money.account(Court.TAG))));
+    }
+
+    @Test
+    void aSellerWithoutRoomForCoinsCannotHoldUpTheCourtsDebts() {
+        long number = buyer.call(new Dispute(tradeInWholeCoins(), Optional.empty()));
+        sendDust(Money.account(Court.TAG), 31);
+        useUpTheCoinsOf("sam");
+        seller.call(new Concede(number));
+        market.harness.advance(Duration.ofHours(1));
+        assertEquals(
+                List.of(PRICE + 5, 2 * PRICE),
+                List.of(ledger.balance(buyer.id()), ledger.supply().retired()));
+    }
+}
