@@ -31,11 +31,16 @@ final class PartyMarket {
     private record Probe(StorageBudget storage) {}
 
     PartyMarket() {
+        this(LedgerConfiguration.Budget.USUAL);
+    }
+
+    PartyMarket(LedgerConfiguration.Budget budget) {
         ClientId mint = CourtFixture.key("judge");
+        LedgerConfiguration usual = LedgerConfiguration.usual(mint, 1_000_000_000);
         harness = ServiceHarness.ofParties(
                 List.of("judge", "ann", "bob", "eve", "sam"),
                 3,
-                Ledger.mount(LedgerConfiguration.usual(mint, 1_000_000_000)),
+                Ledger.mount(new LedgerConfiguration(mint, usual.supplyCap(), usual.denominations(), budget)),
                 RequestService.mount(mint),
                 Court.mount(
                         CourtRules.usual(

@@ -18,6 +18,7 @@ import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerConfiguration.Budget;
 import org.kingcobra.mac.Money;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
@@ -27,11 +28,13 @@ import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.TypeTerms;
 
-/** Disputes and settlements while the ledger cannot make change. */
+/** Disputes and settlements while the ledger has no room for change or escrows. */
 class StrainedLedgerTest {
     private static final long HEAP_BYTES = 1 << 19;
+    private static final int ESCROWS = 120;
 
-    private final PartyMarket market = new PartyMarket();
+    private final PartyMarket market = new PartyMarket(
+            new Budget(Budget.USUAL.coinMoves(), Budget.USUAL.periodMicros(), ESCROWS, Budget.USUAL.escrowMicros()));
     private final Client mint = market.client("judge");
     private final Client buyer = market.client("ann");
     private final Client seller = market.client("sam");
@@ -98,5 +101,24 @@ class StrainedLedgerTest {
         assertEquals(
                 List.of(PRICE + 5, 2 * PRICE),
                 List.of(ledger.balance(buyer.id()), ledger.supply().retired()));
+    }
+
+    @Test
+    void aBuyerUsesUpNeitherTheEscrowsOfASellerNorItsCoinsForDeposits() {
+        buyer.call(new CourtCommands.AcceptGoods(tradeInWholeCoins()));
+        Client rival = market.client("eve");
+        market.mint(rival.id(), 20_000);
+        market.mint(buyer.id(), PRICE);
+        List<RequestId> orders = IntStream.range(0, 24)
+                .mapToObj(i -> rival.call(new Buy(GOODS, PRICE, "order")).request())
+                .toList();
+        long before = ledger.balance(seller.id());
+        long delivered = orders.stream()
+                .filter(order ->
+                        seller.submit(new Deliver(order, "good")).join().isDone())
+                .count();
+        seller.call(new Deliver(buyer.call(new Buy(GOODS, PRICE, "order")).request(), "good"));
+        assertEquals(ESCROWS / 2 - 2 * orders.size(), delivered);
+        assertEquals(before - (delivered + 1) * 2 * PRICE, ledger.balance(seller.id()));
     }
 }

@@ -76,7 +76,9 @@ final class EscrowCommands {
                 throw new RefusedException(
                         status,
                         "now an escrow locks coins worth " + escrows.leastLocked(escrow.payer())
-                                + ", which the payer does not have");
+                                + (escrows.mayDeposit(escrow.payer())
+                                        ? ", which the payer does not have"
+                                        : ", because the party that asks for it has used up its share: settle earlier trades"));
             case DEADLINE_TOO_FAR ->
                 throw new RefusedException(status, "expected one up to " + latestDeadlineMicros(escrow));
             default -> status.orRefuse();
@@ -139,7 +141,9 @@ final class EscrowCommands {
         long value = escrows.value(escrow);
         long missing = escrows.leastLocked(escrow.payer()) - value;
         boolean hasMissing = missing <= state.participants.balance(escrow.payer()) - value;
-        List<Long> deposit = missing > 0 && hasMissing ? escrows.lockDeposit(escrow, missing, stamp) : List.of();
+        List<Long> deposit = missing > 0 && hasMissing && escrows.mayDeposit(escrow.payer())
+                ? escrows.lockDeposit(escrow, missing, stamp)
+                : List.of();
         long locked = value + state.value(deposit);
         LedgerStatus admitted = escrows.admits(id, escrow.payer(), locked);
         if (admitted.isDone()) {

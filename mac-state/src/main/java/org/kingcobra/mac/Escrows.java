@@ -64,7 +64,18 @@ final class Escrows {
                 : scarcityDeposit();
     }
 
+    /** A place counts against the party that causes it, so that a buyer cannot use up a seller's share with warranties. */
     private long accountOf(int payer) {
+        long sender = places.sender();
+        return sender == Places.NO_PARTY ? ownAccount(payer) : sender;
+    }
+
+    /** Nobody locks a deposit for the place of another party. */
+    boolean mayDeposit(int payer) {
+        return accountOf(payer) == ownAccount(payer);
+    }
+
+    private long ownAccount(int payer) {
         return places.accountOf(state.participants.id(payer));
     }
 
