@@ -1,8 +1,8 @@
 # A KingCobra group (docs/network.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 0aa323945f834cfa76d548f72336b1ea7b1632fbdf5ae116ca1efeaa7c062295
+group: 7d6d4c06b7053f33e9f57d87143f9b2ecce73cb0a7097ecf031d5590e1796d01
 replicas:
-  0: localhost:22501
+  0: localhost:14001
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: e9254ff44a9ba91c545679b50144c9937a43aae3ce2306d36880d104de203e9d
-  authority: ec50067fe7cc3b02962524bf063fdab22ce4c6795d15e14241dc308de7719948
+  nonce: e310084afcce54785df194243f576da27a43aae3ce2306d36880d104de203e9d
+  authority: 1e3ba22e6c6c7e7ad260217e963c70dc39ba3c5bd48320cee357dad60469d7f9
   keys:
-    0: 20b5de674dc7660e15e11607862a6a7a395ffc913b13c282cf67959be48a3cf0
+    0: c29022999575bc98d39c258766fa38f97ee7ad2b150419ee4b51a2ee699ee818
   parties: acme
   operators: acme
 rules:
