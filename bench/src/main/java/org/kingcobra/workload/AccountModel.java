@@ -116,7 +116,12 @@ final class AccountModel {
                 isCovered ? LedgerStatus.DONE : LedgerStatus.INSUFFICIENT_FUNDS,
                 LedgerStatus.of(reply));
         if (reply.isDone()) {
-            Paid paid = new Paid(++lastNumber, payer, pay.to(), pay.amount(), pay.reference());
+            Paid paid = new Paid(
+                    ++lastNumber,
+                    payer,
+                    pay.to(),
+                    pay.amount(),
+                    Optional.of(pay.reference().orElse("")));
             expect(
                     "the answer to " + pay,
                     paid,

@@ -17,8 +17,12 @@ import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.fusion.service.ClosedRound;
 import org.kingcobra.fusion.service.FusionService;
+import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.Trail;
+import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.request.MarketEvents;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
@@ -116,7 +120,7 @@ final class MarketInvariants implements Check {
     private void money(Executed event) {
         Ledger ledger = event.executor().service(Ledger.class);
         for (Settled settled : known.model().takeSettled()) {
-            Optional<ClientId> owner = ledger.owner(settled.coin());
+            Optional<ClientId> owner = ledger.owner(settled.coin()).or(() -> exchangedBy(settled.coin(), event));
             if (!owner.equals(Optional.of(settled.owner())) && !dishonest.contains(settled.owner())) {
                 add(
                         "I20",
@@ -141,6 +145,16 @@ final class MarketInvariants implements Check {
                     escrowed + " are in escrow at " + known.model().nowMicros() + ", and should be " + promised
                             + " and for trades " + ofTrades);
         }
+    }
+
+    /** The ledger merges the small coins of a payee that has many. The trail then shows who has handed the coin in. */
+    private static Optional<ClientId> exchangedBy(CoinId coin, Executed event) {
+        LedgerQueries.TrailOf query = new LedgerQueries.TrailOf(coin, 0);
+        return NamedRequest.answer(query, event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
+                .value()
+                .map(trail -> trail.steps().get(0))
+                .filter(step -> step.facts().kind() == HopKind.EXCHANGED)
+                .map(Trail.Step::holder);
     }
 
     private void rounds(Executed event) {
