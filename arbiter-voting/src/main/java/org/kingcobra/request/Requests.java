@@ -1,6 +1,5 @@
 package org.kingcobra.request;
 
-
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
