@@ -36,7 +36,7 @@ class PlantedBugProperties {
                     @Override
                     LedgerStatus check(int signer, long serial, int hop, int receiver) {
                         LedgerStatus status = super.check(signer, serial, hop, receiver);
-                        boolean atNewestHop = state.exists(serial) && hop == state.position((int) serial);
+                        boolean atNewestHop = state.exists(serial) && hop == state.position(serial);
                         return status == LedgerStatus.NOT_THE_OWNER && atNewestHop ? LedgerStatus.DONE : status;
                     }
                 })

@@ -162,7 +162,7 @@ class SimClientTest {
                         4,
                         Workloads.named("counter").sized(new Size(1, 200, 1)),
                         eager,
-                        SETTINGS.withPendingEnvelopesMax(32)));
+                        SETTINGS.withPendingEnvelopesMax(2)));
         List<SimMessage> messages = new ArrayList<>();
         crowded.observe(event -> {
             if (event instanceof Sent sent) {
