@@ -26,7 +26,7 @@ import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 /** No client makes the service's state grow without end, or takes it from the others. */
 @Tag("full")
 class BoundedStateTest {
-    /** So many sensors leave room for 64 results. */
+    /** This number of sensors leaves room for 64 results. */
     private static final int SENSORS = 512;
 
     /** The bytes that the maps hold. Retained events have their own limit, and their own tests. */
