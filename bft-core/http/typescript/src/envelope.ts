@@ -66,7 +66,7 @@ const BODY = record({
   deadlineMicros: "INT64",
 });
 
-/** HostCommand.membership_status changes nothing, and its receipt shows the agreed time. */
+/** CoreCommandProto.membership_status changes nothing, and its receipt shows the agreed time. */
 export const ASK_TIME: Operation = { service: CORE, payload: fromHex("3001") };
 
 export function named(entry: { name: string; typeHashes?: string; answerHashes?: string }, body: Bytes): Operation {

@@ -41,7 +41,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
@@ -183,7 +183,7 @@ final class FormatSamples {
     }
 
     /** Its top files are of two tiers. */
-    static Archive archive() {
+    static StoredTiles archive() {
         Journal journal = new Journal(2_048);
         MerkleLog log = MerkleLog.archived(journal);
         IntStream.range(0, 24).forEach(block -> log.append(new byte[] {(byte) block}, 1));

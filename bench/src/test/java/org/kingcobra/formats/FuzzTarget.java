@@ -50,7 +50,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
@@ -115,7 +115,7 @@ public enum FuzzTarget {
     private static final OfflineVerifier VERIFIER = new OfflineVerifier(FormatSamples.GENESIS, ANY_SIGNATURE);
     private static final MapStorage FOLDER = FormatSamples.folder(FormatVersion.NEWEST);
     private static final StateImage IMAGE = FormatSamples.state();
-    private static final Archive FILES = FormatSamples.archive();
+    private static final StoredTiles FILES = FormatSamples.archive();
 
     /** Jazzer calls this first, so that the timeout of an input does not include the loading of classes. */
     public static void fuzzerInitialize() {

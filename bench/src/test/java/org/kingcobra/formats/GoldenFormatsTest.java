@@ -32,7 +32,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -126,7 +126,7 @@ class GoldenFormatsTest {
                 Snapshot.manifest(state, Snapshot.index(state.pages(), 1))
                         .digest()
                         .bytes());
-        Archive archive = FormatSamples.archive();
+        StoredTiles archive = FormatSamples.archive();
         archive.topFiles()
                 .forEach(file -> add(
                         "archive file of tier " + file.tier(),

@@ -77,11 +77,11 @@ class ArchitectureTest {
                     + "picture.. " + SERVICES)
             .and(not(in(
                     "sim.junit.. sim.live.. bft.internal.wire mac.wire request.internal request.typed court.client")))
-            .or(called("ChainPoint Stretch StretchIndex HoleFilling SignedHead"));
+            .or(called("ChainPoint BatchRange BatchRangeIndex HoleFilling SignedHead"));
 
     /** The files under the pure log, and the thread that writes them. */
     private static final String REAL_FILES =
-            "FileStorage FileDescriptors ReplicaFolder ArchiveFolder ReadOnlyStorage SetAsideFolder FileReaders";
+            "FileStorage FileDescriptors ReplicaFolder TileFolder ReadOnlyStorage SetAsideFolder FileReaders";
 
     /** The packages that each package of bft-core may use beside {@code model}, {@code text} and {@code util}, by the last part of their names. */
     private static final String CORE_LAYERS = """

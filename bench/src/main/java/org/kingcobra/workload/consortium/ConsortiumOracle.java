@@ -36,7 +36,7 @@ import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.ReadEvents;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -45,7 +45,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.service.StateEntry;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
@@ -129,7 +129,7 @@ final class ConsortiumOracle {
         journal.undoTo(outcomes.lastEntry().getValue().mark());
         parties.recovered(successor.chain());
         model.recovered(from.clockMicros());
-        ArchiveStore archive = reference.archive().store();
+        TileStore archive = reference.archive().store();
         reference = HistoryReplay.executorOf(successor, Factoring.release(Factoring.NEWEST));
         reference.archive().keepIn(archive);
         reference.restore(first.copy());
@@ -240,7 +240,7 @@ final class ConsortiumOracle {
         if (operation.service() == NamedRequest.TAG) {
             return model.answer(operation.payload(), call, isRead);
         }
-        HostCommand core = CoreModel.parse(operation.payload());
+        CoreCommandProto core = CoreModel.parse(operation.payload());
         return switch (core.getCommandCase()) {
             case READ ->
                 predict(

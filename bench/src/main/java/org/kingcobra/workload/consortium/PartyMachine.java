@@ -123,7 +123,7 @@ final class PartyMachine {
                                 founding.genesis(),
                                 group.envelopes.decided(),
                                 mounts,
-                                GroupRecord.hostRules(rules),
+                                GroupRecord.executionLimits(rules),
                                 group.keys)
                         .inHistory(group.history()),
                 executor -> new BatchValidation(group.envelopes, executor));

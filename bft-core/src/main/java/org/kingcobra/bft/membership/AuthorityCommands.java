@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.FreeStorageProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.MembershipStatusProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
@@ -104,7 +104,7 @@ public final class AuthorityCommands {
 
         /** The payload. The group refuses it unless its newest configuration has this number. */
         public ByteString in(long configuration) {
-            return HostCommand.newBuilder()
+            return CoreCommandProto.newBuilder()
                     .setAuthority(encoded.toBuilder().setConfiguration(configuration))
                     .build()
                     .toByteString();
@@ -136,7 +136,7 @@ public final class AuthorityCommands {
 
     /** Asks whether an erasure is under way, as a command or as a read. */
     public static ByteString erasure() {
-        return HostCommand.newBuilder().setErasure(true).build().toByteString();
+        return CoreCommandProto.newBuilder().setErasure(true).build().toByteString();
     }
 
     /** Lets standbys replace f further convicted voters. */
@@ -235,7 +235,7 @@ public final class AuthorityCommands {
 
     /** Asks for the sending party's permits after a key, or for its first ones, as a command or as a read. */
     public static ByteString permitsAfter(Optional<ClientId> last) {
-        return HostCommand.newBuilder()
+        return CoreCommandProto.newBuilder()
                 .setPermitsAfter(last.map(ClientId::key).orElse(ByteString.EMPTY))
                 .build()
                 .toByteString();
@@ -243,7 +243,7 @@ public final class AuthorityCommands {
 
     /** Asks what each party uses, as a command or as a read. Only a party's own key may. */
     public static ByteString partyUsage() {
-        return HostCommand.newBuilder().setPartyUsage(true).build().toByteString();
+        return CoreCommandProto.newBuilder().setPartyUsage(true).build().toByteString();
     }
 
     /** Takes a client off the list of permitted clients. */
@@ -264,27 +264,27 @@ public final class AuthorityCommands {
 
     /** Asks for the next open proposals, as a command or as a read. Only a key of the authority may. */
     public static ByteString proposalsAfter(long number) {
-        return HostCommand.newBuilder().setProposalsAfter(number).build().toByteString();
+        return CoreCommandProto.newBuilder().setProposalsAfter(number).build().toByteString();
     }
 
     /** Asks for the {@link MembershipStatus}. Any client may. */
     public static ByteString membershipStatus() {
-        return HostCommand.newBuilder().setMembershipStatus(true).build().toByteString();
+        return CoreCommandProto.newBuilder().setMembershipStatus(true).build().toByteString();
     }
 
     /** Asks for the group's {@code FaultRecord}, as a command or as a read. Any client may. */
     public static ByteString faultRecord() {
-        return HostCommand.newBuilder().setFaultRecord(true).build().toByteString();
+        return CoreCommandProto.newBuilder().setFaultRecord(true).build().toByteString();
     }
 
     /** Asks for the evidence of a conviction, as a command or as a read. Any client may. */
     public static ByteString evidenceOf(long conviction) {
-        return HostCommand.newBuilder().setEvidenceOf(conviction).build().toByteString();
+        return CoreCommandProto.newBuilder().setEvidenceOf(conviction).build().toByteString();
     }
 
     /** Asks for {@link ConfigurationChain#linksAfter}. Any client may. */
     public static ByteString linksAfter(long number) {
-        return HostCommand.newBuilder().setLinksAfter(number).build().toByteString();
+        return CoreCommandProto.newBuilder().setLinksAfter(number).build().toByteString();
     }
 
     private static ReconfigureProto.Builder of(ReconfigureProto.Kind kind, int replicaId) {

@@ -39,7 +39,7 @@ public final class Journal {
     private static final int PAGE_BYTES_MIN = 64;
 
     private final int pageBytes;
-    private final Archive archive;
+    private final StoredTiles archive;
     private final BlockCache blockCache;
     private Undoable[] collections = new Undoable[INITIAL_CHANGES];
     private long[] indexes = new long[INITIAL_CHANGES];
@@ -71,7 +71,7 @@ public final class Journal {
                 PAGE_BYTES,
                 pageBytes);
         this.pageBytes = pageBytes;
-        this.archive = new Archive(pageBytes);
+        this.archive = new StoredTiles(pageBytes);
         this.blockCache = new BlockCache(pageBytes);
     }
 
@@ -81,7 +81,7 @@ public final class Journal {
     }
 
     /** The archive in which the logs among these collections keep their old blocks. */
-    public Archive archive() {
+    public StoredTiles archive() {
         return archive;
     }
 

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Digest;
 /**
  * An append-only list of byte blocks under a Merkle mountain range: one perfect tree for each binary one of its size.
  * The trees are cut into tiles (Cox, "Transparent Logs for Skeptical Clients", 2019). Old tiles move to the
- * {@link Archive}, so memory and checkpoints grow with the logarithm of the size.
+ * {@link StoredTiles}, so memory and checkpoints grow with the logarithm of the size.
  *
  * <p>This is a building block for a {@link ReplicatedCollection}, which does the journaling.
  */
@@ -46,7 +46,7 @@ public final class MerkleLog {
         }
     }
 
-    private final Archive archive;
+    private final StoredTiles archive;
     private final boolean archives;
     private final int height;
     private final int pageBytes;
@@ -141,7 +141,7 @@ public final class MerkleLog {
     /**
      * A copy of a block.
      *
-     * @throws ArchiveException if its file is missing or damaged
+     * @throws TileException if its file is missing or damaged
      */
     public byte[] block(long index) {
         check(index >= 0 && index < size, "block %s of %s", index, size);
@@ -158,14 +158,14 @@ public final class MerkleLog {
                 : tier(tier).tile(tile).node(0, inTile(index));
     }
 
-    private Archive.Branch branch(int tier, long index) {
+    private StoredTiles.Branch branch(int tier, long index) {
         return archive.branch(leaf(tier + 1, index >> height), inTile(index), hashing);
     }
 
     /**
      * The siblings from a block up to its peak.
      *
-     * @throws ArchiveException if a file is missing or damaged
+     * @throws TileException if a file is missing or damaged
      */
     public List<Digest> path(long block) {
         check(block >= 0 && block < size, "block %s of %s", block, size);
@@ -194,11 +194,11 @@ public final class MerkleLog {
     }
 
     /** The archived tiles whose parents are in memory, oldest first. */
-    List<Archive.FileId> topFiles() {
-        List<Archive.FileId> files = new ArrayList<>();
+    List<StoredTiles.FileId> topFiles() {
+        List<StoredTiles.FileId> files = new ArrayList<>();
         for (int tier = tiers.size() - 2; tier >= 0; tier--) {
             for (long tile = tier(tier + 1).archived << height; tile < tier(tier).archived; tile++) {
-                files.add(new Archive.FileId(leaf(tier + 1, tile), tier));
+                files.add(new StoredTiles.FileId(leaf(tier + 1, tile), tier));
             }
         }
         return files;
@@ -209,7 +209,7 @@ public final class MerkleLog {
         commit();
         List<Page> pages = new ArrayList<>();
         if (size > 0) {
-            List<Archive.FileId> files = topFiles();
+            List<StoredTiles.FileId> files = topFiles();
             ByteBuffer head = ByteBuffer.allocate(Long.BYTES + files.size() * Digest.BYTES)
                     .putLong(tier(0).archived);
             files.forEach(file -> file.root().bytes().copyTo(head));

@@ -110,7 +110,7 @@ public final class Page {
                 : bytes().substring(offset, offset + length).toByteArray();
     }
 
-    /** Whether the disk is known to have lost the bytes. Reading them throws an {@link ArchiveException} until a peer has sent them. */
+    /** Whether the disk is known to have lost the bytes. Reading them throws a {@link TileException} until a peer has sent them. */
     public boolean isLost() {
         return source != null && source.isLost();
     }

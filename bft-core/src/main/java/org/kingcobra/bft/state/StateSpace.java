@@ -239,7 +239,7 @@ public final class StateSpace {
                     contents.readsOnDemand()
                             ? pages
                             : pages.stream().map(Page::inMemory).toList());
-        } catch (MalformedStateException | ArchiveException e) {
+        } catch (MalformedStateException | TileException e) {
             throw e;
         } catch (Throwable e) {
             Invariants.stopUnlessCommon(e);

@@ -27,7 +27,7 @@ import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -195,10 +195,10 @@ final class ProofCheck {
         try {
             return Optional.of(
                             asked.service() == CoreCommands.TAG
-                                    ? Wire.parse(HostCommand.getDefaultInstance(), asked.payload())
-                                    : HostCommand.getDefaultInstance())
-                    .filter(HostCommand::hasRead)
-                    .map(HostCommand::getRead)
+                                    ? Wire.parse(CoreCommandProto.getDefaultInstance(), asked.payload())
+                                    : CoreCommandProto.getDefaultInstance())
+                    .filter(CoreCommandProto::hasRead)
+                    .map(CoreCommandProto::getRead)
                     .map(read -> new RequestedOperation(read.getService(), read.getQuery()));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty(); // The group has answered these bytes, so they are shown as they are.

@@ -16,7 +16,7 @@ import org.kingcobra.bft.model.Digest;
 /** With tiles of four leaves, so that a few hundred blocks fill four tiers. */
 class MerkleLogTest {
     private final Journal journal = new Journal(2_048);
-    private final Archive archive = journal.archive();
+    private final StoredTiles archive = journal.archive();
     private final MerkleLog log = MerkleLog.archived(journal);
 
     private static byte[] block(long index) {
@@ -83,7 +83,7 @@ class MerkleLogTest {
             try {
                 assertArrayEquals(block(2), log.block(2));
                 assertEquals(path, log.path(2));
-            } catch (ArchiveException e) {
+            } catch (TileException e) {
                 assertTrue(String.valueOf(e.getMessage()).contains(root.toString()));
             }
             assertEquals(Optional.empty(), archive.file(root));
@@ -98,8 +98,8 @@ class MerkleLogTest {
         archive.store().quarantine(tree(0, 4));
 
         assertThrows(
-                ArchiveException.class,
-                () -> archive.guard(() -> assertThrows(ArchiveException.class, () -> log.block(0))));
+                TileException.class,
+                () -> archive.guard(() -> assertThrows(TileException.class, () -> log.block(0))));
         assertArrayEquals(block(7), archive.guard(() -> log.block(7)));
     }
 }

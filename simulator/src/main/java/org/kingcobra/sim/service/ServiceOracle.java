@@ -36,7 +36,7 @@ import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.util.Lazy;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Decoded;
@@ -341,7 +341,7 @@ final class ServiceOracle implements Check {
 
     private void noteOrderedRead(ClientId reader, RequestedOperation operation, Reply reply) {
         try {
-            HostCommand command = HostCommand.parseFrom(operation.payload());
+            CoreCommandProto command = CoreCommandProto.parseFrom(operation.payload());
             if (command.hasRead()) {
                 RequestedOperation query = new RequestedOperation(
                         command.getRead().getService(), command.getRead().getQuery());

@@ -34,7 +34,7 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.util.Wire;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -157,7 +157,7 @@ public final class RelayApi extends GatewayApi {
                     .orElseGet(() -> isServed(operation.service(), operation.payload()));
         }
         try {
-            HostCommand command = Wire.parse(HostCommand.getDefaultInstance(), operation.payload());
+            CoreCommandProto command = Wire.parse(CoreCommandProto.getDefaultInstance(), operation.payload());
             return command.hasMembershipStatus()
                     || isServed(
                             command.getRead().getService(), command.getRead().getQuery());

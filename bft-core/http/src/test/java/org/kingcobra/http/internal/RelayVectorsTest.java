@@ -37,7 +37,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.membership.Authority;
@@ -198,7 +198,7 @@ class RelayVectorsTest {
         addEnvelope(
                 json.createObjectNode(),
                 CoreCommands.TAG,
-                HostCommand.newBuilder().setMembershipStatus(true).build().toByteString());
+                CoreCommandProto.newBuilder().setMembershipStatus(true).build().toByteString());
         return first;
     }
 

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.ArchiveListing;
+import org.kingcobra.bft.internal.execution.TileListing;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
@@ -47,7 +47,7 @@ import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Journal;
 
 /**
@@ -297,7 +297,7 @@ public final class BackupTaker {
     }
 
     /** Returns the top files of the state's archive. */
-    private List<Archive.FileId> copyState(Certificate checkpoint, BackupFile.Writer out)
+    private List<StoredTiles.FileId> copyState(Certificate checkpoint, BackupFile.Writer out)
             throws IOException, InterruptedException, Unavailable {
         long sequence = checkpoint.sequence();
         Manifest manifest = fetch(
@@ -313,15 +313,15 @@ public final class BackupTaker {
             throw new IOException("a service has failed to give its state at batch " + sequence
                     + ": read a replica's log, and mend the service");
         }
-        Range<Integer> listing = ArchiveListing.pagesIn(summary);
+        Range<Integer> listing = TileListing.pagesIn(summary);
         List<Digest> digests = pageDigests(sequence, manifest);
-        List<Archive.FileId> files = new ArrayList<>();
+        List<StoredTiles.FileId> files = new ArrayList<>();
         out.checkpoint(checkpoint, manifest.summary());
         int index = 0;
         while (index < digests.size()) {
             for (ByteString page : chunks(sequence, index, digests.subList(index, digests.size()))) {
                 out.page(page);
-                files.addAll(listing.contains(index++) ? ArchiveListing.files(page) : List.of());
+                files.addAll(listing.contains(index++) ? TileListing.files(page) : List.of());
             }
         }
         return files;
@@ -368,13 +368,13 @@ public final class BackupTaker {
                 });
     }
 
-    private void copyArchive(List<Archive.FileId> top, BackupFile.Writer out)
+    private void copyArchive(List<StoredTiles.FileId> top, BackupFile.Writer out)
             throws IOException, InterruptedException, Unavailable {
-        Archive archive = new Journal(group.rules().pageBytes()).archive();
-        ArrayDeque<Archive.FileId> missing = new ArrayDeque<>(top);
+        StoredTiles archive = new Journal(group.rules().pageBytes()).archive();
+        ArrayDeque<StoredTiles.FileId> missing = new ArrayDeque<>(top);
         while (!missing.isEmpty()) {
-            Archive.FileId id = missing.removeLast();
-            Map.Entry<ByteString, List<Archive.FileId>> file = fetch(
+            StoredTiles.FileId id = missing.removeLast();
+            Map.Entry<ByteString, List<StoredTiles.FileId>> file = fetch(
                             "archive file " + id.root(),
                             questions(Stream.of(new TransferMessage.AskFile(id.root()))),
                             response -> answers(response, TransferMessage.FoundFile.class)

@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.ArchiveException;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileException;
+import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
 
@@ -24,7 +24,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
     public ByteString bytes() {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(unverified(0, size));
         if (!Digest.of(bytes).equals(digest)) {
-            throw new ArchiveException(path + " has changed while it was read: check the disk", null);
+            throw new TileException(path + " has changed while it was read: check the disk", null);
         }
         return bytes;
     }
@@ -38,7 +38,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
                 read = file.read(bytes, position + offset + bytes.position());
             }
         } catch (IOException e) {
-            throw new ArchiveException("cannot read " + path + ": " + e, e);
+            throw new TileException("cannot read " + path + ": " + e, e);
         }
         return bytes.array();
     }
@@ -78,7 +78,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
     }
 
     /** Keeps each archive file that a reader's replay writes as one page. */
-    static final class ScratchFiles implements ArchiveStore {
+    static final class ScratchFiles implements TileStore {
         private final PageStore pages;
         private final Map<Digest, Page> files = new TreeMap<>();
 
@@ -94,7 +94,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
         @Override
         public ByteString read(Digest root, int offset, int length) {
             Page file = files.get(root);
-            return file == null ? ByteString.EMPTY : ArchiveStore.slice(file.bytes(), offset, length);
+            return file == null ? ByteString.EMPTY : TileStore.slice(file.bytes(), offset, length);
         }
 
         @Override

@@ -89,7 +89,7 @@ public record GroupRecord(
     }
 
     /** The part of a group's rules that decides what a batch executes. */
-    public static ExecutionLimits hostRules(GroupConfig.Rules rules) {
+    public static ExecutionLimits executionLimits(GroupConfig.Rules rules) {
         return new ExecutionLimits(
                 rules.window(),
                 rules.checkpointInterval(),

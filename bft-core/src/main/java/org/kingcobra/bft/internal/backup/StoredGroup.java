@@ -43,9 +43,9 @@ import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
-import org.kingcobra.bft.state.Archive;
-import org.kingcobra.bft.state.ArchiveException;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.StoredTiles;
+import org.kingcobra.bft.state.TileException;
+import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 
@@ -291,7 +291,7 @@ public final class StoredGroup {
                 best = best.filter(earlier -> earlier.executor().sequence()
                                 >= found.executor().sequence())
                         .or(() -> Optional.of(found));
-            } catch (MalformedStateException | ArchiveException e) {
+            } catch (MalformedStateException | TileException e) {
                 problems.add(candidate.source() + ": " + e.getMessage());
             } catch (UnfitServicesException e) {
                 throw new MalformedStateException(
@@ -361,7 +361,7 @@ public final class StoredGroup {
     public static BatchExecutor newExecutor(
             GroupRecord group, Digest history, Envelope.EnvelopeReader envelopes, List<Mount> mounts) {
         BatchExecutor executor = BatchExecutor.upgradable(
-                        group.genesis(), envelopes, mounts, GroupRecord.hostRules(group.rules()), Ed25519.fastest())
+                        group.genesis(), envelopes, mounts, GroupRecord.executionLimits(group.rules()), Ed25519.fastest())
                 .inHistory(history);
         FilePage.Scratch scratch = new FilePage.Scratch();
         executor.archive().keepPagesIn(scratch);
@@ -396,11 +396,11 @@ public final class StoredGroup {
     }
 
     /** The first intact copy of each archive file. The files that a replay creates go to the archive's previous store. */
-    private final class FoundFiles implements ArchiveStore {
-        private final ArchiveStore made;
+    private final class FoundFiles implements TileStore {
+        private final TileStore made;
         private final LoadingCache<Digest, ByteString> found;
 
-        FoundFiles(Archive archive) {
+        FoundFiles(StoredTiles archive) {
             made = archive.store();
             found = CacheBuilder.newBuilder()
                     .concurrencyLevel(1)
@@ -420,7 +420,7 @@ public final class StoredGroup {
         @Override
         public ByteString read(Digest root, int offset, int length) {
             ByteString piece = made.read(root, offset, length);
-            return piece.isEmpty() ? ArchiveStore.slice(found.getUnchecked(root), offset, length) : piece;
+            return piece.isEmpty() ? TileStore.slice(found.getUnchecked(root), offset, length) : piece;
         }
 
         @Override

@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.StateImage;
 
 /**
@@ -43,7 +43,7 @@ public final class Successor {
         this.group = group;
         this.old = old;
         long sequence = firstSequence(old.sequence(), group.rules());
-        state = old.handOver(group.genesis(), GroupRecord.hostRules(group.rules()), sequence, clockMicros);
+        state = old.handOver(group.genesis(), GroupRecord.executionLimits(group.rules()), sequence, clockMicros);
         digest = Snapshot.manifest(state, Snapshot.index(state.pages(), TransferSettings.DEFAULT.chunkBytes()))
                 .digest();
         signers = Membership.first(group.chain(), Ed25519.fastest());
@@ -88,10 +88,10 @@ public final class Successor {
      * @throws IOException if an archive file is lost, or the storage has no space
      */
     public void seed(int replica, SortedMap<Integer, ByteString> votes, Storage storage) throws IOException {
-        Archive archive = old.archive();
-        ArrayDeque<Archive.FileId> missing = new ArrayDeque<>(archive.topFiles());
+        StoredTiles archive = old.archive();
+        ArrayDeque<StoredTiles.FileId> missing = new ArrayDeque<>(archive.topFiles());
         while (!missing.isEmpty()) {
-            Archive.FileId id = missing.removeLast();
+            StoredTiles.FileId id = missing.removeLast();
             ByteString file = archive.file(id.root())
                     .orElseThrow(
                             () -> new IOException(

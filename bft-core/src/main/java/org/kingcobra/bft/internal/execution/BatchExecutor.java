@@ -56,7 +56,7 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -369,14 +369,14 @@ public final class BatchExecutor {
     }
 
     /** The old blocks of its services' logs. A {@link #snapshot} holds only their roots. */
-    public Archive archive() {
+    public StoredTiles archive() {
         return env.journal.archive();
     }
 
     /**
      * Executes the next batch.
      *
-     * @throws org.kingcobra.bft.state.ArchiveException if a command needed a lost file; this executor must then be
+     * @throws org.kingcobra.bft.state.TileException if a command needed a lost file; this executor must then be
      *     thrown away
      * @throws UnfitServicesException if the batch puts a version in force that the mounts lack; likewise
      */
@@ -419,7 +419,7 @@ public final class BatchExecutor {
         return flushedBytes;
     }
 
-    /** Passes on the pages that the state reads from its {@link Archive#pages store}. */
+    /** Passes on the pages that the state reads from its {@link StoredTiles#pages store}. */
     public void forEachStoredPage(Consumer<Page> action) {
         env.services.maps().forEach(map -> map.forEachRunPage(action));
     }

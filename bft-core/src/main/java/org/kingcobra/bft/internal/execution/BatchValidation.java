@@ -17,7 +17,7 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -79,7 +79,7 @@ public final class BatchValidation implements Validation {
         if (executor.get().isReplica(envelope.client())) {
             for (RequestedOperation operation : envelope.operations()) {
                 isOnce = isOnce
-                        && (CoreCommands.kindOf(operation) != HostCommand.CommandCase.CLOCK_READING
+                        && (CoreCommands.kindOf(operation) != CoreCommandProto.CommandCase.CLOCK_READING
                                 || clocks.add(envelope.client()));
             }
         }

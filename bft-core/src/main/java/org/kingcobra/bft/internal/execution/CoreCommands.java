@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ClockReading;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.internal.wire.OrderedRead;
 import org.kingcobra.bft.internal.wire.RecallProto;
@@ -80,7 +80,7 @@ public final class CoreCommands {
 
     /** The command by which a replica reports its clock (rule 12). */
     public static ByteString clockReading(long epochMicros) {
-        return HostCommand.newBuilder()
+        return CoreCommandProto.newBuilder()
                 .setClockReading(ClockReading.newBuilder().setEpochMicros(epochMicros))
                 .build()
                 .toByteString();
@@ -88,7 +88,7 @@ public final class CoreCommands {
 
     /** The command by which an amnesiac replica begins a new incarnation (rule 11). */
     public static ByteString rejoin(ByteString nonce) {
-        return HostCommand.newBuilder()
+        return CoreCommandProto.newBuilder()
                 .setRejoin(Rejoin.newBuilder().setNonce(nonce))
                 .build()
                 .toByteString();
@@ -96,12 +96,12 @@ public final class CoreCommands {
 
     /** The command by which a replica marks a start in the {@link ReplicaStarts}. The nonce is drawn for each run. */
     public static ByteString started(long nonce) {
-        return HostCommand.newBuilder().setStarted(nonce).build().toByteString();
+        return CoreCommandProto.newBuilder().setStarted(nonce).build().toByteString();
     }
 
     /** The command by which a client orders a read, after the unordered read has failed (rule 15). */
     public static ByteString read(int service, ByteString query) {
-        return HostCommand.newBuilder()
+        return CoreCommandProto.newBuilder()
                 .setRead(OrderedRead.newBuilder().setService(service).setQuery(query))
                 .build()
                 .toByteString();
@@ -109,7 +109,7 @@ public final class CoreCommands {
 
     /** The command by which a client has an executed envelope answered again, in a batch of its own (rule 16). */
     public static ByteString recall(long firstOperation, int operations) {
-        return HostCommand.newBuilder()
+        return CoreCommandProto.newBuilder()
                 .setRecall(RecallProto.newBuilder()
                         .setFirstOperation(firstOperation)
                         .setOperations(operations))
@@ -120,18 +120,18 @@ public final class CoreCommands {
     /** The envelope that an operation recalls; empty for every other operation. */
     static Optional<RecallProto> recallOf(RequestedOperation operation) {
         return operation.service() == TAG && operation.payload().size() <= RECALL_BYTES_MAX
-                ? parse(operation.payload()).filter(HostCommand::hasRecall).map(HostCommand::getRecall)
+                ? parse(operation.payload()).filter(CoreCommandProto::hasRecall).map(CoreCommandProto::getRecall)
                 : Optional.empty();
     }
 
     /** The command by which a voter endorses the proposed configuration (rule 17). A consent has the bare statement. */
     public static ByteString endorse(ByteString signature) {
-        return HostCommand.newBuilder().setEndorse(signature).build().toByteString();
+        return CoreCommandProto.newBuilder().setEndorse(signature).build().toByteString();
     }
 
     /** The command with which a replica announces the services that its code can run (rule 19). */
     static ByteString announce(List<ServiceRange> services) {
-        return HostCommand.newBuilder()
+        return CoreCommandProto.newBuilder()
                 .setAnnounce(ServiceRange.encodeAll(services))
                 .build()
                 .toByteString();
@@ -154,21 +154,21 @@ public final class CoreCommands {
 
     /** Whether the operation is an ACCUSE. */
     public static boolean isAccusation(RequestedOperation operation) {
-        return kindOf(operation) == HostCommand.CommandCase.ACCUSE;
+        return kindOf(operation) == CoreCommandProto.CommandCase.ACCUSE;
     }
 
     private static ByteString accuse(AccusationProto.Builder accusation) {
-        return HostCommand.newBuilder().setAccuse(accusation).build().toByteString();
+        return CoreCommandProto.newBuilder().setAccuse(accusation).build().toByteString();
     }
 
     /** The command by which a voter confirms which members are convicted (rule 21). */
     static ByteString confirmConvicted(ByteString keys) {
-        return HostCommand.newBuilder().setConfirmConvicted(keys).build().toByteString();
+        return CoreCommandProto.newBuilder().setConfirmConvicted(keys).build().toByteString();
     }
 
     /** The command by which a standby asks to replace a convicted voter (rule 21). */
     public static ByteString takeOver(long executed) {
-        return HostCommand.newBuilder().setTakeOver(executed).build().toByteString();
+        return CoreCommandProto.newBuilder().setTakeOver(executed).build().toByteString();
     }
 
     /**
@@ -177,8 +177,8 @@ public final class CoreCommands {
      */
     static boolean isUnmetered(RequestedOperation operation) {
         return isReplicaCommand(operation)
-                && kindOf(operation) != HostCommand.CommandCase.ACCUSE
-                && kindOf(operation) != HostCommand.CommandCase.RECALL;
+                && kindOf(operation) != CoreCommandProto.CommandCase.ACCUSE
+                && kindOf(operation) != CoreCommandProto.CommandCase.RECALL;
     }
 
     /** Whether the operation is one of those by which a replica keeps the group running. A replica signs no others. */
@@ -195,16 +195,16 @@ public final class CoreCommands {
      * running. They must work while agreed time is unknown or old.
      */
     static boolean hasDeadline(RequestedOperation operation) {
-        return operation.service() != TAG || kindOf(operation) == HostCommand.CommandCase.AUTHORITY;
+        return operation.service() != TAG || kindOf(operation) == CoreCommandProto.CommandCase.AUTHORITY;
     }
 
     /** Not set for an operation of a service, and for malformed bytes. */
-    static HostCommand.CommandCase kindOf(RequestedOperation operation) {
+    static CoreCommandProto.CommandCase kindOf(RequestedOperation operation) {
         return operation.service() == TAG
                 ? parse(operation.payload())
-                        .map(HostCommand::getCommandCase)
-                        .orElse(HostCommand.CommandCase.COMMAND_NOT_SET)
-                : HostCommand.CommandCase.COMMAND_NOT_SET;
+                        .map(CoreCommandProto::getCommandCase)
+                        .orElse(CoreCommandProto.CommandCase.COMMAND_NOT_SET)
+                : CoreCommandProto.CommandCase.COMMAND_NOT_SET;
     }
 
     void beginBatch() {
@@ -216,7 +216,7 @@ public final class CoreCommands {
     Reply apply(Ordered command, MountedServices services, CommandContext context) {
         state.space.work().spend(parsingSteps(command.payload()));
         try {
-            HostCommand decoded = decode(command.payload());
+            CoreCommandProto decoded = decode(command.payload());
             return switch (decoded.getCommandCase()) {
                 case CLOCK_READING ->
                     readClock(command, decoded.getClockReading().getEpochMicros());
@@ -251,7 +251,7 @@ public final class CoreCommands {
                 case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
             };
         } catch (InvalidProtocolBufferException e) {
-            return Reply.malformed("expected a HostCommand");
+            return Reply.malformed("expected a CoreCommandProto");
         }
     }
 
@@ -274,7 +274,7 @@ public final class CoreCommands {
     /** Answers a question about the faults, the proposals or the parties. It pays a step for each byte. */
     Reply query(ClientId client, ByteString query) {
         state.space.work().count(parsingSteps(query));
-        HostCommand asked = parse(query).orElse(HostCommand.getDefaultInstance());
+        CoreCommandProto asked = parse(query).orElse(CoreCommandProto.getDefaultInstance());
         Reply answer = switch (asked.getCommandCase()) {
             case FAULT_RECORD -> Reply.done(RecordCodec.of(FaultRecord.class).encode(state.faultRecord()));
             case EVIDENCE_OF -> Reply.done(state.convictions.evidence(asked.getEvidenceOf()));
@@ -289,7 +289,7 @@ public final class CoreCommands {
         return answer;
     }
 
-    private Reply answerParty(ClientId key, HostCommand asked) {
+    private Reply answerParty(ClientId key, CoreCommandProto asked) {
         String party = state.configurations.chain().newest().parties().get(key);
         if (party == null) {
             return Reply.refused(CoreStatus.NOT_THE_AUTHORITY, "only a party's own key may ask this");
@@ -312,7 +312,7 @@ public final class CoreCommands {
                 .isPresent();
     }
 
-    private static Optional<HostCommand> parse(ByteString payload) {
+    private static Optional<CoreCommandProto> parse(ByteString payload) {
         try {
             return Optional.of(decode(payload));
         } catch (InvalidProtocolBufferException e) {
@@ -320,8 +320,8 @@ public final class CoreCommands {
         }
     }
 
-    private static HostCommand decode(ByteString payload) throws InvalidProtocolBufferException {
-        return HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), payload, FIELDS_MAX));
+    private static CoreCommandProto decode(ByteString payload) throws InvalidProtocolBufferException {
+        return CoreCommandProto.parseFrom(Wire.bounded(CoreCommandProto.getDefaultInstance(), payload, FIELDS_MAX));
     }
 
     private static long parsingSteps(ByteString payload) {

@@ -97,7 +97,7 @@ final class CoreState {
         convictions = new Convictions(space, configurations);
         attendance = new Attendance(space);
         sanctions = new Sanctions(space, configurations, attendance);
-        space.add(ArchiveListing.NAME, new ArchiveListing(journal));
+        space.add(TileListing.NAME, new TileListing(journal));
         space.enter(Mount.FIRST_VERSION, Sets.difference(ImmutableSet.copyOf(space.seal()), ADDED_LATER));
     }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Invariants;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 
 /**
  * An exception of a service, which is a bug that all replicas meet alike. It is for the log only. No text of an
@@ -62,7 +62,7 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
 
         /** A lost page is no bug of a service, and the replica reports it itself. */
         void add(ServiceFailure failure) {
-            if (failures.size() < KEPT_MAX && !(failure.thrown instanceof ArchiveException)) {
+            if (failures.size() < KEPT_MAX && !(failure.thrown instanceof TileException)) {
                 failures.add(failure);
             }
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Succession;
-import org.kingcobra.bft.internal.history.StretchIndex.Piece;
+import org.kingcobra.bft.internal.history.BatchRangeIndex.Piece;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.model.Digest;
 
@@ -202,7 +202,7 @@ public final class CertifiedHistory {
     }
 
     /** The wanted batches of a piece. */
-    Stretch read(Piece<Path> piece) throws HistoryException {
+    BatchRange read(Piece<Path> piece) throws HistoryException {
         return HistoryFolder.reread(piece)
                 .orElseThrow(() -> new HistoryException(
                         piece.file() + " has changed while it was read: work on a copy of the folder"))

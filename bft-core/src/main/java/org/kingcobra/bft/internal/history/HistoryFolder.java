@@ -64,25 +64,25 @@ record HistoryFolder(Path path, Digest history) {
     }
 
     /** A file that cannot be read counts as damaged. Such a file is read twice, because its replica may just be appending. */
-    static Stretch read(Path file) {
-        Stretch first = readOnce(file);
+    static BatchRange read(Path file) {
+        BatchRange first = readOnce(file);
         return first.isDamaged() ? readOnce(file) : first;
     }
 
     /** The batches of a piece; empty if its file has changed since. */
-    static Optional<Stretch> reread(StretchIndex.Piece<Path> piece) {
+    static Optional<BatchRange> reread(BatchRangeIndex.Piece<Path> piece) {
         return Optional.of(read(piece.file()))
-                .filter(stretch -> stretch.passes(piece.start()) && stretch.passes(piece.end()))
-                .map(stretch ->
-                        stretch.between(piece.start().sequence(), piece.end().sequence()));
+                .filter(range -> range.passes(piece.start()) && range.passes(piece.end()))
+                .map(range ->
+                        range.between(piece.start().sequence(), piece.end().sequence()));
     }
 
-    private static Stretch readOnce(Path file) {
+    private static BatchRange readOnce(Path file) {
         long after = Long.parseLong(name(file).substring(0, SEQUENCE_DIGITS)) - 1;
         try (InputStream in = Files.newInputStream(file)) {
-            return StretchCodec.decode(UnsafeByteOperations.unsafeWrap(in.readNBytes(StretchCodec.BYTES_MAX)), after);
+            return BatchRangeCodec.decode(UnsafeByteOperations.unsafeWrap(in.readNBytes(BatchRangeCodec.BYTES_MAX)), after);
         } catch (IOException e) {
-            return Stretch.unreadable(after);
+            return BatchRange.unreadable(after);
         }
     }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.history.StretchIndex.Piece;
+import org.kingcobra.bft.internal.history.BatchRangeIndex.Piece;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -69,9 +69,9 @@ final class HistoryProof {
 
     private record Scanned(Piece<Path> piece, Optional<HistoryCheckpointProto> checkpoint, boolean isDamaged) {
         static Scanned of(Path file) {
-            Stretch stretch = HistoryFolder.read(file);
+            BatchRange range = HistoryFolder.read(file);
             return new Scanned(
-                    new Piece<>(file, stretch.start(), stretch.end()), stretch.checkpoint(), stretch.isDamaged());
+                    new Piece<>(file, range.start(), range.end()), range.checkpoint(), range.isDamaged());
         }
     }
 
@@ -79,7 +79,7 @@ final class HistoryProof {
     private final ChainPoint start;
     private final long after;
     private final Digest history;
-    private final StretchIndex<Path> index = new StretchIndex<>(HistoryFolder::read);
+    private final BatchRangeIndex<Path> index = new BatchRangeIndex<>(HistoryFolder::read);
     private final List<SignedHead> checkpoints = new ArrayList<>();
 
     /** Files by the first batch that is unreadable in them. */
@@ -184,8 +184,8 @@ final class HistoryProof {
                 checkpoint.map(SignedHead::certificate).stream(),
                 Streams.findLast(pieces.stream())
                         .flatMap(HistoryFolder::reread)
-                        .flatMap(stretch ->
-                                stretch.step(stretch.end().sequence()).decision())
+                        .flatMap(range ->
+                                range.step(range.end().sequence()).decision())
                         .filter(decision -> counts(decision, SignedKind.ACCEPT))
                         .stream());
         return new Span(
@@ -201,11 +201,11 @@ final class HistoryProof {
     }
 
     private List<Piece<Path>> route(ChainPoint trusted) throws HistoryException {
-        StretchIndex.Route<Path> route = index.route(after, trusted);
+        BatchRangeIndex.Route<Path> route = index.route(after, trusted);
         if (route.hole().isEmpty()) {
             return route.pieces();
         }
-        StretchIndex.Hole hole = route.hole().get();
+        BatchRangeIndex.Hole hole = route.hole().get();
         List<Piece<Path>> claims = index.holding(hole.end().sequence());
         if (claims.isEmpty()) {
             requireUndamaged(hole.after() + 1);
@@ -213,12 +213,12 @@ final class HistoryProof {
                     + " or the cold one, or begin with batch " + (hole.end().sequence() + 1));
         }
         Piece<Path> claim = claims.get(0);
-        Stretch stretch = HistoryFolder.read(claim.file());
-        Optional<Long> altered = stretch.steps().stream()
+        BatchRange range = HistoryFolder.read(claim.file());
+        Optional<Long> altered = range.steps().stream()
                 .filter(this::isAltered)
                 .map(step -> step.after().sequence())
                 .findFirst()
-                .or(() -> HistoryReplay.firstForged(stretch, group));
+                .or(() -> HistoryReplay.firstForged(range, group));
         throw altered.map(sequence -> altered("batch " + sequence, claim.file()))
                 .orElseGet(() -> new HistoryException("one of the batches "
                         + (claim.start().sequence() + 1) + " to " + hole.end().sequence()
@@ -242,9 +242,9 @@ final class HistoryProof {
     private Optional<Piece<Path>> decidedAfter(ChainPoint point) {
         List<Piece<Path>> runs = new ArrayList<>();
         for (Piece<Path> piece : index.holding(point.sequence() + 1)) {
-            Stretch stretch = HistoryFolder.read(piece.file());
-            if (stretch.passes(point)) {
-                Stretch rest = stretch.between(point.sequence(), stretch.end().sequence());
+            BatchRange range = HistoryFolder.read(piece.file());
+            if (range.passes(point)) {
+                BatchRange rest = range.between(point.sequence(), range.end().sequence());
                 long last = rest.steps().parallelStream()
                         .filter(step -> step.decision()
                                 .filter(decision -> step.isSubjectOf(decision) && counts(decision, SignedKind.ACCEPT))
@@ -267,8 +267,8 @@ final class HistoryProof {
     private void requireCleanEnd(ChainPoint end) throws HistoryException {
         long next = end.sequence() + 1;
         for (Piece<Path> piece : index.holding(next)) {
-            Stretch stretch = HistoryFolder.read(piece.file());
-            if (stretch.steps().stream().anyMatch(step -> step.after().sequence() == next && isAltered(step))) {
+            BatchRange range = HistoryFolder.read(piece.file());
+            if (range.steps().stream().anyMatch(step -> step.after().sequence() == next && isAltered(step))) {
                 throw altered("batch " + next, piece.file());
             }
         }
@@ -280,11 +280,11 @@ final class HistoryProof {
         OptionalLong later = index.firstAfter(last);
         if (later.isPresent()) {
             throw new HistoryException("the history lacks "
-                    + new StretchIndex.Hole(last, new ChainPoint(later.getAsLong() - 1, Digest.ZERO)) + USE_ANOTHER);
+                    + new BatchRangeIndex.Hole(last, new ChainPoint(later.getAsLong() - 1, Digest.ZERO)) + USE_ANOTHER);
         }
     }
 
-    private boolean isAltered(Stretch.Step step) {
+    private boolean isAltered(BatchRange.Step step) {
         return step.decision()
                 .filter(decision -> step.hasFalseDecision(signers(decision)))
                 .isPresent();

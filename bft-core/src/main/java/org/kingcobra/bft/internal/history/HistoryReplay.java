@@ -34,7 +34,7 @@ import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
-import org.kingcobra.bft.internal.history.StretchIndex.Piece;
+import org.kingcobra.bft.internal.history.BatchRangeIndex.Piece;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -100,7 +100,7 @@ public final class HistoryReplay {
         }
     }
 
-    private record Checked(Stretch stretch, Optional<Long> forged) {}
+    private record Checked(BatchRange range, Optional<Long> forged) {}
 
     private final CertifiedHistory history;
     private final List<Mount> mounts;
@@ -177,9 +177,9 @@ public final class HistoryReplay {
     }
 
     /** The first batch with an envelope that its caller has not signed. */
-    static Optional<Long> firstForged(Stretch stretch, GroupConfig group) {
+    static Optional<Long> firstForged(BatchRange range, GroupConfig group) {
         EnvelopeCheck check = envelopeCheck(group);
-        return stretch.steps().parallelStream()
+        return range.steps().parallelStream()
                 .filter(step -> step.batch().envelopes().stream().anyMatch(check::isForged))
                 .findFirst()
                 .map(step -> step.after().sequence());
@@ -229,7 +229,7 @@ public final class HistoryReplay {
                         "batch " + checked.forged().get()
                                 + " holds a command that its caller has not signed, so more than f replicas were faulty: keep these files as evidence");
             }
-            for (Stretch.Step step : checked.stretch().steps()) {
+            for (BatchRange.Step step : checked.range().steps()) {
                 executeBatch(step, executor, span.checkpoint());
             }
         }
@@ -237,14 +237,14 @@ public final class HistoryReplay {
 
     private Optional<Checked> read(Piece<Path> piece, GroupConfig group) {
         try {
-            Stretch stretch = history.read(piece);
-            return Optional.of(new Checked(stretch, firstForged(stretch, group)));
+            BatchRange range = history.read(piece);
+            return Optional.of(new Checked(range, firstForged(range, group)));
         } catch (HistoryException e) {
             return Optional.empty();
         }
     }
 
-    private void executeBatch(Stretch.Step step, BatchExecutor executor, Optional<SignedHead> checkpoint)
+    private void executeBatch(BatchRange.Step step, BatchExecutor executor, Optional<SignedHead> checkpoint)
             throws HistoryException {
         long sequence = step.after().sequence();
         List<Call> calls = new ArrayList<>();

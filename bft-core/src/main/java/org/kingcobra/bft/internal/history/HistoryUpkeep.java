@@ -71,14 +71,14 @@ public final class HistoryUpkeep implements AutoCloseable {
     private final Host host;
     private final FolderLock lock;
     private final HistoryWriter writer;
-    private final StretchIndex<Path> index = new StretchIndex<>(HistoryFolder::read);
+    private final BatchRangeIndex<Path> index = new BatchRangeIndex<>(HistoryFolder::read);
     private final HoleFilling filling;
     private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
     private final Ticker ticker;
     private volatile boolean isStopping;
 
     /** The closed files that lead to the replica's own chain head. */
-    private volatile List<StretchIndex.Piece<Path>> proven = List.of();
+    private volatile List<BatchRangeIndex.Piece<Path>> proven = List.of();
 
     /** The last batch of each intact file that still holds decisions. */
     private final Map<Path, Long> uncompacted = new TreeMap<>();
@@ -117,23 +117,23 @@ public final class HistoryUpkeep implements AutoCloseable {
             progress.closed().stream()
                     .takeWhile(file -> !isStopping)
                     .forEach(file -> add(file, HistoryFolder.read(file)));
-            Optional<StretchIndex.Hole> hole = findHole(progress.reach());
+            Optional<BatchRangeIndex.Hole> hole = findHole(progress.reach());
             compactUpTo(progress.checkpoint());
             hasMore = hole.isPresent() && !progress.isFailing() && fetch(hole.get());
         }
     }
 
     /** The later batches of a file get a new one first. A failure leaves the file in use. */
-    private boolean movesToCold(Path file, Stretch stretch) {
+    private boolean movesToCold(Path file, BatchRange range) {
         try {
-            if (stretch.end().sequence() > start) {
-                Stretch kept = stretch.between(start, stretch.end().sequence());
+            if (range.end().sequence() > start) {
+                BatchRange kept = range.between(start, range.end().sequence());
                 Path rest = folder.newFile(kept.start());
                 folder.write(
                         rest,
-                        StretchCodec.encode(kept)
-                                .concat(stretch.checkpoint()
-                                        .map(StretchCodec::entry)
+                        BatchRangeCodec.encode(kept)
+                                .concat(range.checkpoint()
+                                        .map(BatchRangeCodec::entry)
                                         .orElse(ByteString.EMPTY)));
                 add(rest, kept);
             }
@@ -149,29 +149,29 @@ public final class HistoryUpkeep implements AutoCloseable {
         }
     }
 
-    private void add(Path file, Stretch stretch) {
-        if (stretch.start().sequence() < start && !isStopping && movesToCold(file, stretch)) {
+    private void add(Path file, BatchRange range) {
+        if (range.start().sequence() < start && !isStopping && movesToCold(file, range)) {
             return;
         }
-        index.add(file, stretch.start(), stretch.end());
-        if (stretch.isDamaged() && !isStopping) {
+        index.add(file, range.start(), range.end());
+        if (range.isDamaged() && !isStopping) {
             LOG.warn(
                     "replica {} cannot read {} after batch {}, and takes later batches from its log or its peers",
                     host.replicaId(),
                     file,
-                    stretch.end().sequence());
-        } else if (stretch.hasDecisions()) {
-            uncompacted.put(file, stretch.end().sequence());
+                    range.end().sequence());
+        } else if (range.hasDecisions()) {
+            uncompacted.put(file, range.end().sequence());
         }
     }
 
-    private Optional<StretchIndex.Hole> findHole(Optional<ChainPoint> reach) {
+    private Optional<BatchRangeIndex.Hole> findHole(Optional<ChainPoint> reach) {
         if (reach.equals(completeTo)) {
             return Optional.empty();
         }
-        StretchIndex.Route<Path> route = index.route(start, reach.orElseThrow());
+        BatchRangeIndex.Route<Path> route = index.route(start, reach.orElseThrow());
         proven = route.pieces();
-        Optional<StretchIndex.Hole> hole = route.hole();
+        Optional<BatchRangeIndex.Hole> hole = route.hole();
         host.lacks(hole.map(found -> found.end().sequence() - found.after()).orElse(0L));
         if (hole.isPresent()) {
             warn(
@@ -198,16 +198,16 @@ public final class HistoryUpkeep implements AutoCloseable {
     private void compactUpTo(long checkpoint) throws IOException {
         for (Path file : List.copyOf(
                 Maps.filterValues(uncompacted, last -> last <= checkpoint).keySet())) {
-            Stretch stretch = HistoryFolder.read(file);
-            if (!stretch.isDamaged()) {
-                folder.write(file, StretchCodec.compact(stretch));
+            BatchRange range = HistoryFolder.read(file);
+            if (!range.isDamaged()) {
+                folder.write(file, BatchRangeCodec.compact(range));
             }
             uncompacted.remove(file);
         }
     }
 
     /** Returns false if no peer can be asked now. */
-    private boolean fetch(StretchIndex.Hole hole) throws IOException, InterruptedException {
+    private boolean fetch(BatchRangeIndex.Hole hole) throws IOException, InterruptedException {
         Optional<Integer> peer = filling.nextPeer(
                 Sets.filter(host.configurations().newest().members().keySet(), id -> id != host.replicaId()),
                 nowMicros());
@@ -217,10 +217,10 @@ public final class HistoryUpkeep implements AutoCloseable {
         try {
             ByteString response =
                     host.ask(peer.get(), HoleFilling.request(hole)).get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            Optional<Stretch> proven = filling.onResponse(peer.get(), hole, response, nowMicros());
+            Optional<BatchRange> proven = filling.onResponse(peer.get(), hole, response, nowMicros());
             if (proven.isPresent()) {
                 Path file = folder.newFile(proven.get().start());
-                folder.write(file, StretchCodec.encode(proven.get()));
+                folder.write(file, BatchRangeCodec.encode(proven.get()));
                 add(file, proven.get());
             } else if (!response.isEmpty()) {
                 host.suspect(peer.get(), "it sent batches that are not in the group's history");
@@ -253,7 +253,7 @@ public final class HistoryUpkeep implements AutoCloseable {
                         && sequence <= piece.end().sequence())
                 .findFirst()
                 .flatMap(HistoryFolder::reread)
-                .map(stretch -> stretch.step(sequence))
+                .map(range -> range.step(sequence))
                 .filter(step -> step.after().head().bytes().equals(batch.getChainHead()))
                 .map(step -> key.sign(CoseReceipt.signedBytes(key.id(), step.attestation(groupId, folder.history()))))
                 .orElse(ByteString.EMPTY);
@@ -267,11 +267,11 @@ public final class HistoryUpkeep implements AutoCloseable {
             return ByteString.EMPTY;
         }
         return Stream.concat(index.holding(end.sequence()).stream(), writer.openFile().stream())
-                .map(StretchIndex.Piece::file)
+                .map(BatchRangeIndex.Piece::file)
                 .map(HistoryFolder::read)
-                .filter(stretch -> stretch.passes(end) && !stretch.start().equals(end))
+                .filter(range -> range.passes(end) && !range.start().equals(end))
                 .findFirst()
-                .map(stretch -> StretchCodec.encode(stretch.between(request.getAfter(), end.sequence())))
+                .map(range -> BatchRangeCodec.encode(range.between(request.getAfter(), end.sequence())))
                 .orElse(ByteString.EMPTY);
     }
 

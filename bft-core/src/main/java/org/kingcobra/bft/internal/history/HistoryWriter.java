@@ -93,8 +93,8 @@ public final class HistoryWriter {
         if (!isStored) {
             write(
                     before,
-                    StretchCodec.entry(
-                            Stretch.Step.of(decided.batch(), execution, Optional.of(decided.certificate()))));
+                    BatchRangeCodec.entry(
+                            BatchRange.Step.of(decided.batch(), execution, Optional.of(decided.certificate()))));
             writeCheckpoint();
         }
     }
@@ -109,7 +109,7 @@ public final class HistoryWriter {
     private void writeCheckpoint() {
         if (open != null && unwritten.isPresent()) {
             try {
-                ByteString entry = StretchCodec.entry(unwritten.get());
+                ByteString entry = BatchRangeCodec.entry(unwritten.get());
                 open.out().write(entry.toByteArray());
                 open.out().getFD().sync();
                 openBytes += entry.size();
@@ -146,7 +146,7 @@ public final class HistoryWriter {
         Path file = folder.newFile(start);
         FileOutputStream out = new FileOutputStream(file.toFile());
         try {
-            out.write(StretchCodec.entry(start).concat(entry).toByteArray());
+            out.write(BatchRangeCodec.entry(start).concat(entry).toByteArray());
             HistoryFolder.sync(folder.path());
             return new OpenFile(file, out, start);
         } catch (IOException e) {
@@ -182,9 +182,9 @@ public final class HistoryWriter {
         }
     }
 
-    synchronized Optional<StretchIndex.Piece<Path>> openFile() {
+    synchronized Optional<BatchRangeIndex.Piece<Path>> openFile() {
         return Optional.ofNullable(open)
-                .map(file -> new StretchIndex.Piece<>(file.path(), file.start(), executed.orElseThrow()));
+                .map(file -> new BatchRangeIndex.Piece<>(file.path(), file.start(), executed.orElseThrow()));
     }
 
     synchronized Progress takeProgress() {

@@ -43,7 +43,7 @@ final class HoleFilling {
         return next;
     }
 
-    static HistoryRequestProto request(StretchIndex.Hole hole) {
+    static HistoryRequestProto request(BatchRangeIndex.Hole hole) {
         return HistoryRequestProto.newBuilder()
                 .setAfter(hole.after())
                 .setEnd(hole.end().encode())
@@ -51,10 +51,10 @@ final class HoleFilling {
     }
 
     /** On a response, which may be any bytes: the batches to store, if they lead to the hole's end. */
-    Optional<Stretch> onResponse(int peer, StretchIndex.Hole hole, ByteString response, long nowMicros) {
-        Stretch sent = StretchCodec.decode(response, 0);
+    Optional<BatchRange> onResponse(int peer, BatchRangeIndex.Hole hole, ByteString response, long nowMicros) {
+        BatchRange sent = BatchRangeCodec.decode(response, 0);
         if (!sent.steps().isEmpty() && sent.end().equals(hole.end()) && fitsOneFile(sent) && hasTrueDecisions(sent)) {
-            Stretch wanted = sent.between(hole.after(), hole.end().sequence());
+            BatchRange wanted = sent.between(hole.after(), hole.end().sequence());
             if (wanted.start().sequence() > hole.after()
                     && wanted.steps().stream()
                                     .mapToLong(step -> step.batch().bytes())
@@ -69,15 +69,15 @@ final class HoleFilling {
     }
 
     /** A faulty peer could compress so many true batches that their file would be too large to read. */
-    private static boolean fitsOneFile(Stretch sent) {
+    private static boolean fitsOneFile(BatchRange sent) {
         return sent.steps().stream()
-                        .mapToLong(step -> StretchCodec.entry(step).size())
+                        .mapToLong(step -> BatchRangeCodec.entry(step).size())
                         .sum()
-                <= StretchCodec.BYTES_MAX / 2;
+                <= BatchRangeCodec.BYTES_MAX / 2;
     }
 
     /** The replica needs no decisions, but an auditor does until the next checkpoint. */
-    private boolean hasTrueDecisions(Stretch sent) {
+    private boolean hasTrueDecisions(BatchRange sent) {
         Membership known = signers.get();
         return sent.steps().stream()
                 .allMatch(step -> !step.hasFalseDecision(known)

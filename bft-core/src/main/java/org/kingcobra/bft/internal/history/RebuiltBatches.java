@@ -23,7 +23,7 @@ public final class RebuiltBatches implements StoredGroup.Witness {
     private static final String FOLDER = "rebuilt";
     private static final int FILE_BYTES = 2 << 20;
 
-    private final List<Stretch> files = new ArrayList<>();
+    private final List<BatchRange> files = new ArrayList<>();
     private long fileBytes;
     private OptionalLong firstDifference = OptionalLong.empty();
 
@@ -33,10 +33,10 @@ public final class RebuiltBatches implements StoredGroup.Witness {
         if (files.isEmpty()
                 || fileBytes > FILE_BYTES
                 || !files.get(files.size() - 1).end().equals(before)) {
-            files.add(new Stretch(before, new ArrayList<>(), Optional.empty(), false));
+            files.add(new BatchRange(before, new ArrayList<>(), Optional.empty(), false));
             fileBytes = 0;
         }
-        files.get(files.size() - 1).steps().add(Stretch.Step.of(batch, execution, Optional.empty()));
+        files.get(files.size() - 1).steps().add(BatchRange.Step.of(batch, execution, Optional.empty()));
         fileBytes += batch.bytes();
         if (!recordedHeads.isEmpty() && firstDifference.isEmpty() && !recordedHeads.contains(execution.chainHead())) {
             firstDifference = OptionalLong.of(execution.sequence());
@@ -53,8 +53,8 @@ public final class RebuiltBatches implements StoredGroup.Witness {
         if (!files.isEmpty()) {
             HistoryFolder folder = HistoryFolder.in(replica.resolve(FOLDER), group, history);
             Files.createDirectories(folder.path());
-            for (Stretch stretch : files) {
-                folder.write(folder.newFile(stretch.start()), StretchCodec.compact(stretch));
+            for (BatchRange range : files) {
+                folder.write(folder.newFile(range.start()), BatchRangeCodec.compact(range));
             }
         }
     }

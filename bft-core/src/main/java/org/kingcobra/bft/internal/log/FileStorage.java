@@ -22,7 +22,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.kingcobra.bft.internal.log.ReplicaFolder.GrowingFile;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 
 /**
  * A replica's files in a folder of its own, which is locked while the storage is open. {@link #append} and
@@ -47,7 +47,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     private static final int NOTE_BYTES = 16 << 10;
 
     private final ReplicaFolder folder;
-    private final ArchiveFolder archive;
+    private final TileFolder archive;
     private final SetAsideFolder setAside;
     private final FileReaders readers;
     private final long bytesMax;
@@ -92,7 +92,7 @@ public final class FileStorage implements Storage, AutoCloseable {
 
     private FileStorage(Path name, ReplicaFolder folder, long bytesMax) throws IOException {
         this.folder = folder;
-        this.archive = new ArchiveFolder(name);
+        this.archive = new TileFolder(name);
         this.setAside = new SetAsideFolder(name.toAbsolutePath());
         this.readers = new FileReaders(name.toAbsolutePath());
         this.bytesMax = bytesMax;
@@ -344,7 +344,7 @@ public final class FileStorage implements Storage, AutoCloseable {
             }
             Map.Entry<Long, ByteString> piece = content.queued.floorEntry((long) offset);
             if (piece != null) {
-                return ArchiveStore.slice(piece.getValue(), (int) (offset - piece.getKey()), length)
+                return TileStore.slice(piece.getValue(), (int) (offset - piece.getKey()), length)
                         .toByteArray();
             }
         } finally {

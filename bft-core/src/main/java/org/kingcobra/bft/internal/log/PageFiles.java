@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
 
@@ -41,7 +41,7 @@ public final class PageFiles implements PageStore {
     record Location(long file, int offset, int bytes) {}
 
     /** A page that a read has found damaged or gone. */
-    public record Damage(Page page, ArchiveException cause) {}
+    public record Damage(Page page, TileException cause) {}
 
     private final Storage storage;
     private final Map<Digest, StoredPage> byDigest = new LinkedHashMap<>();
@@ -290,8 +290,8 @@ public final class PageFiles implements PageStore {
             }
         }
 
-        private ArchiveException lost() {
-            return new ArchiveException(
+        private TileException lost() {
+            return new TileException(
                     this + (error == null ? " is damaged or gone" : " is unreadable (" + error.getMessage() + ")")
                             + ": check the disk",
                     error);

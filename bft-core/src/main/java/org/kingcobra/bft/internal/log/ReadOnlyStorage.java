@@ -11,7 +11,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 
 /** A read-only view of a replica's folder. Every write fails. */
 public final class ReadOnlyStorage implements Storage {
@@ -84,7 +84,7 @@ public final class ReadOnlyStorage implements Storage {
 
     @Override
     public ByteString readArchived(String file, int offset, int length) {
-        return ArchiveStore.slice(read(new ArchiveFolder(folder).subfolder(file).resolve(file)), offset, length);
+        return TileStore.slice(read(new TileFolder(folder).subfolder(file).resolve(file)), offset, length);
     }
 
     @Override

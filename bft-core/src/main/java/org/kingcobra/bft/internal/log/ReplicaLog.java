@@ -17,8 +17,8 @@ import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.FormatVersion;
-import org.kingcobra.bft.state.ArchiveException;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileException;
+import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.bft.state.Page;
 
 /**
@@ -35,7 +35,7 @@ public final class ReplicaLog {
     private final SegmentWriter writer;
     private final SnapshotFiles snapshots;
     private final SyncMarks marks;
-    private final ArchiveFiles archive;
+    private final TileFiles archive;
     private final VoteRing ring;
 
     private Optional<SnapshotFiles.Writing> writing = Optional.empty();
@@ -76,7 +76,7 @@ public final class ReplicaLog {
         this.writer = new SegmentWriter(storage, settings, found.end());
         this.snapshots = found.snapshots();
         this.marks = new SyncMarks(storage);
-        this.archive = new ArchiveFiles(storage);
+        this.archive = new TileFiles(storage);
         this.ring = new VoteRing(storage, settings, found.recovered().records());
         this.isAlive = found.recovered().damage().isComplete();
         deleteUnreadableSnapshots(found.recovered().snapshot());
@@ -169,7 +169,7 @@ public final class ReplicaLog {
     }
 
     /** The store for the old blocks of the replica's state. */
-    public ArchiveStore archive() {
+    public TileStore archive() {
         return archive;
     }
 
@@ -292,7 +292,7 @@ public final class ReplicaLog {
     public Storage.Outcome checkpoint(Recovered.Snapshot snapshot) {
 
         snapshot.lostPages().stream().findFirst().ifPresent(lost -> {
-            throw new ArchiveException(lost + " of a fetched state is damaged already: check the disk", null);
+            throw new TileException(lost + " of a fetched state is damaged already: check the disk", null);
         });
         writing = Optional.empty();
         return beginCheckpoint(snapshot, Long.MAX_VALUE);

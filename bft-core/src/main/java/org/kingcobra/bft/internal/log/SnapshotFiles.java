@@ -28,7 +28,7 @@ import org.kingcobra.bft.internal.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.wire.SnapshotProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
@@ -141,7 +141,7 @@ final class SnapshotFiles {
             Optional<Storage.Outcome> end;
             try {
                 end = writeSome(bytes);
-            } catch (ArchiveException e) { // The page files have noted the damage.
+            } catch (TileException e) { // The page files have noted the damage.
                 end = Optional.of(Storage.Outcome.FAILED);
             }
             isShortOfSpace = end.equals(Optional.of(Storage.Outcome.NO_SPACE));

@@ -2,7 +2,7 @@ package org.kingcobra.bft.internal.log;
 
 import com.google.protobuf.ByteString;
 import java.util.SortedSet;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 
 /**
  * The files of a replica's log and snapshots, which grow only at their end. A write is durable only after a later sync
@@ -39,7 +39,7 @@ public interface Storage {
 
     /** At most {@code length} bytes of one append to a page file, written or still queued. Fewer if it ends earlier, and none if it is missing. */
     default byte[] read(String file, int offset, int length) {
-        return ArchiveStore.slice(read(file), offset, length).toByteArray();
+        return TileStore.slice(read(file), offset, length).toByteArray();
     }
 
     /**

@@ -19,7 +19,7 @@ import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 
 /**
  * Unordered reads that wait until this replica has executed the sequence that they demand (rule 15). A read is dropped
@@ -123,7 +123,7 @@ public final class PendingReads {
     private boolean tryAnswer(ReadRequest request) {
         try {
             return answer(request);
-        } catch (ArchiveException e) {
+        } catch (TileException e) {
             if (!executor.get().archive().hasLost()) {
                 throw e; // The device has failed, or the replica must start again for a lost page.
             }

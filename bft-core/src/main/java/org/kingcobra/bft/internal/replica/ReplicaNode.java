@@ -38,7 +38,7 @@ import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
 
 /**
@@ -337,7 +337,7 @@ public final class ReplicaNode {
                 order.pendingEnvelopes(), order.openSequences(), checkpoints.size() + transfer.snapshots());
     }
 
-    /** After an {@link ArchiveException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
+    /** After a {@link TileException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
     public boolean needsRestart() {
         return executor.archive().hasLost()
                 || log.filter(kept -> kept.pages().hasFoundDamage()).isPresent();

@@ -31,7 +31,7 @@ import org.kingcobra.bft.internal.replica.ReplicaConfig;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Usage;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 
 /**
  * One replica's storage, which outlasts its crashes: a folder, or memory. It is open from one start to the next stop.
@@ -156,7 +156,7 @@ public final class ReplicaDisk {
 
         @Override
         public ByteString readArchived(String file, int offset, int length) {
-            return ArchiveStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+            return TileStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
         }
 
         @Override

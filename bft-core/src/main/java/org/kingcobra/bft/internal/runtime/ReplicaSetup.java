@@ -77,7 +77,7 @@ public record ReplicaSetup(
     /** Sizes come from the group's rules, and timeouts from the replica's own settings. */
     private static OrderSettings orderSettings(GroupConfig.Rules rules, EngineSettings settings) {
         OrderSettings defaults = OrderSettings.DEFAULT;
-        ExecutionLimits limits = GroupRecord.hostRules(rules);
+        ExecutionLimits limits = GroupRecord.executionLimits(rules);
         return defaults.withWindow(rules.window(), rules.checkpointInterval())
                 .withDeferralBytesMax(Math.min(defaults.deferralBytesMax(), limits.deferralBytesMax()))
                 .withPendingEnvelopesMax((int)
@@ -143,7 +143,7 @@ public record ReplicaSetup(
     }
 
     ExecutionLimits limits() {
-        return GroupRecord.hostRules(group.rules());
+        return GroupRecord.executionLimits(group.rules());
     }
 
     ReplicaSetup withMounts(List<Mount> newMounts) {

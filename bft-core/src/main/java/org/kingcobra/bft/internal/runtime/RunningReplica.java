@@ -78,7 +78,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -659,7 +659,7 @@ public final class RunningReplica implements ReplicaHandle {
             try {
                 takeClockSample();
                 action.run();
-            } catch (ArchiveException e) {
+            } catch (TileException e) {
                 reboot(e);
             } finally {
                 lock.unlock();
@@ -680,7 +680,7 @@ public final class RunningReplica implements ReplicaHandle {
         }
 
         /** A page or an archive file is lost, and a batch may be half executed. The replica starts from its disk, and mends that first. */
-        private void reboot(ArchiveException cause) {
+        private void reboot(TileException cause) {
             if (!node.needsRestart()) {
                 throw cause; // The device has failed, so another start would fail too.
             }

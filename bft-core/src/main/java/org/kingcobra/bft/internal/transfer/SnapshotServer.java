@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Archive;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.StoredTiles;
+import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
 
 /**
@@ -112,13 +112,13 @@ final class SnapshotServer {
     private static Optional<ByteString> intactChunk(Snapshot state, int index) {
         try {
             return state.chunk(index);
-        } catch (ArchiveException e) {
+        } catch (TileException e) {
             return Optional.empty();
         }
     }
 
     /** Reading and verifying a file costs time, so the limit applies first. */
-    void askedForFile(int peer, Digest root, Archive archive, long nowMicros) {
+    void askedForFile(int peer, Digest root, StoredTiles archive, long nowMicros) {
         if (rateLimit.take(peer, leastBytes, nowMicros)) {
             archive.file(root)
                     .ifPresent(file -> sendWithinLimit(

@@ -13,7 +13,7 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
 
@@ -38,7 +38,7 @@ public final class StateTransfer {
     private List<TransferEffect> effects = new ArrayList<>();
     private Optional<CheckpointPoll> poll = Optional.empty();
     private Optional<Download> download = Optional.empty();
-    private Optional<ArchiveRepair> repair = Optional.empty();
+    private Optional<TileRepair> repair = Optional.empty();
     private long wantedSequence;
     /**
      * The sequence of the last fetched state. If the wanted state is unavailable, only a newer state than this helps.
@@ -86,11 +86,11 @@ public final class StateTransfer {
     }
 
     /** The replica has a new state. Its archive is checked, completed, and served to others. */
-    public List<TransferEffect> use(Archive archive, long atMicros) {
+    public List<TransferEffect> use(StoredTiles archive, long atMicros) {
         store = archive.pages();
         lost.clear();
         IntStream others = peers.stream().mapToInt(replicaId -> replicaId);
-        repair = Optional.of(new ArchiveRepair(archive, others, settings.answerMicros(), this::emit));
+        repair = Optional.of(new TileRepair(archive, others, settings.answerMicros(), this::emit));
         return tick(atMicros);
     }
 
@@ -124,7 +124,7 @@ public final class StateTransfer {
         scrub();
     }
 
-    /** On a stable or deferred checkpoint: see {@link ArchiveRepair#scrub}. */
+    /** On a stable or deferred checkpoint: see {@link TileRepair#scrub}. */
     public void scrub() {
         repair.ifPresent(files -> files.scrub(nowMicros));
     }

@@ -27,7 +27,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.ServiceProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
@@ -140,7 +140,7 @@ class FloodsTest {
 
     @Test
     void aCommandForTheExecutorPaysForItsSmallFields() {
-        ByteString dense = HostCommand.newBuilder()
+        ByteString dense = CoreCommandProto.newBuilder()
                 .setAnnounce(AnnouncementProto.newBuilder()
                         .addAllServices(Collections.nCopies(16_000, ServiceProto.getDefaultInstance())))
                 .build()

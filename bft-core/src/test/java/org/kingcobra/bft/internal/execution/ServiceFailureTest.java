@@ -362,6 +362,6 @@ class ServiceFailureTest {
     void aMalformedCoreCommandIsRefusedWithoutTheParsersMessage() {
         Reply reply = ServiceHarness.with()
                 .execute(ServiceHarness.identity("alice"), CoreCommands.TAG, ByteString.copyFromUtf8("garbage"));
-        assertEquals("MALFORMED_COMMAND, without effect: expected a HostCommand", reply.toString());
+        assertEquals("MALFORMED_COMMAND, without effect: expected a CoreCommandProto", reply.toString());
     }
 }

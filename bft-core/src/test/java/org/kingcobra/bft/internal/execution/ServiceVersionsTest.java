@@ -30,7 +30,7 @@ import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.ServiceProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
@@ -323,7 +323,7 @@ class ServiceVersionsTest {
                 List.of(valid.toBuilder()
                         .setName("x".repeat(ServiceVersions.ANNOUNCEMENT_BYTES_MAX))
                         .build()))) {
-            HostCommand command = HostCommand.newBuilder()
+            CoreCommandProto command = CoreCommandProto.newBuilder()
                     .setAnnounce(AnnouncementProto.newBuilder().addAllServices(services))
                     .build();
             expect(CoreStatus.MALFORMED_COMMAND, group.order(KEYS.get(0), command.toByteString()));

@@ -23,8 +23,8 @@ import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.model.Digest;
 
 class HistoryProofTest {
-    private static final Stretch TRUE = MadeHistory.batches("bank C");
-    private static final Stretch FORGED = MadeHistory.batches("bank D");
+    private static final BatchRange TRUE = MadeHistory.batches("bank C");
+    private static final BatchRange FORGED = MadeHistory.batches("bank D");
     private static final ByteString FIRST = withCheckpoint(TRUE.between(0, 10));
     private static final ByteString SECOND = withCheckpoint(TRUE.between(10, 20));
     private static final ByteString OPEN = withDecisions(TRUE.between(20, 30));
@@ -40,7 +40,7 @@ class HistoryProofTest {
         HistoryFolder folder = HistoryFolder.in(parent, MadeHistory.ID, MadeHistory.ID);
         Files.createDirectory(folder.path());
         for (ByteString file : files) {
-            Files.write(folder.newFile(StretchCodec.decode(file, 0).start()), file.toByteArray());
+            Files.write(folder.newFile(BatchRangeCodec.decode(file, 0).start()), file.toByteArray());
         }
         return new HistoryProof(List.of(parent), trusted, 1, new HistoryReplay.Listener() {});
     }
@@ -63,11 +63,11 @@ class HistoryProofTest {
     }
 
     /** As a forger would do it, who also renews the checksums. */
-    private static Stretch edited(Stretch stretch, String from, String to) {
-        return new Stretch(
-                stretch.start(),
-                stretch.steps().stream()
-                        .map(step -> new Stretch.Step(
+    private static BatchRange edited(BatchRange range, String from, String to) {
+        return new BatchRange(
+                range.start(),
+                range.steps().stream()
+                        .map(step -> new BatchRange.Step(
                                 Batch.of(List.of(
                                         replaced(step.batch().envelopes().get(0), from, to))),
                                 step.root(),
@@ -87,7 +87,7 @@ class HistoryProofTest {
                 read(MadeHistory.FOUNDED, FIRST, SECOND, OPEN).upTo(30).end());
         assertEquals(
                 20,
-                proven(FIRST, SECOND, StretchCodec.compact(TRUE.between(20, 30)))
+                proven(FIRST, SECOND, BatchRangeCodec.compact(TRUE.between(20, 30)))
                         .sequence());
     }
 
@@ -100,7 +100,7 @@ class HistoryProofTest {
     }
 
     @Test
-    void aForgedStretchDoesNotLeadToTheTrueCheckpoint() throws IOException {
+    void aForgedRangeDoesNotLeadToTheTrueCheckpoint() throws IOException {
         ByteString forged = withCheckpoint(FORGED.between(0, 10));
         assertRefused("one of the batches 1 to 10", forged, SECOND, OPEN);
         assertEquals(TRUE.end(), proven(forged, FIRST, SECOND, OPEN));
@@ -113,14 +113,14 @@ class HistoryProofTest {
                 .build();
         assertEquals(
                 0,
-                proven(StretchCodec.compact(FORGED).concat(StretchCodec.entry(swapped)))
+                proven(BatchRangeCodec.compact(FORGED).concat(BatchRangeCodec.entry(swapped)))
                         .sequence());
     }
 
     @Test
     void theDecisionOfTheFoundingIsNoHistory() throws IOException {
         Batch tokens = Batch.of(List.of(ByteString.copyFromUtf8("boot tokens")));
-        Stretch.Step step = new Stretch.Step(
+        BatchRange.Step step = new BatchRange.Step(
                 tokens,
                 Digest.ZERO,
                 0,
@@ -130,7 +130,7 @@ class HistoryProofTest {
         Files.createDirectory(folder.path());
         folder.write(
                 folder.newFile(TRUE.start()),
-                withDecisions(new Stretch(TRUE.start(), List.of(step), Optional.empty(), false)));
+                withDecisions(new BatchRange(TRUE.start(), List.of(step), Optional.empty(), false)));
         assertThrows(
                 HistoryException.class,
                 () -> new HistoryProof(List.of(temporary), MadeHistory.FOUNDED, 1, new HistoryReplay.Listener() {})
@@ -142,7 +142,7 @@ class HistoryProofTest {
         assertRefused("batch 5 is damaged", replaced(FIRST, "bank C", "bank D"), SECOND, OPEN);
         assertRefused(
                 "batch 5 was altered",
-                StretchCodec.compact(edited(TRUE.between(0, 10), "bank C", "bank D")),
+                BatchRangeCodec.compact(edited(TRUE.between(0, 10), "bank C", "bank D")),
                 SECOND,
                 OPEN);
         assertRefused(
@@ -176,7 +176,7 @@ class HistoryProofTest {
         for (int i = 0; i < FIRST.size(); i++) {
             byte[] bytes = FIRST.toByteArray();
             bytes[i] = (byte) ~bytes[i];
-            Stretch read = StretchCodec.decode(ByteString.copyFrom(bytes), 0);
+            BatchRange read = BatchRangeCodec.decode(ByteString.copyFrom(bytes), 0);
             assertTrue(read.isDamaged() && (read.steps().isEmpty() || TRUE.passes(read.end())), "byte " + i);
         }
     }

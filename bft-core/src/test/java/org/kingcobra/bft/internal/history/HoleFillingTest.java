@@ -12,9 +12,9 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.model.Digest;
 
 class HoleFillingTest {
-    private static final Stretch TRUE = MadeHistory.batches("bank C");
-    private static final StretchIndex.Hole HOLE =
-            new StretchIndex.Hole(2, TRUE.between(0, 10).end());
+    private static final BatchRange TRUE = MadeHistory.batches("bank C");
+    private static final BatchRangeIndex.Hole HOLE =
+            new BatchRangeIndex.Hole(2, TRUE.between(0, 10).end());
     private static final List<Integer> PEERS = List.of(1, 2, 3);
 
     private final HoleFilling filling =
@@ -22,7 +22,7 @@ class HoleFillingTest {
 
     @Test
     void onlyBatchesThatLeadToTheOwnChainHeadCount() {
-        for (Stretch wrong :
+        for (BatchRange wrong :
                 List.of(MadeHistory.batches("bank D").between(2, 10), TRUE.between(2, 9), TRUE.between(10, 10))) {
             assertEquals(Optional.empty(), filling.onResponse(1, HOLE, MadeHistory.withDecisions(wrong), 0));
         }
@@ -57,14 +57,14 @@ class HoleFillingTest {
 
     @Test
     void theBatchesOfADivergedReplicaAreFetchedAgain() {
-        StretchIndex<Stretch> index = new StretchIndex<>(file -> file);
-        for (Stretch own : List.of(MadeHistory.batches("bank D").between(0, 8), TRUE.between(20, 30))) {
+        BatchRangeIndex<BatchRange> index = new BatchRangeIndex<>(file -> file);
+        for (BatchRange own : List.of(MadeHistory.batches("bank D").between(0, 8), TRUE.between(20, 30))) {
             index.add(own, own.start(), own.end());
         }
         for (String expected : List.of("batches 9 to 20", "batches 1 to 8")) {
-            StretchIndex.Hole hole = index.route(0, TRUE.end()).hole().orElseThrow();
+            BatchRangeIndex.Hole hole = index.route(0, TRUE.end()).hole().orElseThrow();
             assertEquals(expected, hole.toString());
-            Stretch fetched = TRUE.between(hole.after(), hole.end().sequence());
+            BatchRange fetched = TRUE.between(hole.after(), hole.end().sequence());
             index.add(fetched, fetched.start(), fetched.end());
         }
         assertEquals(Optional.empty(), index.route(0, TRUE.end()).hole());

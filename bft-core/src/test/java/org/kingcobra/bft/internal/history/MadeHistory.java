@@ -92,8 +92,8 @@ final class MadeHistory {
     }
 
     /** Thirty decided batches. The retired keys sign the first ten, and batch 5 holds this text. Even batches are clock readings. */
-    static Stretch batches(String fifth) {
-        List<Stretch.Step> steps = new ArrayList<>();
+    static BatchRange batches(String fifth) {
+        List<BatchRange.Step> steps = new ArrayList<>();
         ChainPoint point = ChainPoint.startOf(FOUNDED);
         for (int i = 1; i <= 30; i++) {
             RequestedOperation request = i % 2 == 0
@@ -102,10 +102,10 @@ final class MadeHistory {
             Batch batch = Batch.of(
                     List.of(new EnvelopeSigner(ID, Identities.wellKnown("alice")).sign(i, i, List.of(request))));
             point = point.next(batch, Digest.ZERO, 1);
-            steps.add(new Stretch.Step(
+            steps.add(new BatchRange.Step(
                     batch, Digest.ZERO, 1, Optional.of(certificate(SignedKind.ACCEPT, i, batch.digest())), point));
         }
-        return new Stretch(ChainPoint.startOf(FOUNDED), steps, Optional.empty(), false);
+        return new BatchRange(ChainPoint.startOf(FOUNDED), steps, Optional.empty(), false);
     }
 
     static HistoryCheckpointProto checkpoint(ChainPoint point) {
@@ -124,12 +124,12 @@ final class MadeHistory {
     }
 
     /** A file as a replica first writes it. */
-    static ByteString withDecisions(Stretch stretch) {
-        return StretchCodec.encode(stretch);
+    static ByteString withDecisions(BatchRange range) {
+        return BatchRangeCodec.encode(range);
     }
 
     /** A compacted file that ends with its own checkpoint. */
-    static ByteString withCheckpoint(Stretch stretch) {
-        return StretchCodec.compact(stretch).concat(StretchCodec.entry(checkpoint(stretch.end())));
+    static ByteString withCheckpoint(BatchRange range) {
+        return BatchRangeCodec.compact(range).concat(BatchRangeCodec.entry(checkpoint(range.end())));
     }
 }

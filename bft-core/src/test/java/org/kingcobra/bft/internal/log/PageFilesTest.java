@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.wire.StateSummary;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
@@ -64,7 +64,7 @@ class PageFilesTest extends LogScene {
         assertEquals(
                 List.of(shared),
                 log.pages().takeDamages().stream().map(PageFiles.Damage::page).toList());
-        assertThrows(ArchiveException.class, shared::bytes);
+        assertThrows(TileException.class, shared::bytes);
         assertEquals(
                 Outcome.FAILED,
                 log.beginCheckpoint(

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 
 /** A disk whose faults are chosen by hand. */
 public final class TestStorage implements Storage {
@@ -121,7 +121,7 @@ public final class TestStorage implements Storage {
 
     @Override
     public ByteString readArchived(String file, int offset, int length) {
-        return ArchiveStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+        return TileStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
     }
 
     @Override

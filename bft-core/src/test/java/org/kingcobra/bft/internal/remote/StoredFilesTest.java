@@ -50,7 +50,7 @@ class StoredFilesTest {
         assertEquals(REPLICA.id(), group.identities().get(0).id());
         assertEquals(
                 new ExecutionLimits(8, 28, 104_857, 1 << 27, 1 << 16, 10L << 30),
-                GroupRecord.hostRules(
+                GroupRecord.executionLimits(
                         GroupFolder.enclosingRecord(folder).orElseThrow().rules()));
     }
 

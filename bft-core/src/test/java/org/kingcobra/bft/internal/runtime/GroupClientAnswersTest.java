@@ -34,7 +34,7 @@ import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.metrics.FaultMeters;
 import org.kingcobra.bft.model.Digest;
@@ -83,12 +83,12 @@ class GroupClientAnswersTest {
         var unused = client.onTimer(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis));
     }
 
-    private List<HostCommand> coreCommands() throws InvalidProtocolBufferException {
-        List<HostCommand> commands = new ArrayList<>();
+    private List<CoreCommandProto> coreCommands() throws InvalidProtocolBufferException {
+        List<CoreCommandProto> commands = new ArrayList<>();
         for (Envelope envelope : group.envelopes().stream().distinct().toList()) {
             for (var operation : envelope.operations()) {
                 if (operation.service() == CoreCommands.TAG) {
-                    commands.add(HostCommand.parseFrom(operation.payload()));
+                    commands.add(CoreCommandProto.parseFrom(operation.payload()));
                 }
             }
         }
@@ -97,7 +97,7 @@ class GroupClientAnswersTest {
 
     private List<Integer> accused() throws InvalidProtocolBufferException {
         List<Integer> replicas = new ArrayList<>();
-        for (HostCommand command : coreCommands()) {
+        for (CoreCommandProto command : coreCommands()) {
             replicas.add(SignedReplies.attestationOf(
                             SignedReply.parseFrom(command.getAccuse().getReply()))
                     .getReplica());
@@ -304,7 +304,7 @@ class GroupClientAnswersTest {
         assertEquals(List.of(), coreCommands());
 
         spent(false, 0, 1, 2);
-        assertEquals(List.of(HostCommand.parseFrom(CoreCommands.recall(number, 1))), coreCommands());
+        assertEquals(List.of(CoreCommandProto.parseFrom(CoreCommands.recall(number, 1))), coreCommands());
         assertEquals(number, lastEnvelope().floor(), "the group must keep the result");
 
         pass(1_500);

@@ -20,7 +20,7 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 
 /**
@@ -55,7 +55,7 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
     }
 
     private static OrderedRequest of(String caller, RequestedOperation signed) {
-        HostCommand core = coreOf(signed);
+        CoreCommandProto core = coreOf(signed);
         RequestedOperation request = signed;
         if (core.hasRead() && core.getRead().getService() != CoreCommands.TAG) {
             request = new RequestedOperation(
@@ -107,13 +107,13 @@ public record OrderedRequest(String caller, String type, ByteString body, boolea
     }
 
     /** A command of the core; one without a case for any other request. */
-    public static HostCommand coreOf(RequestedOperation request) {
+    public static CoreCommandProto coreOf(RequestedOperation request) {
         try {
-            return HostCommand.parseFrom(Wire.bounded(
-                    HostCommand.getDefaultInstance(),
+            return CoreCommandProto.parseFrom(Wire.bounded(
+                    CoreCommandProto.getDefaultInstance(),
                     request.service() == CoreCommands.TAG ? request.payload() : ByteString.EMPTY));
         } catch (InvalidProtocolBufferException e) {
-            return HostCommand.getDefaultInstance();
+            return CoreCommandProto.getDefaultInstance();
         }
     }
 

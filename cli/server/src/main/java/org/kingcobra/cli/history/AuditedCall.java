@@ -18,7 +18,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.verify.Proven;
@@ -106,7 +106,7 @@ public record AuditedCall(
     }
 
     private AuditedCall unwrapped() {
-        HostCommand core = core();
+        CoreCommandProto core = core();
         if (core.hasRead()) {
             int service = core.getRead().getService();
             return as(
@@ -130,7 +130,7 @@ public record AuditedCall(
     }
 
     /** The request as a command of the core; one without a case for any other request. */
-    HostCommand core() {
+    CoreCommandProto core() {
         return OrderedRequest.coreOf(request);
     }
 

@@ -17,7 +17,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.text.SafeText;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -92,7 +92,7 @@ public final class CallDecoder {
     Shown show(AuditedCall call) {
         RequestedOperation request = call.request();
         Reply reply = call.reply();
-        HostCommand core = call.core();
+        CoreCommandProto core = call.core();
         if (core.hasAuthority()) {
             return untyped(
                     call,

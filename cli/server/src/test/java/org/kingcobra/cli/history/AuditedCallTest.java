@@ -19,7 +19,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
@@ -38,7 +38,7 @@ class AuditedCallTest {
         ByteString once = NamedRequest.payloadOf(new ExecuteOnce("id", GRANT.service(), GRANT.payload()));
         RequestedOperation approval = new RequestedOperation(
                 CoreCommands.TAG,
-                HostCommand.newBuilder()
+                CoreCommandProto.newBuilder()
                         .setAuthority(AuthorityCommandProto.newBuilder()
                                 .setProposal(7)
                                 .setRequest(once))

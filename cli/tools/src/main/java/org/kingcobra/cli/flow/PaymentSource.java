@@ -22,7 +22,7 @@ import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.cli.ProgressPrinter;
 import org.kingcobra.cli.ServiceOptions;
@@ -138,7 +138,7 @@ final class PaymentSource {
             } else {
                 readPath(input.get(), named);
             }
-        } catch (IOException | MalformedStateException | ArchiveException e) {
+        } catch (IOException | MalformedStateException | TileException e) {
             throw SourceFile.unreadable(description(), e);
         }
         checkArgument(

@@ -64,7 +64,7 @@ import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
@@ -323,7 +323,7 @@ class HistoryCommandIT {
                 GroupAuthority.MoreApprovalsNeededException.class,
                 () -> parties.get(1).approve(grant));
         assertTrue(parties.get(2).approve(grant).isDone());
-        ByteString noKeys = HostCommand.newBuilder()
+        ByteString noKeys = CoreCommandProto.newBuilder()
                 .setAuthority(AuthorityCommandProto.newBuilder().setAuthority(AuthorityProto.getDefaultInstance()))
                 .build()
                 .toByteString();

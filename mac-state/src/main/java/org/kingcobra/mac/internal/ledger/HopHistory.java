@@ -22,7 +22,7 @@ import org.kingcobra.mac.ledger.RecordProof;
 
 /**
  * The log of all moves of all coins. A coin's trail is the chain of its hops. Hop numbers count from 1. Reading an old
- * hop reads the archive, and may throw an {@link org.kingcobra.bft.state.ArchiveException}.
+ * hop reads the archive, and may throw an {@link org.kingcobra.bft.state.TileException}.
  */
 public final class HopHistory {
     /** The highest hop number, which lasts for 114 years at 20 million hops a second. */

@@ -13,7 +13,7 @@ import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.ServiceProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -26,7 +26,7 @@ import org.kingcobra.sim.random.RandomStream;
 
 /** Draws any well-formed core command for any key. It looks at an executor to come close to a valid one. */
 public final class CoreDraws {
-    private static final List<HostCommand.CommandCase> KINDS = List.of(HostCommand.CommandCase.values());
+    private static final List<CoreCommandProto.CommandCase> KINDS = List.of(CoreCommandProto.CommandCase.values());
     private static final int STANDBY_LAG_BATCHES = 1_024;
     private static final int ANNOUNCEMENT_BYTES = 20 << 10;
 
@@ -52,17 +52,17 @@ public final class CoreDraws {
         return random.below(times) == 0;
     }
 
-    public HostCommand any(Identity sender, BatchExecutor group) {
+    public CoreCommandProto any(Identity sender, BatchExecutor group) {
         return of(random.pick(KINDS), sender, group);
     }
 
     /** A command of one kind: a new one, or one that another key has sent before. */
-    public HostCommand of(HostCommand.CommandCase kind, Identity sender, BatchExecutor group) {
+    public CoreCommandProto of(CoreCommandProto.CommandCase kind, Identity sender, BatchExecutor group) {
         return pieces.command(kind).filter(unused -> onceIn(4)).orElseGet(() -> fresh(kind, sender, group));
     }
 
-    private HostCommand fresh(HostCommand.CommandCase kind, Identity sender, BatchExecutor group) {
-        HostCommand.Builder command = HostCommand.newBuilder();
+    private CoreCommandProto fresh(CoreCommandProto.CommandCase kind, Identity sender, BatchExecutor group) {
+        CoreCommandProto.Builder command = CoreCommandProto.newBuilder();
         switch (kind) {
             case CLOCK_READING ->
                 command.getClockReadingBuilder().setEpochMicros(group.agreedTimeMicros() + random.below(3) - 1);

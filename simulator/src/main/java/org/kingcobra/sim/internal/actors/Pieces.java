@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.internal.message.Vote;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -21,8 +21,8 @@ public final class Pieces {
     private final List<Vote> votes = new ArrayList<>();
     private final List<SignedReply> replies = new ArrayList<>();
     private final List<ClientId> keys = new ArrayList<>();
-    private final Map<HostCommand.CommandCase, List<HostCommand>> commands =
-            new EnumMap<>(HostCommand.CommandCase.class);
+    private final Map<CoreCommandProto.CommandCase, List<CoreCommandProto>> commands =
+            new EnumMap<>(CoreCommandProto.CommandCase.class);
 
     public Pieces(RandomStream random) {
         this.random = random;
@@ -42,7 +42,7 @@ public final class Pieces {
     }
 
     /** A command, with the signature, consent, evidence or announcement in it. */
-    public void add(HostCommand command) {
+    public void add(CoreCommandProto command) {
         keep(commands.computeIfAbsent(command.getCommandCase(), unused -> new ArrayList<>()), command);
     }
 
@@ -68,7 +68,7 @@ public final class Pieces {
         return any(replies);
     }
 
-    Optional<HostCommand> command(HostCommand.CommandCase kind) {
+    Optional<CoreCommandProto> command(CoreCommandProto.CommandCase kind) {
         return any(commands.getOrDefault(kind, List.of()));
     }
 

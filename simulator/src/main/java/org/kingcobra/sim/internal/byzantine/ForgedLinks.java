@@ -10,7 +10,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.Operation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.membership.Configuration;
@@ -112,7 +112,7 @@ final class ForgedLinks implements Misbehaviour {
             ByteString body = SignedEnvelope.parseFrom(envelope).getBody();
             for (Operation operation : EnvelopeBody.parseFrom(body).getOperationsList()) {
                 if (operation.getService() == CoreCommands.TAG) {
-                    HostCommand command = HostCommand.parseFrom(operation.getPayload());
+                    CoreCommandProto command = CoreCommandProto.parseFrom(operation.getPayload());
                     return command.hasAuthority() || command.hasEndorse();
                 }
             }

@@ -21,7 +21,7 @@ import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
@@ -168,12 +168,12 @@ final class CoreActors {
             int replicaId = newest().replicaIdOf(member.id());
             if (newest().isStandby(replicaId)
                     && (executor.rankToTakeOver(member.id()).isPresent() || onceIn(8))) {
-                send(member, draws.of(HostCommand.CommandCase.TAKE_OVER, member, executor));
+                send(member, draws.of(CoreCommandProto.CommandCase.TAKE_OVER, member, executor));
             }
             boolean isVacant =
                     executor.newestMembership().nonces().get(replicaId).equals(Roster.VACANT.bytes());
             if (onceIn(isVacant ? 3 : 30)) {
-                send(member, draws.of(HostCommand.CommandCase.REJOIN, member, executor));
+                send(member, draws.of(CoreCommandProto.CommandCase.REJOIN, member, executor));
             }
         }
     }
@@ -181,9 +181,9 @@ final class CoreActors {
     /** One key sends up to three commands, often of one kind. */
     private void misbehave() {
         Identity sender = anybody();
-        List<HostCommand> commands = new ArrayList<>(List.of(draws.any(sender, executor)));
-        HostCommand.CommandCase kind = commands.get(0).getCommandCase();
-        boolean isBurst = kind == HostCommand.CommandCase.STARTED && onceIn(2);
+        List<CoreCommandProto> commands = new ArrayList<>(List.of(draws.any(sender, executor)));
+        CoreCommandProto.CommandCase kind = commands.get(0).getCommandCase();
+        boolean isBurst = kind == CoreCommandProto.CommandCase.STARTED && onceIn(2);
         for (int i = isBurst ? STARTS_IN_A_BURST - 1 : random.below(3); i > 0; i--) {
             commands.add(isBurst || onceIn(2) ? draws.of(kind, sender, executor) : draws.any(sender, executor));
         }
@@ -192,12 +192,12 @@ final class CoreActors {
 
     /** Many members send the same command of a replica, right or wrong. */
     private void conspire() {
-        HostCommand.CommandCase kind = random.pick(List.of(
-                HostCommand.CommandCase.CONFIRM_CONVICTED,
-                HostCommand.CommandCase.ENDORSE,
-                HostCommand.CommandCase.REJOIN));
-        HostCommand same = draws.of(kind, member(newest()), executor);
-        boolean signsAnew = kind == HostCommand.CommandCase.ENDORSE && onceIn(2);
+        CoreCommandProto.CommandCase kind = random.pick(List.of(
+                CoreCommandProto.CommandCase.CONFIRM_CONVICTED,
+                CoreCommandProto.CommandCase.ENDORSE,
+                CoreCommandProto.CommandCase.REJOIN));
+        CoreCommandProto same = draws.of(kind, member(newest()), executor);
+        boolean signsAnew = kind == CoreCommandProto.CommandCase.ENDORSE && onceIn(2);
         someMembers(1 + random.below(4))
                 .forEach(member -> send(member, signsAnew ? draws.of(kind, member, executor) : same));
     }
@@ -221,11 +221,11 @@ final class CoreActors {
                 sign(
                         member,
                         0,
-                        List.of(operationOf(HostCommand.newBuilder()
+                        List.of(operationOf(CoreCommandProto.newBuilder()
                                 .setAnnounce(draws.alien(own))
                                 .build())));
             } else {
-                send(member, HostCommand.newBuilder().setAnnounce(own).build());
+                send(member, CoreCommandProto.newBuilder().setAnnounce(own).build());
             }
         }
     }
@@ -233,7 +233,7 @@ final class CoreActors {
     private void accuse() {
         send(
                 anybody(),
-                HostCommand.newBuilder()
+                CoreCommandProto.newBuilder()
                         .setAccuse(draws.accusation(member(recentConfiguration()), executor))
                         .build());
     }
@@ -270,7 +270,7 @@ final class CoreActors {
             return;
         }
         AuthorityCommandProto order = nextOrder();
-        HostCommand command = HostCommand.newBuilder().setAuthority(order).build();
+        CoreCommandProto command = CoreCommandProto.newBuilder().setAuthority(order).build();
         for (int i = onceIn(2) ? authority.threshold() : 1 + random.below(holders.size()); i > 0; i--) {
             send(
                     group.identity(
@@ -337,15 +337,15 @@ final class CoreActors {
         }
     }
 
-    private static RequestedOperation operationOf(HostCommand command) {
+    private static RequestedOperation operationOf(CoreCommandProto command) {
         return new RequestedOperation(CoreCommands.TAG, command.toByteString());
     }
 
-    private void send(Identity sender, HostCommand command) {
+    private void send(Identity sender, CoreCommandProto command) {
         send(sender, List.of(command));
     }
 
-    private void send(Identity sender, List<HostCommand> commands) {
+    private void send(Identity sender, List<CoreCommandProto> commands) {
         commands.forEach(pieces::add);
         sign(sender, 0, commands.stream().map(CoreActors::operationOf).toList());
     }
@@ -360,7 +360,7 @@ final class CoreActors {
                 next,
                 next,
                 0,
-                List.of(operationOf(HostCommand.getDefaultInstance())));
+                List.of(operationOf(CoreCommandProto.getDefaultInstance())));
         return executor.isSpent(probe) && !onceIn(5) ? executor.firstFreeOperation(sender.client()) : next;
     }
 

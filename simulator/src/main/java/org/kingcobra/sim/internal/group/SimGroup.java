@@ -15,7 +15,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
-import org.kingcobra.bft.state.ArchiveException;
+import org.kingcobra.bft.state.TileException;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Crashed;
@@ -143,7 +143,7 @@ final class SimGroup {
     void guard(int replicaId, SimReplica replica, Runnable action) {
         try {
             action.run();
-        } catch (ArchiveException lost) {
+        } catch (TileException lost) {
             if (replica == replicas.get(replicaId) && replica.stopForRestart()) {
                 reboot(replicaId);
             } else if (!replica.isCrashed()) { // The rest of a step goes on after a crash, and may miss unsynced pages.

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.log.VoteRing;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -175,7 +175,7 @@ public final class SimDisk implements Storage {
     @Override
     public byte[] read(String file, int offset, int length) {
         Writes write = written.getOrDefault(file, Writes.NONE).upTo(offset + 1);
-        return ArchiveStore.slice(write.last, offset - (write.size - write.last.size()), length)
+        return TileStore.slice(write.last, offset - (write.size - write.last.size()), length)
                 .toByteArray();
     }
 
@@ -193,7 +193,7 @@ public final class SimDisk implements Storage {
 
     @Override
     public ByteString readArchived(String file, int offset, int length) {
-        return ArchiveStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+        return TileStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
     }
 
     @Override

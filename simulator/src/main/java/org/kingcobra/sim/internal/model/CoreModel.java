@@ -25,7 +25,7 @@ import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.RecallProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Configuration;
@@ -89,7 +89,7 @@ public final class CoreModel {
     private final ToLongBiFunction<Integer, ClientId> deposits;
     private final Set<CoreRefusal> fired = EnumSet.noneOf(CoreRefusal.class);
     /** The kinds of commands that each key has had its turn for in this batch. */
-    private final Map<ClientId, Set<HostCommand.CommandCase>> turns = new TreeMap<>();
+    private final Map<ClientId, Set<CoreCommandProto.CommandCase>> turns = new TreeMap<>();
 
     private boolean hasChanged = true;
 
@@ -125,7 +125,7 @@ public final class CoreModel {
 
     /** Whether the operation passes any client policy: it is a recall, or a replica keeps the group running with it. */
     public boolean isDuty(long sequence, ClientId sender, RequestedOperation operation) {
-        HostCommand command = parse(operation.payload());
+        CoreCommandProto command = parse(operation.payload());
         return isOfReplicas(operation)
                 && (command.hasRecall() || (members.at(sequence).replicaIdOf(sender) >= 0 && !command.hasAccuse()));
     }
@@ -148,11 +148,11 @@ public final class CoreModel {
     }
 
     /** The command, or one without content if the bytes are none. */
-    public static HostCommand parse(ByteString payload) {
+    public static CoreCommandProto parse(ByteString payload) {
         try {
-            return HostCommand.parseFrom(Wire.bounded(HostCommand.getDefaultInstance(), payload));
+            return CoreCommandProto.parseFrom(Wire.bounded(CoreCommandProto.getDefaultInstance(), payload));
         } catch (InvalidProtocolBufferException e) {
-            return HostCommand.getDefaultInstance();
+            return CoreCommandProto.getDefaultInstance();
         }
     }
 
@@ -185,7 +185,7 @@ public final class CoreModel {
     }
 
     /** Executes a command. The result is empty if a service decides the reply. */
-    public Optional<Prediction> apply(Step step, HostCommand command) {
+    public Optional<Prediction> apply(Step step, CoreCommandProto command) {
         hasChanged |= !command.hasClockReading() && !command.hasRead();
         try {
             return Optional.ofNullable(predict(step, command));
@@ -194,7 +194,7 @@ public final class CoreModel {
         }
     }
 
-    private @Nullable Prediction predict(Step step, HostCommand command) {
+    private @Nullable Prediction predict(Step step, CoreCommandProto command) {
         Configuration current = members.at(step.sequence());
         switch (command.getCommandCase()) {
             case CLOCK_READING -> {
@@ -225,7 +225,7 @@ public final class CoreModel {
         return Prediction.DONE;
     }
 
-    private @Nullable Prediction predictResult(Step step, HostCommand command) {
+    private @Nullable Prediction predictResult(Step step, CoreCommandProto command) {
         return switch (command.getCommandCase()) {
             case AUTHORITY -> command.getAuthority().hasRequest() ? null : govern(step, command.getAuthority());
             case ACCUSE ->
@@ -254,8 +254,8 @@ public final class CoreModel {
         return Prediction.done(Codec.LONG.encode(members.newest().number() + 1));
     }
 
-    private boolean takesTurn(Step step, HostCommand command) {
-        return turns.computeIfAbsent(step.sender(), unused -> EnumSet.noneOf(HostCommand.CommandCase.class))
+    private boolean takesTurn(Step step, CoreCommandProto command) {
+        return turns.computeIfAbsent(step.sender(), unused -> EnumSet.noneOf(CoreCommandProto.CommandCase.class))
                 .add(command.getCommandCase());
     }
 

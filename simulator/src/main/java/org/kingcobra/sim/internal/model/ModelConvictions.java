@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LiftProto;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration.Member;
@@ -242,7 +242,7 @@ final class ModelConvictions {
         found.expect("the number of replacements left", expected.replacementsLeft(), actual.replacementsLeft());
         List<ClientId> convicted = convictedMembers();
         List<ClientId> candidates = candidates();
-        ByteString confirmation = HostCommand.newBuilder()
+        ByteString confirmation = CoreCommandProto.newBuilder()
                 .setConfirmConvicted(ByteString.copyFrom(Lists.transform(convicted, ClientId::key)))
                 .build()
                 .toByteString();

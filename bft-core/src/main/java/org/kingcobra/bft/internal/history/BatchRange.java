@@ -19,7 +19,7 @@ import org.kingcobra.bft.model.Digest;
  * @param checkpoint the last one that became stable while they were written
  * @param isDamaged whether unreadable bytes follow the last batch
  */
-record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointProto> checkpoint, boolean isDamaged) {
+record BatchRange(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointProto> checkpoint, boolean isDamaged) {
     /**
      * One batch.
      *
@@ -62,8 +62,8 @@ record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointPro
         }
     }
 
-    static Stretch unreadable(long after) {
-        return new Stretch(new ChainPoint(after, Digest.ZERO), List.of(), Optional.empty(), true);
+    static BatchRange unreadable(long after) {
+        return new BatchRange(new ChainPoint(after, Digest.ZERO), List.of(), Optional.empty(), true);
     }
 
     ChainPoint end() {
@@ -81,17 +81,17 @@ record Stretch(ChainPoint start, List<Step> steps, Optional<HistoryCheckpointPro
         return sequence == start.sequence() ? start : step(sequence).after();
     }
 
-    /** The batches after one sequence and up to another, which this stretch must pass. It has no checkpoint. */
-    Stretch between(long after, long last) {
+    /** The batches after one sequence and up to another, which this range must pass. It has no checkpoint. */
+    BatchRange between(long after, long last) {
         long from = Math.min(Math.max(after, start.sequence()), last);
-        return new Stretch(
+        return new BatchRange(
                 at(from),
                 steps.subList((int) (from - start.sequence()), (int) (last - start.sequence())),
                 Optional.empty(),
                 false);
     }
 
-    /** The batch with this sequence, which this stretch must hold. */
+    /** The batch with this sequence, which this range must hold. */
     Step step(long sequence) {
         return steps.get((int) (sequence - start.sequence() - 1));
     }

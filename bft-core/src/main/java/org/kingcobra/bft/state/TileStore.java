@@ -6,10 +6,10 @@ import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The store for the immutable files of an {@link Archive}, each under its Merkle root. Nothing that it returns is
+ * The store for the immutable files of the {@link StoredTiles}, each under its Merkle root. Nothing that it returns is
  * trusted.
  */
-public interface ArchiveStore {
+public interface TileStore {
     /** Adds a file, which can be read at once. */
     void put(Digest root, ByteString file);
 
@@ -30,7 +30,7 @@ public interface ArchiveStore {
     }
 
     /** Keeps files on the heap, in arrays so large that the garbage collector does not copy them. */
-    final class OnHeap implements ArchiveStore {
+    final class OnHeap implements TileStore {
         /** Leaves space for the array's header within 8 MiB. */
         private static final int SLAB_BYTES_MAX = (8 << 20) - 64;
 

@@ -9,16 +9,16 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.wire.CollectionSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Archive;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
 
 /**
- * The roots of an {@link Archive}'s top files, as pages of the state. A checkpoint certifies them in this way, so a backup
+ * The roots of the {@link StoredTiles}'s top files, as pages of the state. A checkpoint certifies them in this way, so a backup
  * finds every archive file without the code of any service. Services do not use this class.
  */
-public final class ArchiveListing implements ReplicatedCollection {
+public final class TileListing implements ReplicatedCollection {
     /** Its name in the first space of a state. */
     public static final String NAME = "archive-files";
 
@@ -27,7 +27,7 @@ public final class ArchiveListing implements ReplicatedCollection {
 
     private final Journal journal;
 
-    public ArchiveListing(Journal journal) {
+    public TileListing(Journal journal) {
         this.journal = journal;
     }
 
@@ -62,10 +62,10 @@ public final class ArchiveListing implements ReplicatedCollection {
     }
 
     /** The files that one of those pages names. */
-    public static List<Archive.FileId> files(ByteString page) {
+    public static List<StoredTiles.FileId> files(ByteString page) {
         return IntStream.range(0, page.size() / ENTRY_BYTES)
                 .map(entry -> entry * ENTRY_BYTES)
-                .mapToObj(at -> new Archive.FileId(
+                .mapToObj(at -> new StoredTiles.FileId(
                         new Digest(page.substring(at, at + Digest.BYTES)), page.byteAt(at + Digest.BYTES)))
                 .toList();
     }

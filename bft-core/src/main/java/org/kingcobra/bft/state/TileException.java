@@ -7,8 +7,8 @@ import org.kingcobra.bft.model.Digest;
  * An archive file or a stored page is missing, damaged or unreadable. Other replicas may have it intact. So a replica that meets this in a
  * command gives no answer, even if the service catches it. It starts again from its log, and fetches the file.
  */
-public final class ArchiveException extends RuntimeException {
-    ArchiveException(Digest root, String problem, @Nullable Throwable cause) {
+public final class TileException extends RuntimeException {
+    TileException(Digest root, String problem, @Nullable Throwable cause) {
         super(
                 "archive file " + root + " " + problem
                         + "; a replica fetches lost files from its peers; check its disk",
@@ -16,7 +16,7 @@ public final class ArchiveException extends RuntimeException {
     }
 
     /** For a {@link PageStore}: the message names the page and its file. */
-    public ArchiveException(String message, @Nullable Throwable cause) {
+    public TileException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 }

@@ -3,14 +3,14 @@ package org.kingcobra.bft.internal.log;
 import com.google.protobuf.ByteString;
 import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 
 /** An archive on a replica's storage. While the disk is full, new files stay in memory. */
-final class ArchiveFiles implements ArchiveStore {
+final class TileFiles implements TileStore {
     private final Storage storage;
     private final TreeMap<Digest, ByteString> unwritten = new TreeMap<>();
 
-    ArchiveFiles(Storage storage) {
+    TileFiles(Storage storage) {
         this.storage = storage;
     }
 
@@ -37,7 +37,7 @@ final class ArchiveFiles implements ArchiveStore {
         ByteString file = unwritten.get(root);
         return file == null
                 ? storage.readArchived(root.toString(), offset, length)
-                : ArchiveStore.slice(file, offset, length);
+                : TileStore.slice(file, offset, length);
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.MerkleLog;
 
 /** Peer 0 is silent, peer 1 sends false files, and peer 2 is correct. */
-class ArchiveRepairTest {
+class TileRepairTest {
     private static final int BLOCKS = 150;
 
     private final Journal donor = new Journal(2_048);
@@ -28,16 +28,16 @@ class ArchiveRepairTest {
     private final ArrayDeque<TransferEffect> effects = new ArrayDeque<>();
     private final Set<Integer> suspects = new TreeSet<>();
     private final List<String> warnings = new ArrayList<>();
-    private final ArchiveRepair repair;
+    private final TileRepair repair;
     private long nowMicros;
 
-    ArchiveRepairTest() throws MalformedStateException {
+    TileRepairTest() throws MalformedStateException {
         MerkleLog whole = MerkleLog.archived(donor);
         for (int i = 0; i < BLOCKS; i++) {
             whole.append(new byte[] {(byte) i}, 1);
         }
         log.restore(whole.pages());
-        repair = new ArchiveRepair(own.archive(), IntStream.range(0, 3), 1_000, effects::add);
+        repair = new TileRepair(own.archive(), IntStream.range(0, 3), 1_000, effects::add);
     }
 
     private void complete() {

@@ -12,14 +12,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Archive;
-import org.kingcobra.bft.state.Archive.FileId;
+import org.kingcobra.bft.state.StoredTiles;
+import org.kingcobra.bft.state.StoredTiles.FileId;
 
 /**
  * Finds the archive files that a replica's state names and its storage lacks, and fetches them from its peers (rule 14).
  * Each file proves itself against a root in the state, so any peer will do.
  */
-final class ArchiveRepair {
+final class TileRepair {
     /**
      * A check verifies the newest files up to this size. For older files it reads only the length, and scrubbing does
      * the rest.
@@ -43,7 +43,7 @@ final class ArchiveRepair {
         private long askMicros;
     }
 
-    private final Archive archive;
+    private final StoredTiles archive;
     private final long answerMicros;
     private final Consumer<TransferEffect> effects;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
@@ -55,7 +55,7 @@ final class ArchiveRepair {
     private long warnMicros;
     private long scrubMicros;
 
-    ArchiveRepair(Archive archive, IntStream others, long answerMicros, Consumer<TransferEffect> effects) {
+    TileRepair(StoredTiles archive, IntStream others, long answerMicros, Consumer<TransferEffect> effects) {
         this.archive = archive;
         this.answerMicros = answerMicros;
         this.effects = effects;
@@ -68,7 +68,7 @@ final class ArchiveRepair {
         others.forEach(replicaId -> peers.putIfAbsent(replicaId, new Peer()));
     }
 
-    Archive archive() {
+    StoredTiles archive() {
         return archive;
     }
 

@@ -23,12 +23,12 @@ import org.kingcobra.bft.internal.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.wire.HistoryBatchesProto;
 import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.internal.wire.HistoryEntryProto;
-import org.kingcobra.bft.internal.wire.HostCommand;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
 
-/** The bytes of a {@link Stretch}. Each entry follows its length and its CRC-32C. Any bytes decode, up to the first damage. */
-final class StretchCodec {
+/** The bytes of a {@link BatchRange}. Each entry follows its length and its CRC-32C. Any bytes decode, up to the first damage. */
+final class BatchRangeCodec {
     /** The largest file, and the most that it may inflate to. A full file with one more batch and a checkpoint is smaller. */
     static final int BYTES_MAX = 16 << 20;
 
@@ -37,13 +37,13 @@ final class StretchCodec {
 
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
-    private final List<Stretch.Step> steps = new ArrayList<>();
+    private final List<BatchRange.Step> steps = new ArrayList<>();
     private Optional<HistoryCheckpointProto> checkpoint = Optional.empty();
     private ChainPoint end;
     private int inflatedBytes;
     private int envelopes;
 
-    private StretchCodec(ChainPoint start) {
+    private BatchRangeCodec(ChainPoint start) {
         end = start;
     }
 
@@ -51,7 +51,7 @@ final class StretchCodec {
         return framed(HistoryEntryProto.newBuilder().setStart(start.encode()));
     }
 
-    static ByteString entry(Stretch.Step step) {
+    static ByteString entry(BatchRange.Step step) {
         HistoryBatchProto.Builder batch = withoutDecision(step);
         step.decision().ifPresent(decision -> batch.setDecision(MessageCodec.encode(decision)));
         return framed(HistoryEntryProto.newBuilder().setBatch(batch));
@@ -62,24 +62,24 @@ final class StretchCodec {
     }
 
     /** The form that keeps the decisions, if there are any. A large state's next checkpoint may be far away. */
-    static ByteString encode(Stretch stretch) {
-        return stretch.hasDecisions()
-                ? entry(stretch.start())
-                        .concat(ByteString.copyFrom(stretch.steps().stream()
-                                .map(StretchCodec::entry)
+    static ByteString encode(BatchRange range) {
+        return range.hasDecisions()
+                ? entry(range.start())
+                        .concat(ByteString.copyFrom(range.steps().stream()
+                                .map(BatchRangeCodec::entry)
                                 .toList()))
-                : compact(stretch);
+                : compact(range);
     }
 
     /**
      * The form without decisions. Batches of clock readings are compressed. The others are not, which keeps a busy replica fast,
      * and lets a reader name the very batch that is damaged.
      */
-    static ByteString compact(Stretch stretch) {
-        List<ByteString> entries = new ArrayList<>(List.of(entry(stretch.start())));
+    static ByteString compact(BatchRange range) {
+        List<ByteString> entries = new ArrayList<>(List.of(entry(range.start())));
         HistoryBatchesProto.Builder idle = HistoryBatchesProto.newBuilder();
-        for (Stretch.Step step : stretch.steps()) {
-            if (step.batch().envelopes().stream().allMatch(StretchCodec::isClockReading)) {
+        for (BatchRange.Step step : range.steps()) {
+            if (step.batch().envelopes().stream().allMatch(BatchRangeCodec::isClockReading)) {
                 idle.addBatches(withoutDecision(step));
             } else {
                 entries.add(deflated(idle.build()));
@@ -88,7 +88,7 @@ final class StretchCodec {
             }
         }
         entries.add(deflated(idle.build()));
-        stretch.checkpoint().ifPresent(last -> entries.add(entry(last)));
+        range.checkpoint().ifPresent(last -> entries.add(entry(last)));
         return ByteString.copyFrom(entries);
     }
 
@@ -99,7 +99,7 @@ final class StretchCodec {
             return body.getOperationsCount() == 1
                     && body.getOperations(0).getService() == CoreCommands.TAG
                     && Wire.parse(
-                                    HostCommand.getDefaultInstance(),
+                                    CoreCommandProto.getDefaultInstance(),
                                     body.getOperations(0).getPayload())
                             .hasClockReading();
         } catch (InvalidProtocolBufferException e) {
@@ -107,7 +107,7 @@ final class StretchCodec {
         }
     }
 
-    private static HistoryBatchProto.Builder withoutDecision(Stretch.Step step) {
+    private static HistoryBatchProto.Builder withoutDecision(BatchRange.Step step) {
         return HistoryBatchProto.newBuilder()
                 .addAllEnvelopes(step.batch().envelopes())
                 .setRoot(step.root().bytes())
@@ -143,22 +143,22 @@ final class StretchCodec {
     }
 
     /** @param expectedAfter the sequence of the result's start, if even that is unreadable */
-    static Stretch decode(ByteString bytes, long expectedAfter) {
+    static BatchRange decode(ByteString bytes, long expectedAfter) {
         ByteBuffer rest = bytes.asReadOnlyByteBuffer();
         ChainPoint start;
         try {
             start = ChainPoint.decode(next(rest).getStart());
         } catch (IOException | IllegalArgumentException e) {
-            return Stretch.unreadable(expectedAfter);
+            return BatchRange.unreadable(expectedAfter);
         }
-        StretchCodec read = new StretchCodec(start);
+        BatchRangeCodec read = new BatchRangeCodec(start);
         try {
             while (rest.hasRemaining()) {
                 read.addEntry(next(rest));
             }
-            return new Stretch(start, read.steps, read.checkpoint, false);
+            return new BatchRange(start, read.steps, read.checkpoint, false);
         } catch (IOException | IllegalArgumentException e) {
-            return new Stretch(start, read.steps, read.checkpoint, true);
+            return new BatchRange(start, read.steps, read.checkpoint, true);
         }
     }
 
@@ -197,7 +197,7 @@ final class StretchCodec {
         Batch batch = Batch.of(encoded.getEnvelopesList());
         Digest root = new Digest(encoded.getRoot());
         end = end.next(batch, root, encoded.getLeafCount());
-        steps.add(new Stretch.Step(
+        steps.add(new BatchRange.Step(
                 batch,
                 root,
                 encoded.getLeafCount(),

@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.Digest;
  * The old tiles of one replica's {@link MerkleLog}s. A checkpoint holds only their roots. Every read is verified against
  * these. Services do not call this class. See docs/explanation/ledger.md.
  */
-public final class Archive {
+public final class StoredTiles {
     /** The lowest levels of a path come from one read of 4 KiB. */
     private static final int WINDOW_LEVELS = 6;
 
@@ -35,11 +35,11 @@ public final class Archive {
     private final int height;
     private final List<MerkleLog> logs = new ArrayList<>();
     private final TreeSet<Digest> lost = new TreeSet<>();
-    private ArchiveStore store = new ArchiveStore.OnHeap();
+    private TileStore store = new TileStore.OnHeap();
     private PageStore pages = PageStore.ON_HEAP;
-    private @Nullable ArchiveException failure;
+    private @Nullable TileException failure;
 
-    Archive(int pageBytes) {
+    StoredTiles(int pageBytes) {
         height = Math.max(1, 2 * (Integer.numberOfTrailingZeros(pageBytes) - SMALL_PAGE_BITS));
     }
 
@@ -58,12 +58,12 @@ public final class Archive {
     }
 
     /** The store that holds the files. It is the heap until {@link #keepIn} is called. */
-    public ArchiveStore store() {
+    public TileStore store() {
         return store;
     }
 
     /** Replaces the heap by another store for the files. Call it before the first command. */
-    public void keepIn(ArchiveStore other) {
+    public void keepIn(TileStore other) {
         store = other;
     }
 
@@ -81,7 +81,7 @@ public final class Archive {
     public <T> T watched(Supplier<T> read) {
         try {
             return read.get();
-        } catch (ArchiveException e) {
+        } catch (TileException e) {
             failure = e;
             throw e;
         }
@@ -143,7 +143,7 @@ public final class Archive {
     /**
      * Returns the result of an action only if all its reads succeeded. Catching a failed read does not hide it.
      *
-     * @throws ArchiveException otherwise
+     * @throws TileException otherwise
      */
     public <T> T guard(Supplier<T> action) {
         failure = null;
@@ -206,14 +206,14 @@ public final class Archive {
         try {
             return action.get();
         } catch (RuntimeException e) {
-            failure = new ArchiveException(root, "is not accessible: " + e.getMessage(), e);
+            failure = new TileException(root, "is not accessible: " + e.getMessage(), e);
             throw failure;
         }
     }
 
     private void expect(boolean condition, Digest root, String problem) {
         if (!condition) {
-            ArchiveException thrown = new ArchiveException(root, problem, null);
+            TileException thrown = new TileException(root, problem, null);
             failure = thrown;
             lose(root);
             throw thrown;

@@ -16,7 +16,7 @@ import java.util.function.Function;
  *
  * @param <F> names a file
  */
-final class StretchIndex<F> {
+final class BatchRangeIndex<F> {
     /** The batches of a file between two points. */
     record Piece<F>(F file, ChainPoint start, ChainPoint end) {}
 
@@ -33,12 +33,12 @@ final class StretchIndex<F> {
     /** The pieces up to a trusted head, oldest first. They begin after the newest hole, if there is one. */
     record Route<F>(List<Piece<F>> pieces, Optional<Hole> hole) {}
 
-    private final Function<F, Stretch> reader;
+    private final Function<F, BatchRange> reader;
     private final TreeMap<Long, List<Piece<F>>> byLast = new TreeMap<>();
     private final Map<ChainPoint, Piece<F>> byEnd = new LinkedHashMap<>();
     private long batchesMax;
 
-    StretchIndex(Function<F, Stretch> reader) {
+    BatchRangeIndex(Function<F, BatchRange> reader) {
         this.reader = reader;
     }
 

@@ -12,10 +12,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.state.ArchiveStore;
+import org.kingcobra.bft.state.TileStore;
 
 /** The archive files of a {@link FileStorage}, in subfolders named by their first two characters. One thread writes. */
-final class ArchiveFolder {
+final class TileFolder {
     private final Path path;
 
     /** Files that wait for the writing thread. */
@@ -28,7 +28,7 @@ final class ArchiveFolder {
     private long openBytes;
     private boolean isClosed;
 
-    ArchiveFolder(Path replica) {
+    TileFolder(Path replica) {
         path = replica.toAbsolutePath().resolve("archive");
     }
 
@@ -59,7 +59,7 @@ final class ArchiveFolder {
     synchronized ByteString read(String file, int offset, int length) {
         ByteString waiting = queued.get(file);
         if (waiting != null) {
-            return ArchiveStore.slice(waiting, offset, length);
+            return TileStore.slice(waiting, offset, length);
         }
         try {
             RandomAccessFile in = open(file);
