@@ -68,8 +68,9 @@ public final class BenchCommand implements Callable<Integer> {
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description = "measure only these rows or parts: summary, peers, sizes, embedded, slow-leader, terms, "
-                    + "transfers, durable, fuse, tls, async, join (default: summary)")
+            description =
+                    "measure only these rows or parts: summary, application, peers, sizes, embedded, slow-leader, terms, "
+                            + "transfers, durable, fuse, tls, async, join (default: summary)")
     private List<String> only = List.of();
 
     @Option(
@@ -191,7 +192,7 @@ public final class BenchCommand implements Callable<Integer> {
                 "--payload with the parts summary, sizes, slow-leader, terms, tls and async only");
         expect(
                 against == null || parts.stream().anyMatch(part -> part.isComparison() && part != Section.TERMS),
-                "--against with one of the parts summary, peers, embedded, slow-leader and sizes");
+                "--against with one of the parts summary, application, peers, embedded, slow-leader and sizes");
         expect(
                 engine.equals("smart") || parts.stream().noneMatch(Section::isComparison),
                 "--engine smart for the parts that run in JVMs of their own");

@@ -144,6 +144,30 @@ final class Comparison implements AutoCloseable {
         return rows;
     }
 
+    /** Typed calls and payments of many threads through one client. */
+    List<BenchRow> application() {
+        GroupSpec near = GroupSpec.of(Kind.APPLICATION, true);
+        List<BenchRow> rows =
+                new ArrayList<>(application("transfer", "typed transfers", near, Traffic.TYPED_TRANSFERS));
+        rows.addAll(application("query", "typed queries", near, Traffic.TYPED_QUERIES));
+        rows.addAll(application("pay", "payments", near, Traffic.PAYMENTS));
+        stopGroups();
+        rows.addAll(application(
+                "distant",
+                "typed transfers over links of 40 ms",
+                new GroupSpec(Kind.APPLICATION, 4, true, 40),
+                Traffic.TYPED_TRANSFERS));
+        stopGroups();
+        return rows;
+    }
+
+    private List<BenchRow> application(String row, String calls, GroupSpec group, Traffic traffic) {
+        return contest(
+                "TLS, with fsync, " + CLIENTS_MAX + " threads on one client, " + calls,
+                CLIENTS_MAX,
+                builds(build -> new Candidate(build, "app-" + row, group, traffic)));
+    }
+
     /** Many operations in flight, without sockets or files. */
     List<BenchRow> embedded() {
         List<BenchRow> rows = new ArrayList<>(contest(

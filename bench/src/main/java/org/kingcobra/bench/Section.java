@@ -14,6 +14,7 @@ enum Section {
     DURABLE("ours-durable-(1|4000)"),
     FUSE("fuse-10{1,3}"),
     PEERS("(ratis|jraft|other|kingcobra)-(fsync|nosync)-(1|4|16|64)|bftsmart-nosync-(1|4|16|64)"),
+    APPLICATION("(other|kingcobra)-app-(transfer|query|pay|distant)"),
     EMBEDDED("(other|kingcobra)-(single|transfers)"),
     SLOW_LEADER("(other|kingcobra)-(timely|slow)-(1|64)"),
     TERMS("kingcobra-(permanent|terms)"),
@@ -38,7 +39,7 @@ enum Section {
 
     /** Whether it runs in JVMs of its own, so that another build can take part. */
     boolean isComparison() {
-        return acceptsService() || this == PEERS || this == EMBEDDED;
+        return acceptsService() || this == PEERS || this == APPLICATION || this == EMBEDDED;
     }
 
     /** Whether it can measure a user's service. */
@@ -55,6 +56,7 @@ enum Section {
         return switch (this) {
             case SUMMARY -> comparison.summary();
             case PEERS -> comparison.peers();
+            case APPLICATION -> comparison.application();
             case EMBEDDED -> comparison.embedded();
             case SLOW_LEADER -> comparison.slowLeaders();
             case TERMS -> comparison.terms();

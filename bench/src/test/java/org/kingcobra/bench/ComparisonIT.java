@@ -92,11 +92,14 @@ class ComparisonIT {
         bench(
                 ExitCode.OK,
                 "--against=" + System.getProperty("java.class.path"),
-                "--only=summary,embedded,terms,kingcobra-n7-20ms-1");
+                "--only=summary,application,embedded,terms,kingcobra-n7-20ms-1");
         expectOutput(
                 "ms late leaves ",
                 "against other-tls-64 ",
                 " floor [",
+                "against other-app-transfer ",
+                "against other-app-query ",
+                "against other-app-pay ",
                 "against other-single ",
                 "against other-transfers ",
                 "against kingcobra-permanent ",

@@ -246,7 +246,10 @@ final class CoinIndex {
 
         private void offer(long coin, LongPredicate isWanted) {
             int denomination = state.coins.denomination(coin);
+            // Once the coins of one denomination exceed the amount, a further one is of no use.
             if (counts[denomination] < ChangeMaker.COINS_MAX
+                    && counts[denomination]
+                            <= amount / state.configuration.denominations().get(denomination)
                     && isWanted.test(coin)
                     && state.mayMove(state.coins.newest(coin), toNewcomer)
                     && found.add(coin)) {

@@ -69,6 +69,7 @@ public final class BenchJvmMain {
     private MeasuredGroup start(GroupSpec spec) throws IOException {
         Path folder = Files.createTempDirectory("group");
         return switch (spec.kind()) {
+            case APPLICATION -> new ApplicationGroup(spec, folder);
             case BFTSMART -> PeerGroup.bftsmart();
             case RATIS -> PeerGroup.raft("RatisGroup", spec, folder);
             case JRAFT -> PeerGroup.raft("JraftGroup", spec, folder);

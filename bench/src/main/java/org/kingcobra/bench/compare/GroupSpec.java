@@ -4,7 +4,7 @@ package org.kingcobra.bench.compare;
  * A group to measure. A JVM keeps one group for each distinct specification.
  *
  * @param isSynced whether an answer waits for fsync
- * @param linkMillis the one-way delay of every link, also between clients and replicas; for {@link Kind#TLS} only
+ * @param linkMillis the one-way delay of every link, also between clients and replicas; for KingCobra over TLS only
  */
 public record GroupSpec(Kind kind, int replicas, boolean isSynced, int linkMillis) {
     /** How late the slow replica of {@link Kind#SLOW_LEADER} proposes. */
@@ -16,6 +16,8 @@ public record GroupSpec(Kind kind, int replicas, boolean isSynced, int linkMilli
         TLS,
         /** As {@link #TLS}, with a term so long that the leader never changes. */
         PERMANENT_LEADER,
+        /** As {@link #TLS}, with a typed service and the ledger. */
+        APPLICATION,
         /** KingCobra without sockets or files. */
         EMBEDDED,
         /** As {@link #EMBEDDED}, but the links delay the proposals of the first leader. */

@@ -81,6 +81,8 @@ final class KingCobraGroup implements MeasuredGroup {
                 ClosedLoop loop = closedLoop(clients);
                 yield nanos -> crashLeader(loop);
             }
+            case TYPED_TRANSFERS, TYPED_QUERIES, PAYMENTS ->
+                throw new IllegalArgumentException("expected the group of an application for " + traffic);
             case PIPELINED -> pipelined(clients);
             case TRANSFERS ->
                 new Pipeline(

@@ -51,6 +51,10 @@ final class TlsGroup implements KingCobraGroup.Hosting {
         servers.forEach(TlsGroup::awaitReady);
     }
 
+    GroupConfig config() {
+        return config;
+    }
+
     private static Address address(int port) {
         return new Address(LoopbackPorts.HOST, port);
     }

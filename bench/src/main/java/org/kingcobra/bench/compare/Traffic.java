@@ -13,5 +13,11 @@ public enum Traffic {
     /** Each client keeps 64 operations in flight, and signs each alone. */
     PIPELINED,
     /** Each client keeps two commands of 4,000 transfers in flight. */
-    TRANSFERS
+    TRANSFERS,
+    /** Waiting threads share one client, and move sums between the entries of a typed map. */
+    TYPED_TRANSFERS,
+    /** As {@link #TYPED_TRANSFERS}, but each call reads one entry. */
+    TYPED_QUERIES,
+    /** As {@link #TYPED_TRANSFERS}, but each call pays an amount in coins. */
+    PAYMENTS
 }

@@ -29,12 +29,17 @@ public final class BlockCache {
     /** Sets the heap that the blocks may take. */
     public void limitTo(long heapBytes) {
         bytesMax = heapBytes;
+        shrink();
     }
 
     /** Counts a further block of a page, and evicts pages until all fit. */
     public void admit(Holder page, long heapBytes) {
         bytesByPage.merge(page, heapBytes, Long::sum);
         bytes += heapBytes;
+        shrink();
+    }
+
+    private void shrink() {
         while (bytes > bytesMax) {
             evict(bytesByPage.keySet().iterator().next());
         }

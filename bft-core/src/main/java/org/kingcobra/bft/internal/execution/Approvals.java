@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.Journal;
@@ -24,8 +26,24 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * The open proposals of the authority, as replicated state. Each has a number, a command, and the keys that have approved it.
- * A proposal lasts for one configuration, and for as long as it has an approval.
+ * The open proposals of the authority, as replicated state.
+ *
+ * <p><b>Problem.</b> No party may change the group, or act for it, alone: a threshold of the authority's keys must agree. They
+ * answer at different times, and an old approval must not be usable for something that its sender no longer wants.
+ *
+ * <p><b>Steps.</b> For each command of one of those keys:
+ *
+ * <ol>
+ *   <li>It drops the approvals that have expired, or belong to an earlier configuration.
+ *   <li>It finds the proposal with exactly this command, or opens one under the next number, and adds the sender's approval.
+ *   <li>Below the threshold, it stores the proposal. A change of the group is first tried and undone, so a wrong one is refused early.
+ *   <li>At the threshold, it executes the command and ends the proposal. A change of the group also ends all other proposed changes.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> A stored proposal has at least one approval, and at most one of each key. A key has at most
+ * {@value #OPEN_PER_KEY_MAX} open approvals, so it cannot crowd out another key. A proposal takes effect at most once.
+ *
+ * <p><b>Threads.</b> Only the thread that executes commands calls it. A refused command undoes its changes.
  */
 final class Approvals {
     /** The approvals of one key that may wait for other keys. */
@@ -189,6 +207,9 @@ final class Approvals {
     }
 
     private void store(Proposal proposal) {
+        Invariants.check(
+                Set.copyOf(proposal.approvers()).size() == proposal.approvals().size(),
+                "expected at most one approval of each key");
         if (!proposal.approvals().isEmpty()) {
             open.put(proposal.number(), proposal);
         } else if (open.contains(proposal.number())) {

@@ -56,7 +56,6 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -64,11 +63,30 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * Executes decided batches. It is a pure function from batches to replies, events and a chain of digests. Equal batches
- * give equal states, replies and digests, byte for byte. Not thread-safe.
+ * Executes decided batches on the replicated state.
+ *
+ * <p><b>Problem.</b> A signed answer that differs from the group's convicts its signer. So all correct replicas must compute the same
+ * bytes, although clients repeat their commands, services throw exceptions, and releases differ.
+ *
+ * <p><b>Steps.</b> For each batch:
+ *
+ * <ol>
+ *   <li>{@link BatchExecution} takes the envelopes in order. It runs each new operation in its service, within a limit of counted work.
+ *   <li>The {@link Journal} undoes the changes of an operation that is refused or throws.
+ *   <li>The batch, its answers and its events extend the <i>chain head</i>, a digest of everything so far.
+ *   <li>Agreed versions of services come into force, and an erasure advances.
+ *   <li>{@link Compaction} moves the full buffers of maps to disk.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> Sequences have no gap. Equal batches give equal states, replies and digests, also after a {@link #restore}.
+ * An operation executes at most once, and a {@link #read} changes nothing. Trouble of this host alone, such as a lost file, becomes
+ * no answer: it is thrown, and the executor must then be thrown away.
+ *
+ * <p><b>Threads.</b> It is not thread-safe. Reads and snapshots come between two batches.
  */
 public final class BatchExecutor {
     /** The work of copying and hashing one page of the schema. */
@@ -148,9 +166,8 @@ public final class BatchExecutor {
     }
 
     /** Sets the heap for the cached blocks of all maps. It changes no answer and no counted work. */
-    public BatchExecutor withBlockCache(long heapBytes) {
+    public void limitBlockCache(long heapBytes) {
         env.journal.blockCache().limitTo(heapBytes);
-        return this;
     }
 
     public ExecutionLimits rules() {

@@ -25,14 +25,27 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Finds out which batches of one group its files prove, without executing any. Retired keys may have leaked, so only three things
- * count:
+ * Finds out which batches of one group its history files prove, without executing any.
  *
- * <ul>
- *   <li>the chain head in the succession that the trusted group's id covers;
- *   <li>the chain head in a checkpoint that current keys have signed;
- *   <li>a decision that current keys have signed, if all earlier batches are proven. It covers only its own batch.
- * </ul>
+ * <p><b>Problem.</b> The files may come from a faulty replica, and retired keys may have leaked. So an old signature proves nothing.
+ * But each batch has a <i>chain head</i>, a digest of it, its answers and the previous head. One trusted head therefore proves all
+ * earlier batches.
+ *
+ * <p><b>Steps.</b>
+ *
+ * <ol>
+ *   <li>It reads each file, computes its first and last head, and collects checkpoints and configurations.
+ *   <li>It takes a trusted head from a checkpoint that current keys have signed. For a lost group, it takes the head that the
+ *       id of the successor group covers.
+ *   <li>It walks back from that head, through files whose heads fit together. At a hole, it names the missing or altered batch.
+ *   <li>It walks forward from the checkpoint for as long as current keys have signed each decision. A decision covers only the
+ *       commands of its own batch.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> The proven batches have no gap. A key that the trusted group.yaml knows as retired counts for nothing. A bad
+ * file does no harm if another one has its batches.
+ *
+ * <p><b>Threads.</b> One thread calls it. It reads files and verifies decisions on the common fork-join pool.
  */
 final class HistoryProof {
     private static final String USE_ANOTHER = ": add the history folder of another replica";
@@ -70,8 +83,7 @@ final class HistoryProof {
     private record Scanned(Piece<Path> piece, Optional<HistoryCheckpointProto> checkpoint, boolean isDamaged) {
         static Scanned of(Path file) {
             BatchRange range = HistoryFolder.read(file);
-            return new Scanned(
-                    new Piece<>(file, range.start(), range.end()), range.checkpoint(), range.isDamaged());
+            return new Scanned(new Piece<>(file, range.start(), range.end()), range.checkpoint(), range.isDamaged());
         }
     }
 
@@ -184,8 +196,7 @@ final class HistoryProof {
                 checkpoint.map(SignedHead::certificate).stream(),
                 Streams.findLast(pieces.stream())
                         .flatMap(HistoryFolder::reread)
-                        .flatMap(range ->
-                                range.step(range.end().sequence()).decision())
+                        .flatMap(range -> range.step(range.end().sequence()).decision())
                         .filter(decision -> counts(decision, SignedKind.ACCEPT))
                         .stream());
         return new Span(

@@ -28,16 +28,32 @@ import org.kingcobra.bft.internal.log.Frame.FrameKind;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.wire.SnapshotProto;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.TileException;
 
 /**
- * A replica's snapshots. Each has a head file with its owner, its checkpoint, and the digests and places of its pages. The pages
- * are in {@link PageFiles}, which snapshots and maps share. So a snapshot writes only the pages that are not there yet.
+ * Writes a replica's snapshots to its disk, and chooses one at the start.
  *
- * <p>A snapshot also compacts older page files: one that is two thirds obsolete, and a small one that is no larger than all newer
- * data. So there are few files, and those from before the previous snapshot are at most three times as large as the state.
+ * <p><b>Problem.</b> A state may take gigabytes, of which little changes between two checkpoints. So a snapshot is only a <i>head</i>
+ * file, with its owner, its checkpoint, and the digests and places of its pages. The pages lie in {@link PageFiles}, which all
+ * snapshots and maps share. Those files gather obsolete pages.
+ *
+ * <p><b>Steps.</b> A snapshot is written in slices, between batches:
+ *
+ * <ol>
+ *   <li>It appends the pages that no file has yet.
+ *   <li>It copies its pages out of each older file that is two thirds obsolete, or is small and no larger than all newer data.
+ *       After an erasure, it also leaves each file that may hold an erased value.
+ *   <li>It writes its head.
+ *   <li>The log later drops old heads, and {@link #collect} names the files that nobody needs.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> A head comes after all its pages, so a crash or a full disk leaves only unused pages. No file is collected
+ * while a kept head names it. One snapshot is written at a time. With enough space, the files from before the previous snapshot
+ * are at most three times as large as the state.
+ *
+ * <p><b>Threads.</b> Only the replica's thread calls it. The {@link Storage} may write in the background.
  */
 final class SnapshotFiles {
     private static final int SMALL_FILE_BYTES = PageFiles.FILE_BYTES / 4;

@@ -16,8 +16,26 @@ import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.pool.RequestPool;
 
 /**
- * HAVE and WANT at a replica that lacks a body (rule 24). It asks one holder at a time, and the next only when the body is
- * overdue. Each holder then comes last for a multiple of the time that it took. So a faulty one wastes only a share of the time.
+ * Fetches the large messages that this replica lacks, by HAVE and WANT (rule 24).
+ *
+ * <p><b>Problem.</b> Several peers may hold the same <i>body</i>: an envelope, a proposal, a batch or a run of decisions. If all
+ * sent it, the copies would fill a slow link. If we asked only one, a faulty one could withhold it.
+ *
+ * <p><b>Steps.</b>
+ *
+ * <ol>
+ *   <li>A holder sends HAVE. We note that as an <i>offer</i> if we need the body.
+ *   <li>We wait briefly if a first copy may still be on its way, from the client or the leader.
+ *   <li>We send WANT to the holder whose <i>rest</i> ends first. That opens a <i>pull</i>, whose time limit grows with the size.
+ *   <li>If the body arrives, its holder rests for twice the time that it took. A resting holder is asked after the others.
+ *   <li>If the limit passes, the holder rests for eight times as long, and is <i>doubted</i> meanwhile. We ask the next one.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> We ask one holder for a body at a time, with two exceptions: the pull from a holder that has failed does
+ * not keep a better holder waiting, and a leader asks all holders of an overdue envelope. Only a holder's own failures raise its
+ * time limit beyond the leader timeout. This class never accepts a body, so its choices affect only speed.
+ *
+ * <p><b>Threads.</b> It is part of the pure ordering step, which one thread calls.
  */
 final class Pulling {
     /** The round trips that a body may take beside its bytes, because TCP starts slowly. */
@@ -225,7 +243,10 @@ final class Pulling {
                 .orElse(offer.sinceMicros() + (body.kind() == Body.Kind.PROPOSE ? waitMicros : 0));
     }
 
-    /** A holder that was slower than a status period gains nothing by being the first to offer. */
+    /**
+     * Peers repeat their offers once in each status period. A slow peer could offer first each time, and so always be asked. If
+     * its last delivery was slow, we therefore wait one period for other offers.
+     */
     private long othersOfferByMicros(Offer offer) {
         long periodMicros = state.settings.statusMicros() + state.roundTrips.toQuorumMicros();
         return offer.sinceMicros()

@@ -38,12 +38,31 @@ import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.TileException;
 
 /**
- * One replica. It joins ordering, execution, checkpoints, state transfer and the log. Events come in through its
- * methods, and effects leave through its {@link ReplicaIo}. This class is not thread-safe.
+ * One whole replica, without a thread, a socket or a clock.
+ *
+ * <p><b>Problem.</b> Ordering, execution, checkpoints, state transfer and the log are separate parts, and many faults show only where
+ * they meet. This class joins them, so the simulator runs the same wiring as a server. A <i>shell</i> passes each event and its time
+ * to a method here, and performs the effects that leave through {@link ReplicaIo}.
+ *
+ * <p><b>Steps.</b>
+ *
+ * <ol>
+ *   <li>An event goes to the {@link OrderingReplica}, which returns effects: records for the log, messages and decisions.
+ *   <li>The {@link WriteBarrier} appends the records, and holds back later effects until the shell confirms a sync.
+ *   <li>Released messages are sent. Released decisions go to the {@link BatchExecutor}, and its answers to the shell.
+ *   <li>If a checkpoint is due, the state is frozen, and digested in slices. Once a quorum has signed it, it is stored as a snapshot.
+ *   <li>If this replica is far behind or has diverged, {@link StateTransfer} fetches a certified state, which replaces the executor.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> With the default durability, no vote leaves before its record is on disk. Batches execute in sequence, and
+ * wait while a file of the state is missing. The results of steps 3 to 5 return to ordering as queued events, so its step is never
+ * entered twice. While the disk is full, the replica takes no message, and only retries its writes.
+ *
+ * <p><b>Threads.</b> It is not thread-safe. The shell calls {@link #start}, and then one method at a time.
  */
 public final class ReplicaNode {
     /** The period in which a write to a full disk is retried. */

@@ -36,6 +36,17 @@ record HeapCheck(HeapShares heap, ExecutionLimits limits) {
                 : Optional.empty();
     }
 
+    /**
+     * The heap for the cached blocks of maps. Beside a 64th of the heap, they borrow from the index of the pages: free storage needs
+     * no index yet, which would take a 30th of its size.
+     */
+    long blockCacheBytes(long storedBytes) {
+        long bytesMax = Math.min(
+                limits.storedBytesMax(),
+                ExecutionLimits.storedBytesFor(heap.heapBytes() / heap.replicas(), /* isOnDisk= */ true));
+        return heap.heapBytes() / 64 + Math.max(0, bytesMax - storedBytes) / 80;
+    }
+
     private String advice(String problem) {
         return "its Java heap of " + (heap.heapBytes() >> 20) + " MiB " + problem + ": start Java with -Xmx"
                 + ((limits.heapBytes() * heap.replicas()) >> 20) + "m";

@@ -58,11 +58,6 @@ public record HeapShares(long heapBytes, int replicas) {
         return heapBytes / 16 / replicas;
     }
 
-    /** The bytes for the cached blocks of one replica's maps. */
-    long blocks() {
-        return heapBytes / 64;
-    }
-
     /** Unsent and partly received frames of one replica, or of all remote clients. A few of the largest always fit. */
     public long frames() {
         return Math.max(BASE_BYTES, heapBytes / 8);

@@ -83,9 +83,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica, embedded or on the network. It gives the pure {@link ReplicaNode}, which the simulator runs too, a thread, an inbox,
- * a clock, a disk and links. Each start creates a new {@link Loop}; the metrics, the proofs and the attached clients outlast it.
- * All methods are thread-safe.
+ * The shell of one replica, embedded or on the network.
+ *
+ * <p><b>Problem.</b> The {@link ReplicaNode} makes all decisions of the protocol, but is pure and not thread-safe. It needs a thread,
+ * a clock, a disk and links, and inputs arrive from many threads.
+ *
+ * <p><b>Steps.</b> Each start reads the disk, and creates a {@link Loop}. Its thread repeats this turn:
+ *
+ * <ol>
+ *   <li>It runs the network's event loop, which writes the frames of the last turn, until an input arrives or a timer is due.
+ *   <li>It decodes the inputs in the {@link Inbox}, passes them to the node, and charges their senders for the work.
+ *   <li>It fires the node's timers. They come after the inputs, because a timer may be waiting for one of those.
+ *   <li>It lets the node settle, so that a leader proposes, and updates the metrics.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> At most one loop is alive. The metrics, the proofs and the attached client outlast it. After a lost page, the
+ * loop builds a new node from the disk. Any other failure stops this replica alone, with a {@link #stopReason}.
+ *
+ * <p><b>Threads.</b> All methods are thread-safe. Only the loop passes inputs to the node, under a lock that {@link #inspectNode} takes
+ * too. The disk syncs on its own thread, and reports through the inbox.
  */
 public final class RunningReplica implements ReplicaHandle {
     private static final Logger LOG = LoggerFactory.getLogger(RunningReplica.class);
@@ -492,8 +508,7 @@ public final class RunningReplica implements ReplicaHandle {
                     Membership.first(setup.group().chain(), counted).inHistory(replies.history());
             Supplier<BatchExecutor> newExecutor = () -> BatchExecutor.upgradable(
                             genesis, envelopes.decided(), setup.mounts(), setup.limits(), setup.signatures())
-                    .inHistory(membership.history())
-                    .withBlockCache(HeapShares.ofThisMachine(1).blocks());
+                    .inHistory(membership.history());
 
             config = new ReplicaConfig(
                     new Replica(membership, replicaId, replies.identity()),
@@ -612,6 +627,9 @@ public final class RunningReplica implements ReplicaHandle {
             if (nowMicros() >= storageSampleMicros) {
                 storageSampleMicros = nowMicros() + STORAGE_SAMPLE_MICROS;
                 checkHeap();
+                node.executor()
+                        .limitBlockCache(setup.heapCheck()
+                                .blockCacheBytes(node.executor().storage().usedBytes()));
                 monitor.stored(node.executor().storage(), disk.usage());
                 monitor.used(node.executor().partyUsage());
             }

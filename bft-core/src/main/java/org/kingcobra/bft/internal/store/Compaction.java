@@ -9,10 +9,28 @@ import org.kingcobra.bft.internal.store.KeyRange.Live;
 import org.kingcobra.bft.model.Invariants;
 
 /**
- * The flushes and merges after one batch. They follow from the state alone, so a replica that has restored it does the same.
+ * Moves the newest writes of all maps from the heap to disk, after one batch.
  *
- * <p>The merges of a batch read half the size of all buffers, eight times what it flushes, and two ranges at most.
- * Further buffers become runs without a merge, and later batches merge them.
+ * <p><b>Problem.</b> A map is cut into ranges of keys. Each range has a <i>buffer</i> in the heap, and a few immutable, sorted
+ * <i>runs</i> on disk. Buffers must not fill the heap, and a lookup must not search many runs. Checkpoints certify the pages of
+ * the runs, so all replicas must write the same ones: no background thread can do this work.
+ *
+ * <p><b>Steps.</b>
+ *
+ * <ol>
+ *   <li>It chooses each full buffer, and the largest others while all buffers together exceed their budget.
+ *   <li>It adds the ranges that need a merge: those that are empty, small, largely obsolete, or marked by an erasure, and those
+ *       whose newer runs have outgrown an older one. Ranges with the most runs come first.
+ *   <li>It merges each buffer with the runs that are no larger than all newer data. Sizes then double from run to run.
+ *   <li>A merge of all runs also drops removed keys, splits a large range, and joins a small one with its neighbour.
+ *   <li>Each merge spends <i>credit</i>. Without credit, a buffer just becomes a further run, which a later batch merges.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> No map gains or loses an entry. Each choice follows from the replicated state alone, so a replica that has
+ * restored that state does the same. The credit is half the budget of all buffers, plus eight times the flushed bytes. The last
+ * merge may overdraw it by two ranges.
+ *
+ * <p><b>Threads.</b> The thread that executes batches calls it, when no change can be undone any more.
  */
 public final class Compaction {
     private static final int MERGED_PER_FLUSHED = 8;
@@ -38,7 +56,12 @@ public final class Compaction {
      */
     public static long afterBatch(List<RunMap> maps, int pageBytes) {
         Compaction compaction = new Compaction(new RunSizes(pageBytes));
-        compaction.plan(maps).forEach(compaction::perform);
+        for (Job job : compaction.plan(maps)) {
+            long entries = job.map.size();
+            compaction.perform(job);
+            Invariants.check(
+                    job.map.size() == entries, "expected a merge to keep %s entries, got %s", entries, job.map.size());
+        }
         return compaction.writtenBytes;
     }
 

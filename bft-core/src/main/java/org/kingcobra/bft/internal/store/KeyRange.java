@@ -23,6 +23,9 @@ final class KeyRange {
     /** The heap of a buffered entry beside its bytes. */
     private static final int BUFFERED_BYTES = 128;
 
+    /** A full buffer has about a fourth as many entries. */
+    private static final int FILTER_BITS = 1 << 12;
+
     /**
      * A write that is in no run yet.
      *
@@ -78,6 +81,9 @@ final class KeyRange {
     /** It grows with each change of the buffer. */
     long writes;
 
+    /** A filter that spares most lookups the search of the buffer. It changes no result, so it need not be agreed. */
+    private final BitSet everBuffered = new BitSet();
+
     private Live live;
     private long bufferBytes;
     private boolean isStale;
@@ -125,13 +131,14 @@ final class KeyRange {
 
     @Nullable
     ByteString get(SortKey key) {
-        Buffered buffered = buffer.get(key);
-        if (buffered != null) {
-            return buffered.value;
-        } else if (runs.isEmpty() || key.isBefore(live.first) || live.last.isBefore(key)) {
+        if (key.isBefore(live.first) || live.last.isBefore(key)) {
             return null;
         }
         long hash = PageIndex.hash(key.bytes, 0, key.size());
+        Buffered buffered = everBuffered.get(bitOf(hash)) ? buffer.get(key) : null;
+        if (buffered != null) {
+            return buffered.value;
+        }
         for (SortedRun run : runs) {
             Block block = run.candidate(key, hash);
             int entry = block == null ? -1 : block.floor(key);
@@ -142,11 +149,18 @@ final class KeyRange {
         return null;
     }
 
+    private static int bitOf(long hash) {
+        return (int) hash & (FILTER_BITS - 1);
+    }
+
     /** Replaces an entry of the buffer. Null stands for none. */
     void set(SortKey key, @Nullable Buffered entry, Live after) {
         Buffered old = entry == null ? buffer.remove(key) : buffer.put(key, entry);
         bufferBytes += entry == null ? 0 : Block.sizeOf(key, entry.value);
         bufferBytes -= old == null ? 0 : Block.sizeOf(key, old.value);
+        if (old == null) {
+            everBuffered.set(bitOf(PageIndex.hash(key.bytes, 0, key.size())));
+        }
         writes++;
         live = after;
         head = null;

@@ -51,4 +51,11 @@ class HeapCheckTest {
                 String.valueOf(refused.getMessage()).contains("is too small for the group's rules"),
                 refused::getMessage);
     }
+
+    @Test
+    void cachedBlocksGiveWayToTheIndex() {
+        assertEquals((32L + 256) << 20, withHeap(2_048).blockCacheBytes(0));
+        assertEquals(32L << 20, withHeap(2_048).blockCacheBytes(20L << 30));
+        assertEquals((4L + 32) << 20, withHeap(256).blockCacheBytes(0));
+    }
 }
