@@ -66,6 +66,7 @@
         <slf4j.version>2.0.20</slf4j.version>
         <logback.version>1.6.10</logback.version>
         <picocli.version>4.7.7</picocli.version>
+        <apiguardian.version>1.1.2</apiguardian.version>
         <jspecify.version>1.0.1</jspecify.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
@@ -388,6 +389,11 @@
                 <version>${picocli.version}</version>
             </dependency>
             <dependency>
+                <groupId>org.apiguardian</groupId>
+                <artifactId>apiguardian-api</artifactId>
+                <version>${apiguardian.version}</version>
+            </dependency>
+            <dependency>
                 <groupId>org.jspecify</groupId>
                 <artifactId>jspecify</artifactId>
                 <version>${jspecify.version}</version>
@@ -458,6 +464,11 @@
     </dependencyManagement>
 
     <dependencies>
+        <!-- This is not optional: without it, javac warns users about each type that has the annotation. -->
+        <dependency>
+            <groupId>org.apiguardian</groupId>
+            <artifactId>apiguardian-api</artifactId>
+        </dependency>
         <dependency>
             <groupId>org.jspecify</groupId>
             <artifactId>jspecify</artifactId>

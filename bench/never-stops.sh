@@ -48,7 +48,7 @@ acknowledged() { wc -l <acknowledged; }
 has_passed() { [ "$(acknowledged)" -gt "$1" ]; }
 has_ended() { ! kill -0 "${pids[$1]}" 2>/dev/null; }
 ready() { await grep -qs "is ready" "replica-$1.out"; }
-reconfigure() { "$kingcobra" reconfigure "$@" >>reconfigure.out; }
+govern() { "$kingcobra" govern "$@" >>govern.out; }
 
 start() {
     rm -f "replica-$1.out"
@@ -64,7 +64,7 @@ stop() {
 
 new_key() {
     keys[$1]=replica-$1-$SECONDS
-    "$kingcobra" client key "${keys[$1]}" >>reconfigure.out
+    "$kingcobra" client key "${keys[$1]}" >>govern.out
 }
 
 send() {
@@ -93,7 +93,7 @@ step_upgrade() {
 step_keys() {
     for id in 0 1 2 3; do
         new_key $id
-        reconfigure replace $id "${keys[id]}"
+        govern replace $id "${keys[id]}"
         stop $id
         start $id
         ready $id
@@ -104,7 +104,7 @@ step_host() {
     stop 1 KILL
     rm -r data-1
     new_key 1
-    reconfigure replace 1 "${keys[1]}" "localhost:$((port + 11))"
+    govern replace 1 "${keys[1]}" "localhost:$((port + 11))"
     start 1
     ready 1
 }
@@ -112,13 +112,13 @@ step_host() {
 step_grow() {
     for id in 4 5 6; do
         new_key $id
-        reconfigure add $id "${keys[id]}" "localhost:$((port + id))"
+        govern add $id "${keys[id]}" "localhost:$((port + id))"
         start $id
         ready $id
     done
     "$kingcobra" status --timeout-ms 30000 || [ $? = 1 ] # under load, a replica may lag for a moment
     for id in 6 5 4; do
-        reconfigure remove $id --lower-f
+        govern remove $id --lower-f
         await has_ended $id
         wait "${pids[id]}"
     done

@@ -70,6 +70,7 @@
                                     </excludes>
                                     <includes>
                                         <include>org.kingcobra:bft-core</include>
+                                        <include>org.apiguardian</include>
                                         <include>org.jspecify</include>
                                         <include>org.junit.jupiter</include>
                                         <include>org.junit.platform</include>

@@ -50,24 +50,24 @@ groups:
         expr: count by (job, peer) (kingcobra_misbehaviour_total{kind="proof"} > 0)
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} replicas report proof against replica {{ $labels.peer }}. Run kingcobra faults."
+          summary: "{{ $value }} replicas report proof against replica {{ $labels.peer }}. Run kingcobra convictions."
       - alert: KingCobraNewConviction
         expr: quantile by (job) (0.5, delta(kingcobra_convictions[1h])) > 0
         labels: {severity: critical}
         annotations:
-          summary: "The group has convicted a replica. Run kingcobra faults, and examine that machine."
+          summary: "The group has convicted a replica. Run kingcobra convictions, and examine that machine."
       - alert: KingCobraConvictedVoter
         expr: quantile by (job) (0.5, kingcobra_convicted_voters) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "A convicted replica still votes, because no standby has taken over. kingcobra faults says what to do."
+          summary: "A convicted replica still votes, because no standby has taken over. kingcobra convictions says what to do."
       - alert: KingCobraReplacementsPaused
         expr: quantile by (job) (0.5, kingcobra_replacements_left) < 1 and quantile by (job) (0.5, kingcobra_standbys) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Standbys replace no further replica. Find the cause of the convictions, then run kingcobra reconfigure resume."
+          summary: "Standbys replace no further replica. Find the cause of the convictions, then run kingcobra govern resume."
       - alert: KingCobraSuspiciousPeer
         expr: sum by (job, peer) (increase(kingcobra_misbehaviour_total{kind!="proof"}[15m])) > 0
         labels: {severity: warning}

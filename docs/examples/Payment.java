@@ -9,7 +9,7 @@ public class Payment {
         var bob = Identities.generate();
         Mount ledger = Ledger.mount(LedgerConfiguration.usual(mint.id(), 1_000_000)); // the cap on all money
         try (ReplicaGroup group = Replicas.embedded(4, ledger)) {
-            new MacClient(group.client(mint)).mint(1, 10, alice.id()).join().orThrow(); // ten coins of 1
+            group.client(mint).call(new LedgerCommands.Mint(1, 10, alice.id())); // ten coins of 1
             MacClient wallet = new MacClient(group.client(alice));
             MacCoin coin = wallet.coins().join().orThrow().get(0);
             System.out.println(coin.move(bob.id()).join().statuses()); // prints: [DONE]

@@ -3,6 +3,7 @@ import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.*;
 import org.kingcobra.mac.*;
 import org.kingcobra.request.*;
+import org.kingcobra.request.MarketCommands.*;
 
 /** A queue leases each item to one worker, and a topic gives each message to all subscribers. Needs arbiter-voting. */
 public class QueueAndTopic {
@@ -13,22 +14,18 @@ public class QueueAndTopic {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
 
-            QueueClient jobs = new MarketClient(alice).queues();
-            jobs.create("jobs", 100).join().orThrow();
-            jobs.enqueue("jobs", ByteString.copyFromUtf8("resize 17")).join().orThrow();
+            alice.call(new CreateQueue("jobs", 100));
+            alice.call(new Enqueue("jobs", ByteString.copyFromUtf8("resize 17")));
 
-            QueueClient worker = new MarketClient(bob).queues();
-            var item = worker.claim("jobs", TimeUnit.MINUTES.toMicros(1)).join().orThrow().item();
+            var item = bob.call(new ClaimItem("jobs", TimeUnit.MINUTES.toMicros(1))).item();
             System.out.println(item.body().toStringUtf8()); // prints: resize 17
-            worker.acknowledge("jobs", item.number()).join().orThrow();
+            bob.call(new Acknowledge("jobs", item.number()));
 
-            TopicClient news = new MarketClient(alice).topics();
-            news.create("news").join().orThrow();
-            TopicClient reader = new MarketClient(bob).topics();
-            long next = reader.subscribe("news").join().orThrow();
+            alice.call(new CreateTopic("news"));
+            long next = bob.call(new Subscribe("news"));
 
-            news.publish("news", ByteString.copyFromUtf8("open on Sunday")).join().orThrow();
-            var page = reader.fetch("news", next, 10).join().orThrow();
+            alice.call(new PublishMessage("news", ByteString.copyFromUtf8("open on Sunday")));
+            var page = bob.call(new FetchMessages("news", next, 10));
             System.out.println(page.messages().get(0).body().toStringUtf8()); // prints: open on Sunday
         }
     }

@@ -8,9 +8,9 @@ public class Sale {
         var alice = Identities.generate();
         var bob = Identities.generate();
         try (ReplicaGroup group = Replicas.embedded(4, Ledger.mount(LedgerConfiguration.usual(mint.id(), 1_000)))) {
-            MacClient bank = new MacClient(group.client(mint));
-            bank.mint(100, 1, alice.id()).join().orThrow();
-            bank.mint(20, 1, bob.id()).join().orThrow();
+            Client bank = group.client(mint);
+            bank.call(new LedgerCommands.Mint(100, 1, alice.id()));
+            bank.call(new LedgerCommands.Mint(20, 1, bob.id()));
             long deadline = (System.currentTimeMillis() + 3_600_000) * 1_000; // in an hour, in microseconds
             Goods tea = new Goods(bob.id(), "tea", 3, deadline + 86_400_000_000L); // Bob owes it for a day longer
 

@@ -18,7 +18,7 @@ public class WeatherSeller {
                 4, Ledger.mount(LedgerConfiguration.usual(mint.id(), 1_000)), RequestService.mount(mint.id()))) {
             Client alice = group.client(Identities.generate());
             Client bob = group.client(Identities.generate());
-            new MacClient(group.client(mint)).mint(5, 2, alice.id()).join().orThrow();
+            group.client(mint).call(new LedgerCommands.Mint(5, 2, alice.id()));
 
             // Bob registers the schema, and sells forecasts for 5 each.
             TypedMarket seller = new TypedMarket(bob);

@@ -1,8 +1,6 @@
 /**
  * Advice helps to choose a partner, and never punishes: quality of service, the reporting tree and merit. All classes are pure.
  * docs/explanation/advice.md explains them.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.advice;

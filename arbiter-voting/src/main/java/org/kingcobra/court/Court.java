@@ -95,8 +95,7 @@ public final class Court implements StandingRegistry, MarketCourt {
         var unusedCitations = new Citations(service, members);
         var unusedTree = new ReportingLines(service, members, availabilities);
 
-        Definition forServices =
-                service.guardedBy(call -> call.require(call.caller().isPresent(), CourtStatus.ONLY_FOR_SERVICES));
+        Definition forServices = service.onlyForServices(CourtStatus.ONLY_FOR_SERVICES);
         forServices.action(Offence.Prove.class, verdicts::prove);
         forServices.action(
                 Offence.Observe.class,

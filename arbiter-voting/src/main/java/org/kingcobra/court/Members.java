@@ -98,7 +98,7 @@ final class Members {
         if (!members.contains(key)) {
             // A party may hold as many places as remain free.
             call.require(byAccount.withKey(member.account).size() < sizeMax - members.size(), CourtStatus.COURT_FULL);
-            call.context().broadcast(new MembershipChanged(key, /* isMember= */ true));
+            call.broadcast(new MembershipChanged(key, /* isMember= */ true));
         }
         members.put(key, member);
         departures.remove(key).ifPresent(call::cancel);
@@ -127,7 +127,7 @@ final class Members {
         }
         departures.remove(key);
         treasury.pay(key, members.remove(key).orElseThrow().bond, call);
-        call.context().broadcast(new MembershipChanged(key, /* isMember= */ false));
+        call.broadcast(new MembershipChanged(key, /* isMember= */ false));
     }
 
     private void enrol(Enrol enrol, Invocation call) {

@@ -2,8 +2,6 @@
  * The court: members and their bonds, disputes and panels, the sequential test, sentences, and advice. It is one typed
  * service above the ledger, fusion and the market. It uses no clock, thread, random number or floating point. Open
  * {@code Court} first. The programs of arbiters and parties are in {@code org.kingcobra.court.client}.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 @Namespace("court")

@@ -16,8 +16,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.MarketEvents.TopicMessage;
 
 /**
- * The market's commands, queries and answers, beside {@link PurchaseOrder}. Send them with {@link Client#call} or
- * through a {@link MarketClient}. A constructor throws an {@link IllegalArgumentException} for an argument outside the
+ * The market's commands, queries and answers, beside {@link PurchaseOrder}. Send them with {@link Client#call}.
+ * A constructor throws an {@link IllegalArgumentException} for an argument outside the
  * {@link MarketLimits}.
  */
 public final class MarketCommands {
@@ -159,7 +159,7 @@ public final class MarketCommands {
         }
     }
 
-    /** Delivers the goods and collects the price: both or neither. */
+    /** Delivers the goods and collects the price: both or neither. The charge must equal the agreed price. */
     public record ReplyToRequest(RequestId request, long charge, ByteString goods) implements Command<ServiceRequest> {
         public ReplyToRequest {
             MarketArguments.price(charge);
@@ -225,7 +225,10 @@ public final class MarketCommands {
         }
     }
 
-    /** Fetches retained messages for a subscriber. It is a command because it marks topic and subscription as used. */
+    /**
+     * Fetches 1 to {@link MarketLimits#FETCH_MESSAGES} retained messages for a subscriber. It is a command because it
+     * marks topic and subscription as used.
+     */
     public record FetchMessages(String topic, long fromNumber, int most) implements Command<MessagePage> {
         public FetchMessages {
             MarketArguments.name("topic", topic);
@@ -241,7 +244,7 @@ public final class MarketCommands {
      */
     public record MessagePage(List<TopicMessage> messages, long nextNumber) {}
 
-    /** Creates a queue that the client owns. */
+    /** Creates a queue that the client owns, for 1 to {@link MarketLimits#QUEUE_ITEMS} items. */
     public record CreateQueue(String queue, int capacityItems) implements Command<Done> {
         public CreateQueue {
             MarketArguments.name("queue", queue);
@@ -256,7 +259,7 @@ public final class MarketCommands {
         }
     }
 
-    /** Appends an item to a queue. */
+    /** Appends an item to a queue. A full queue refuses it as {@link MarketStatus#QUEUE_FULL}. */
     public record Enqueue(String queue, ByteString body) implements Command<EnqueuedItem> {
         public Enqueue {
             MarketArguments.name("queue", queue);
@@ -271,7 +274,7 @@ public final class MarketCommands {
      */
     public record EnqueuedItem(long number, int freeItems) {}
 
-    /** Leases the first ready item of a queue. */
+    /** Leases the first ready item for at most an hour, or is refused as {@link MarketStatus#QUEUE_EMPTY}. */
     public record ClaimItem(String queue, long leaseMicros) implements Command<ClaimedItem> {
         public ClaimItem {
             MarketArguments.name("queue", queue);
@@ -282,7 +285,7 @@ public final class MarketCommands {
     /** A leased item. Unless it is acknowledged before that agreed time, others can claim it again. */
     public record ClaimedItem(QueueItem item, long leaseUntilMicros) {}
 
-    /** Removes an item that the client has claimed. */
+    /** Removes an item that the client has claimed. It is refused once the lease has ended. */
     public record Acknowledge(String queue, long number) implements Command<Done> {
         public Acknowledge {
             MarketArguments.name("queue", queue);

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
@@ -135,7 +134,7 @@ public final class RequestService {
      * @param body the order's body, which the closed request no longer holds
      * @param isPassedOn whether it has ended only for this provider, and is now open at another under the same id
      */
-    public record RequestEnded(ServiceRequest request, ByteString body, boolean isPassedOn) implements DomainEvent {}
+    public record RequestEnded(ServiceRequest request, ByteString body, boolean isPassedOn) {}
 
     /**
      * The market's view of the court, which a typed service implements. The court receives

@@ -262,7 +262,7 @@ final class Requests {
                         route.order,
                         Stream.concat(route.tried.stream(), Stream.of(offer.provider()))
                                 .toList()));
-        call.emit(new RequestEnded(failed.ended(end), failed.body(), /* isPassedOn= */ true));
+        call.broadcast(new RequestEnded(failed.ended(end), failed.body(), /* isPassedOn= */ true));
         announce(next, offer, call);
         return true;
     }
@@ -270,7 +270,7 @@ final class Requests {
     private ServiceRequest close(ServiceRequest request, Settlement end, Invocation call) {
         ServiceRequest closed = book.close(request.id(), end, call);
         routes.remove(request.id());
-        call.emit(new RequestEnded(closed, request.body(), /* isPassedOn= */ false));
+        call.broadcast(new RequestEnded(closed, request.body(), /* isPassedOn= */ false));
         call.publish(MarketEvents.subject(request.buyer()), new RequestClosed(closed));
         return closed;
     }

@@ -3,8 +3,6 @@
  *
  * <p>Clients start with {@code TypedMarket} or {@code MarketClient}. {@code RequestService} is the service itself, and
  * uses no clock, thread, random number or file.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 @Namespace("market")

@@ -8,13 +8,17 @@ import static org.kingcobra.court.CourtFixture.key;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.court.CourtCommands.Appeal;
 import org.kingcobra.court.CourtCommands.Attend;
 import org.kingcobra.court.CourtCommands.Concede;
@@ -26,7 +30,11 @@ import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands;
 import org.kingcobra.request.MarketCommands.DefineType;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
@@ -40,20 +48,15 @@ import org.kingcobra.request.TypeTerms;
 class RefusalsTest {
     private final CourtFixture court = CourtFixture.withRoll(5, 0, Services.mount("bailiff", RefusalsTest::bailiff));
 
-    /** Pays out the escrow of a request, behind the market's back. */
-    record Seize(RequestId request) implements Command<Boolean> {}
+    /** Tries to pay out the escrow of a request, behind the market's back. */
+    record Seize(RequestId request) implements Command<Answer.Done> {}
 
     private static Object bailiff(Definition service) {
         service.command(
                 Seize.class,
-                (seize, call) -> call.service(Ledger.class)
-                                .release(
-                                        call.service(RequestService.class)
-                                                .escrow(seize.request())
-                                                .orElseThrow(),
-                                        call.ordered(),
-                                        call.context())
-                        == LedgerStatus.DONE);
+                (seize, call) -> call.call(new Money.Release(call.service(RequestService.class)
+                        .escrow(seize.request())
+                        .orElseThrow())));
         return service;
     }
 
@@ -83,7 +86,7 @@ class RefusalsTest {
     }
 
     @Test
-    void aReplyThatTheLedgerCannotPayForIsRefusedAndNobodyIsPaidTwice() {
+    void noOtherServiceReleasesTheEscrowOfARequest() {
         TypeId undisputed = new TypeId(2);
         court.authority.call(new DefineType(undisputed, "advice", Optional.empty(), TypeTerms.NONE));
         Party seller = court.seller("seller", 0);
@@ -92,9 +95,36 @@ class RefusalsTest {
         RequestId request = court.party("buyer", 0)
                 .order(undisputed, Optional.of(seller.key), PRICE)
                 .id();
-        assertEquals(true, court.authority.call(new Seize(request)));
+        assertRefused(LedgerStatus.HELD_BY_A_SERVICE, court.authority, new Seize(request));
 
-        assertRefused(MarketStatus.PAYMENT_NOT_RELEASED, seller.client, new ReplyToRequest(request, PRICE, GOOD));
+        seller.client.call(new ReplyToRequest(request, PRICE, GOOD));
         assertEquals(PRICE, seller.balance());
+    }
+
+    @Test
+    void aReplyThatTheLedgerCannotPayForIsRefused() {
+        AtomicBoolean isFull = new AtomicBoolean();
+        Mount ledger = Services.mount(
+                Ledger.TAG,
+                Ledger.NAME,
+                service -> new Ledger(
+                        LedgerConfiguration.usual(key("buyer"), PRICE),
+                        service.guardedBy(call -> call.require(!isFull.get(), LedgerStatus.LEDGER_FULL))));
+        ServiceHarness harness = ServiceHarness.with(ledger, RequestService.mount(key("buyer")));
+        harness.advanceTo(1_000_000);
+        Client buyer = harness.client("buyer");
+        Client seller = harness.client("seller");
+        TypeId type = new TypeId(2);
+        buyer.call(new LedgerCommands.MintAmount(PRICE, buyer.id()));
+        seller.call(new DefineType(type, "advice", Optional.empty()));
+        seller.call(new RegisterOffer(type, "advice", PRICE, 0, Optional.empty()));
+        RequestId request =
+                buyer.call(new MarketCommands.Buy(type, PRICE, "help")).request();
+
+        isFull.set(true);
+        assertRefused(MarketStatus.PAYMENT_NOT_RELEASED, seller, new ReplyToRequest(request, PRICE, GOOD));
+        isFull.set(false);
+        seller.call(new ReplyToRequest(request, PRICE, GOOD));
+        assertEquals(PRICE, harness.service(Ledger.class).balance(seller.id()));
     }
 }

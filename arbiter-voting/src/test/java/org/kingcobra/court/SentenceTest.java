@@ -47,9 +47,11 @@ import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
-import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.mac.CoinId;
@@ -62,9 +64,10 @@ import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
-import org.kingcobra.mac.exchange.ExchangeClient;
+import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
 import org.kingcobra.mac.exchange.ExchangeStatus;
 import org.kingcobra.mac.exchange.LimitOrder;
+import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.StockExchange;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
@@ -236,8 +239,8 @@ class SentenceTest {
         assertRefused(CourtStatus.SUSPENDED, eve.client, new SealVote(sitting, 0, Digest.ZERO));
         assertRefused(CourtStatus.SUSPENDED, eve.client, new Cite(victim.key, -10));
         assertRefused(CourtStatus.SUSPENDED, eve.client, new Join("eve again"));
-        assertTrue(new ExchangeClient(eve.client)
-                .sell("ACME", 1, 1, LimitOrder.TimeInForce.GOOD_TILL_CANCELLED)
+        assertTrue(eve.client
+                .submit(new PlaceOrder("ACME", Side.SELL, 1, 1, LimitOrder.TimeInForce.GOOD_TILL_CANCELLED))
                 .join()
                 .is(ExchangeStatus.SUSPENDED));
         long later = victim.dispute(victim.buy(seller, POOR));
@@ -296,10 +299,7 @@ class SentenceTest {
                 Estimator.BI_MIDPOINT,
                 CloseRule.every(Duration.ofMillis(100)),
                 1);
-        return new FusionClient(court.harness.client(owner))
-                .create(name, rules)
-                .join()
-                .orThrow();
+        return court.harness.client(owner).call(new CreateChannel(name, rules));
     }
 
     private void measure(FusionConfig channel, int rounds) {
@@ -336,15 +336,13 @@ class SentenceTest {
                 victim.key,
                 channel,
                 new Reading(
-                        new FusionClient(victim.client)
-                                .latest("attic", 1)
-                                .join()
-                                .orThrow()
+                        victim.client
+                                .call(new GetLatest("attic", 1, Optional.empty()))
                                 .get(0)
                                 .round(),
                         500,
                         600));
-        new FusionClient(victim.client).show(told).join().orThrow();
+        victim.client.call(new ShowReading(told));
         Verdict verdict = court.onlyConviction();
         assertEquals(
                 List.of(key("sensor 0"), EvidenceClass.PROOF), List.of(verdict.accused(), verdict.evidenceClass()));

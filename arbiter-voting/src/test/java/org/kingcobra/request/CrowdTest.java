@@ -19,9 +19,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
 
 /** Crowds of keys without money fill every table, and still lock out no client with a stake. */
 @Tag("nightly")
@@ -33,13 +39,15 @@ class CrowdTest {
         int each = MarketLimits.TYPES_PER_CLIENT;
         bench.crowd(MarketLimits.TYPES / each, (somebody, i) -> {
             for (int type = 0; type < each && i * each + type < MarketLimits.TYPES - 1; type++) {
-                done(somebody.defineType(new TypeId(1_000 + i * each + type), "nothing"));
+                done(somebody.submit(new DefineType(new TypeId(1_000 + i * each + type), "nothing", Optional.empty())));
             }
         });
-        MarketClient simon = bench.client(SIMON);
-        bench.refused(MarketStatus.MARKET_FULL, () -> simon.defineType(new TypeId(8), "massage"));
+        MarketClient simon = bench.trader(SIMON);
+        bench.refused(
+                MarketStatus.MARKET_FULL,
+                () -> simon.client().submit(new DefineType(new TypeId(8), "massage", Optional.empty())));
         bench.stakes.put(SIMON.id(), 1L);
-        done(simon.defineType(new TypeId(8), "massage"));
+        done(simon.client().submit(new DefineType(new TypeId(8), "massage", Optional.empty())));
     }
 
     /**
@@ -48,17 +56,19 @@ class CrowdTest {
      */
     @Test
     void anOfferIsVoidWhileItsTypeHasAnotherDefinition() {
-        MarketClient simon = bench.client(SIMON);
+        MarketClient simon = bench.trader(SIMON);
         bench.stakes.put(SIMON.id(), 1_000L);
         bench.crowd(
-                MarketLimits.TYPES - 1, (somebody, i) -> done(somebody.defineType(new TypeId(1_000 + i), "nothing")));
-        done(simon.defineType(new TypeId(8), "massage"));
+                MarketLimits.TYPES - 1,
+                (somebody, i) ->
+                        done(somebody.submit(new DefineType(new TypeId(1_000 + i), "nothing", Optional.empty()))));
+        done(simon.client().submit(new DefineType(new TypeId(8), "massage", Optional.empty())));
         bench.refused(MarketStatus.TYPE_UNKNOWN, () -> simon.offers(HAIRCUT));
-        done(simon.defineType(HAIRCUT, "massage"));
+        done(simon.client().submit(new DefineType(HAIRCUT, "massage", Optional.empty())));
         assertEquals(List.of(), done(simon.offers(HAIRCUT)));
         bench.refused(
                 MarketStatus.NOT_OFFERED,
-                () -> bench.client(BELLA)
+                () -> bench.trader(BELLA)
                         .request(new PurchaseOrder(
                                 bench.nextId(BELLA),
                                 HAIRCUT,
@@ -68,29 +78,31 @@ class CrowdTest {
                                 0,
                                 ByteString.EMPTY,
                                 Optional.empty())));
-        done(simon.deleteType(HAIRCUT));
-        done(simon.defineType(HAIRCUT, "haircut"));
+        done(simon.client().submit(new DeleteType(HAIRCUT)));
+        done(simon.client().submit(new DefineType(HAIRCUT, "haircut", Optional.empty())));
         assertEquals(SALLY.id(), done(simon.offers(HAIRCUT)).get(0).provider());
     }
 
     @Test
     void aProviderWithAStakeDisplacesOneOfACrowd() {
         int each = MarketLimits.OFFERS_PER_CLIENT;
-        MarketClient authority = bench.client(AUTHORITY);
+        Client authority = bench.client(AUTHORITY);
         for (int type = 1; type < each; type++) {
-            done(authority.defineType(new TypeId(100 + type), "thing"));
+            done(authority.submit(new DefineType(new TypeId(100 + type), "thing", Optional.empty())));
         }
-        done(bench.client(SALLY).withdrawOffer(HAIRCUT));
+        done(bench.client(SALLY).submit(new WithdrawOffer(HAIRCUT)));
         bench.crowd(MarketLimits.OFFERS / each, (somebody, i) -> {
-            done(somebody.offer(HAIRCUT, "cut", 0, 0));
+            done(somebody.submit(new RegisterOffer(HAIRCUT, "cut", 0, 0, Optional.empty())));
             for (int type = 1; type < each; type++) {
-                done(somebody.offer(new TypeId(100 + type), "thing", 0, 0));
+                done(somebody.submit(new RegisterOffer(new TypeId(100 + type), "thing", 0, 0, Optional.empty())));
             }
         });
-        MarketClient simon = bench.client(SIMON);
-        bench.refused(MarketStatus.MARKET_FULL, () -> simon.offer(HAIRCUT, "simons", 30, HOUR));
+        MarketClient simon = bench.trader(SIMON);
+        bench.refused(
+                MarketStatus.MARKET_FULL,
+                () -> simon.client().submit(new RegisterOffer(HAIRCUT, "simons", 30, HOUR, Optional.empty())));
         bench.stakes.put(SIMON.id(), 1L);
-        done(simon.offer(HAIRCUT, "simons", 30, HOUR));
+        done(simon.client().submit(new RegisterOffer(HAIRCUT, "simons", 30, HOUR, Optional.empty())));
         List<ServiceOffer> offers = done(simon.offers(HAIRCUT));
         assertTrue(offers.size() >= MarketLimits.OFFERS / each, () -> offers.size() + " offers");
         assertTrue(offers.stream().anyMatch(offer -> offer.provider().equals(SIMON.id())));
@@ -99,8 +111,10 @@ class CrowdTest {
     /** The work of choosing among them must fit into one command. The offers fill several pages, too. */
     @Test
     void aCrowdThatTakesAllOffersForOneTypeKeepsNobodyFromOrderingIt() {
-        bench.crowd(MarketLimits.OFFERS - 1, (somebody, i) -> done(somebody.offer(HAIRCUT, "cut", 30, 0)));
-        MarketClient bella = bench.client(BELLA);
+        bench.crowd(
+                MarketLimits.OFFERS - 1,
+                (somebody, i) -> done(somebody.submit(new RegisterOffer(HAIRCUT, "cut", 30, 0, Optional.empty()))));
+        MarketClient bella = bench.trader(BELLA);
         PurchaseOrder order = new PurchaseOrder(
                 bench.nextId(BELLA), HAIRCUT, Optional.empty(), 30, coins(1, 3), 0, ByteString.EMPTY, Optional.empty());
         assertEquals(SALLY.id(), done(bella.request(order)).provider());
@@ -113,13 +127,13 @@ class CrowdTest {
     @Test
     void anIdBelowTheFloorIsNewAgainAfterANewBoot() {
         PurchaseOrder order = bench.haircut(1);
-        ServiceRequest request = done(bench.client(BELLA).request(order));
-        done(bench.client(SALLY).reply(request.id(), 30, bytes("cut")));
+        ServiceRequest request = done(bench.trader(BELLA).request(order));
+        done(bench.client(SALLY).submit(new ReplyToRequest(request.id(), 30, bytes("cut"))));
         bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS);
-        Answer<ServiceRequest> old = bench.client(BELLA).request(order).join();
+        Answer<ServiceRequest> old = bench.trader(BELLA).request(order).join();
         assertEquals(Statuses.of(MarketStatus.REQUEST_ID_TOO_OLD), old.status());
         MessageIds ids = new MessageIds(order.message().node(), Long.parseLong(old.explanation()), () -> 0);
-        done(bench.client(BELLA)
+        done(bench.trader(BELLA)
                 .request(new PurchaseOrder(
                         ids.next(),
                         HAIRCUT,
@@ -135,25 +149,25 @@ class CrowdTest {
     @Test
     void aNodeThatSharesTheFloorCannotRaiseItAboveANewBoot() {
         Identity provider = ServiceHarness.identity("seller 0");
-        done(bench.client(provider).offer(HAIRCUT, "free-cuts", 0, 0));
+        done(bench.client(provider).submit(new RegisterOffer(HAIRCUT, "free-cuts", 0, 0, Optional.empty())));
         long boot = START / 1_000;
         for (int i = 1; i <= 10; i++) {
             bench.harness.advanceTo(START + i);
             closeForFree(provider, new MessageId(1, boot + i, 1));
         }
         bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS + 2);
-        Answer<ServiceRequest> refused = bench.client(BELLA)
+        Answer<ServiceRequest> refused = bench.trader(BELLA)
                 .request(free(provider, new MessageId(1, boot, 1)))
                 .join();
         assertEquals(Statuses.of(MarketStatus.REQUEST_ID_TOO_OLD), refused.status());
         bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS + 10);
         MessageIds ids = new MessageIds(1, Long.parseLong(refused.explanation()), () -> boot);
-        done(bench.client(BELLA).request(free(provider, ids.next())));
+        done(bench.trader(BELLA).request(free(provider, ids.next())));
     }
 
     private void closeForFree(Identity provider, MessageId id) {
-        ServiceRequest request = done(bench.client(BELLA).request(free(provider, id)));
-        done(bench.client(provider).reply(request.id(), 0, bytes("cut")));
+        ServiceRequest request = done(bench.trader(BELLA).request(free(provider, id)));
+        done(bench.client(provider).submit(new ReplyToRequest(request.id(), 0, bytes("cut"))));
     }
 
     private static PurchaseOrder free(Identity provider, MessageId id) {

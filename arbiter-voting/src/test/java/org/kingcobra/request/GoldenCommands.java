@@ -21,7 +21,29 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.request.MarketCommands.Acknowledge;
+import org.kingcobra.request.MarketCommands.ClaimItem;
+import org.kingcobra.request.MarketCommands.CreateQueue;
+import org.kingcobra.request.MarketCommands.CreateTopic;
+import org.kingcobra.request.MarketCommands.DecideSuggestion;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.DeleteQueue;
+import org.kingcobra.request.MarketCommands.DeleteTopic;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.Enqueue;
+import org.kingcobra.request.MarketCommands.FetchMessages;
+import org.kingcobra.request.MarketCommands.ListOpenRequests;
+import org.kingcobra.request.MarketCommands.ListSuggestions;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
 import org.kingcobra.request.MarketCommands.LookUpType;
+import org.kingcobra.request.MarketCommands.MakeSuggestion;
+import org.kingcobra.request.MarketCommands.PublishMessage;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.Subscribe;
+import org.kingcobra.request.MarketCommands.Unsubscribe;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
 
 /** One example of every command as the client writes it. */
 final class GoldenCommands {
@@ -35,34 +57,37 @@ final class GoldenCommands {
 
     static Map<String, ByteString> all() {
         Map<String, ByteString> commands = new LinkedHashMap<>();
-        put(commands, "define-type", client -> client.defineType(TYPE, "haircut"));
-        put(commands, "delete-type", client -> client.deleteType(TYPE));
-        put(commands, "offer", client -> client.offer(TYPE, "sallys-salon", 30, 3_600_000_000L));
-        put(commands, "withdraw-offer", client -> client.withdrawOffer(TYPE));
-        put(commands, "offers", client -> client.offers(TYPE));
-        put(commands, "request", client -> client.request(order(Optional.of(SELLER))));
-        put(commands, "request-anybody", client -> client.request(order(Optional.empty())));
-        put(commands, "reply", client -> client.reply(REQUEST, 30, bytes("cut")));
-        put(commands, "decline", client -> client.decline(REQUEST, "closed"));
-        put(commands, "open-requests", client -> client.openRequests(TYPE));
+        put(commands, "define-type", client -> client.submit(new DefineType(TYPE, "haircut", Optional.empty())));
+        put(commands, "delete-type", client -> client.submit(new DeleteType(TYPE)));
+        put(
+                commands,
+                "offer",
+                client -> client.submit(new RegisterOffer(TYPE, "sallys-salon", 30, 3_600_000_000L, Optional.empty())));
+        put(commands, "withdraw-offer", client -> client.submit(new WithdrawOffer(TYPE)));
+        put(commands, "offers", client -> new MarketClient(client).offers(TYPE));
+        put(commands, "request", client -> new MarketClient(client).request(order(Optional.of(SELLER))));
+        put(commands, "request-anybody", client -> new MarketClient(client).request(order(Optional.empty())));
+        put(commands, "reply", client -> client.submit(new ReplyToRequest(REQUEST, 30, bytes("cut"))));
+        put(commands, "decline", client -> client.submit(new DeclineRequest(REQUEST, "closed")));
+        put(commands, "open-requests", client -> client.submit(new ListOpenRequests(TYPE, client.id())));
         commands.put("look-up-type", NamedRequest.payloadOf(new LookUpType(TYPE)));
-        put(commands, "look-up", client -> client.lookUp(REQUEST));
+        put(commands, "look-up", client -> client.submit(new LookUpRequest(REQUEST)));
 
-        put(commands, "suggest", client -> client.suggest("longer leases"));
-        put(commands, "accept-suggestion", client -> client.decide(3, true, "good"));
-        put(commands, "decline-suggestion", client -> client.decide(3, false, "bad"));
-        put(commands, "suggestions", client -> client.suggestions(3));
-        put(commands, "create-topic", client -> client.topics().create("news"));
-        put(commands, "delete-topic", client -> client.topics().delete("news"));
-        put(commands, "publish", client -> client.topics().publish("news", bytes("rain")));
-        put(commands, "subscribe", client -> client.topics().subscribe("news"));
-        put(commands, "unsubscribe", client -> client.topics().unsubscribe("news"));
-        put(commands, "fetch", client -> client.topics().fetch("news", 5, 10));
-        put(commands, "create-queue", client -> client.queues().create("work", 100));
-        put(commands, "delete-queue", client -> client.queues().delete("work"));
-        put(commands, "enqueue", client -> client.queues().enqueue("work", bytes("dig")));
-        put(commands, "claim", client -> client.queues().claim("work", 1_000_000));
-        put(commands, "acknowledge", client -> client.queues().acknowledge("work", 4));
+        put(commands, "suggest", client -> client.submit(new MakeSuggestion("longer leases")));
+        put(commands, "accept-suggestion", client -> client.submit(new DecideSuggestion(3, true, "good")));
+        put(commands, "decline-suggestion", client -> client.submit(new DecideSuggestion(3, false, "bad")));
+        put(commands, "suggestions", client -> client.submit(new ListSuggestions(3)));
+        put(commands, "create-topic", client -> client.submit(new CreateTopic("news")));
+        put(commands, "delete-topic", client -> client.submit(new DeleteTopic("news")));
+        put(commands, "publish", client -> client.submit(new PublishMessage("news", bytes("rain"))));
+        put(commands, "subscribe", client -> client.submit(new Subscribe("news")));
+        put(commands, "unsubscribe", client -> client.submit(new Unsubscribe("news")));
+        put(commands, "fetch", client -> client.submit(new FetchMessages("news", 5, 10)));
+        put(commands, "create-queue", client -> client.submit(new CreateQueue("work", 100)));
+        put(commands, "delete-queue", client -> client.submit(new DeleteQueue("work")));
+        put(commands, "enqueue", client -> client.submit(new Enqueue("work", bytes("dig"))));
+        put(commands, "claim", client -> client.submit(new ClaimItem("work", 1_000_000)));
+        put(commands, "acknowledge", client -> client.submit(new Acknowledge("work", 4)));
         RequestId traded = new RequestId(MarketBench.BELLA.id(), MessageId.assigned(1));
         commands.put("pay-fee", NamedRequest.payloadOf(new Payments.PayFee(traded)));
         commands.put("settle-trade", NamedRequest.payloadOf(new Payments.SettleTrade(traded, /* toSeller= */ true)));
@@ -90,9 +115,9 @@ final class GoldenCommands {
     }
 
     private static void put(
-            Map<String, ByteString> commands, String name, Function<MarketClient, CompletableFuture<?>> call) {
+            Map<String, ByteString> commands, String name, Function<Client, CompletableFuture<?>> call) {
         AtomicReference<ByteString> written = new AtomicReference<>(ByteString.EMPTY);
-        CompletableFuture<?> unanswered = call.apply(new MarketClient(new Recorder(written)));
+        CompletableFuture<?> unanswered = call.apply(new Recorder(written));
         check(!unanswered.isDone(), "%s was answered", name);
         commands.put(name, written.get());
     }

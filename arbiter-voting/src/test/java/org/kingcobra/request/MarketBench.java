@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,6 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Context.StakeRegistry;
@@ -34,6 +36,8 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
 
 /**
  * A market with its ledger and a few people. Bella buys and has coins 1 to 10 of value 10, Boris buys too and has 11 to
@@ -110,8 +114,8 @@ final class MarketBench {
     /** Sally cuts hair for 30 within an hour. */
     static MarketBench withSally() {
         MarketBench bench = empty();
-        done(bench.client(AUTHORITY).defineType(HAIRCUT, "haircut"));
-        done(bench.client(SALLY).offer(HAIRCUT, "sallys-salon", 30, HOUR));
+        done(bench.client(AUTHORITY).submit(new DefineType(HAIRCUT, "haircut", Optional.empty())));
+        done(bench.client(SALLY).submit(new RegisterOffer(HAIRCUT, "sallys-salon", 30, HOUR, Optional.empty())));
         return bench;
     }
 
@@ -123,7 +127,11 @@ final class MarketBench {
         return copy;
     }
 
-    MarketClient client(Identity sender) {
+    Client client(Identity sender) {
+        return harness.client(sender);
+    }
+
+    MarketClient trader(Identity sender) {
         return new MarketClient(harness.client(sender));
     }
 
@@ -159,7 +167,7 @@ final class MarketBench {
 
     /** Bella's request to Sally, published. */
     ServiceRequest published(long firstCoin) {
-        return done(client(BELLA).request(haircut(firstCoin)));
+        return done(trader(BELLA).request(haircut(firstCoin)));
     }
 
     ServiceRequest request(RequestId id) {
@@ -208,7 +216,7 @@ final class MarketBench {
     }
 
     /** Runs an action for many fresh keys in turn. */
-    void crowd(int people, BiConsumer<MarketClient, Integer> action) {
+    void crowd(int people, BiConsumer<Client, Integer> action) {
         for (int i = 0; i < people; i++) {
             action.accept(client(ServiceHarness.identity("somebody " + i)), i);
         }

@@ -17,6 +17,7 @@ import org.kingcobra.bft.ClientMemory;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Wallet;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
 
 /** The wallet records orders as it records payments. */
 class OrderMemoryTest {
@@ -58,7 +59,8 @@ class OrderMemoryTest {
         MarketClient.Settled settled =
                 new MarketClient(restarted).settle().join().orThrow().get(0);
         assertEquals(order, settled.order());
-        done(bench.client(SALLY).reply(settled.answer().orThrow().id(), 30, bytes("cut")));
+        done(bench.client(SALLY)
+                .submit(new ReplyToRequest(settled.answer().orThrow().id(), 30, bytes("cut"))));
         assertEquals(List.of(), new MarketClient(restarted).settle().join().orThrow());
         assertEquals(70, bench.balance(BELLA));
     }

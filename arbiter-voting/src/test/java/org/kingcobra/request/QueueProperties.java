@@ -19,9 +19,14 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.request.MarketCommands.Acknowledge;
+import org.kingcobra.request.MarketCommands.ClaimItem;
 import org.kingcobra.request.MarketCommands.ClaimedItem;
+import org.kingcobra.request.MarketCommands.CreateQueue;
+import org.kingcobra.request.MarketCommands.Enqueue;
 import org.kingcobra.request.MarketCommands.EnqueuedItem;
 
 /** The replicated queue against an {@link ArrayDeque} that knows leases. */
@@ -68,12 +73,12 @@ class QueueProperties {
     @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
     void theQueueBehavesLikeADequeWithLeases(@ForAll("actions") List<Action> actions) {
         MarketBench bench = MarketBench.empty();
-        done(bench.client(MarketBench.AUTHORITY).queues().create("other", 1));
-        done(bench.client(MarketBench.AUTHORITY).queues().create("work", CAPACITY));
-        done(bench.client(MarketBench.AUTHORITY).queues().enqueue("other", bytes("not to be mixed up")));
+        done(bench.client(MarketBench.AUTHORITY).submit(new CreateQueue("other", 1)));
+        done(bench.client(MarketBench.AUTHORITY).submit(new CreateQueue("work", CAPACITY)));
+        done(bench.client(MarketBench.AUTHORITY).submit(new Enqueue("other", bytes("not to be mixed up"))));
         Model model = new Model();
         for (Action action : actions) {
-            QueueClient queue = bench.client(CLIENTS.get(action.client)).queues();
+            Client queue = bench.client(CLIENTS.get(action.client));
             switch (action.kind) {
                 case ENQUEUE -> enqueue(queue, model);
                 case CLAIM -> claim(queue, model, action);
@@ -87,8 +92,9 @@ class QueueProperties {
         bench.harness.restoredCopy();
     }
 
-    private static void enqueue(QueueClient queue, Model model) {
-        Answer<EnqueuedItem> answer = queue.enqueue("work", bytes("item")).join();
+    private static void enqueue(Client queue, Model model) {
+        Answer<EnqueuedItem> answer =
+                queue.submit(new Enqueue("work", bytes("item"))).join();
         if (model.size() == CAPACITY) {
             met(MarketStatus.QUEUE_FULL, answer);
             return;
@@ -97,8 +103,9 @@ class QueueProperties {
         assertEquals(new EnqueuedItem(model.last, CAPACITY - model.size()), answer.orThrow());
     }
 
-    private static void claim(QueueClient queue, Model model, Action action) {
-        Answer<ClaimedItem> answer = queue.claim("work", action.number).join();
+    private static void claim(Client queue, Model model, Action action) {
+        Answer<ClaimedItem> answer =
+                queue.submit(new ClaimItem("work", action.number)).join();
         if (model.ready.isEmpty()) {
             met(MarketStatus.QUEUE_EMPTY, answer);
             return;
@@ -112,9 +119,10 @@ class QueueProperties {
         }
     }
 
-    private static void acknowledge(QueueClient queue, Model model, Action action) {
+    private static void acknowledge(Client queue, Model model, Action action) {
         long number = 1 + action.number % (model.last + 1);
-        Answer<Answer.Done> answer = queue.acknowledge("work", number).join();
+        Answer<Answer.Done> answer =
+                queue.submit(new Acknowledge("work", number)).join();
         Held held = model.held.get(number);
         if (held == null) {
             met(MarketStatus.ITEM_NOT_CLAIMED, answer);

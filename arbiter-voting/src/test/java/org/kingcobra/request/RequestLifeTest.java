@@ -31,9 +31,15 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerStatus;
-import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.ListOpenRequests;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.ServiceRequest.Settlement;
 
@@ -49,7 +55,7 @@ class RequestLifeTest {
         assertEquals(30, bench.ledger().supply().escrowed());
         assertEquals(START + HOUR, open.terms().deadlineMicros());
 
-        ServiceRequest replied = done(bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        ServiceRequest replied = done(bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         assertEquals(Settlement.replied(30, START, bytes("cut")), replied.settlement());
         assertEquals(30, bench.balance(SALLY));
         assertEquals(0, bench.ledger().supply().escrowed());
@@ -61,7 +67,7 @@ class RequestLifeTest {
     @Test
     void aSilentProviderIsNotPaidAndTheBuyerGetsATimeoutReplyAndHerMoney() {
         List<ServiceRequest> told = new ArrayList<>();
-        bench.client(BELLA).onReplies(told::add);
+        bench.trader(BELLA).onReplies(told::add);
         ServiceRequest open = bench.published(1);
         bench.harness.advanceTo(START + HOUR - 1);
         assertEquals(RequestState.OPEN, bench.request(open.id()).state());
@@ -83,7 +89,7 @@ class RequestLifeTest {
         bench.refused(
                 MarketStatus.DEADLINE_PASSED,
                 () -> bench.client(left.get(0).provider().equals(SIMON.id()) ? SIMON : SALLY)
-                        .reply(left.get(0).id(), 10, bytes("late")));
+                        .submit(new ReplyToRequest(left.get(0).id(), 10, bytes("late"))));
 
         int inOneAdvance = open.size() - left.size();
         for (int i = 1; i <= 1 + left.size() / inOneAdvance; i++) {
@@ -95,14 +101,14 @@ class RequestLifeTest {
 
     /** Fills the books of two providers with requests of one deadline: more than one clock reading can end. */
     private List<ServiceRequest> manyPaidRequests() {
-        done(bench.client(SIMON).offer(HAIRCUT, "simons-salon", 10, HOUR));
-        done(bench.client(SALLY).offer(HAIRCUT, "sallys-salon", 10, HOUR));
+        done(bench.client(SIMON).submit(new RegisterOffer(HAIRCUT, "simons-salon", 10, HOUR, Optional.empty())));
+        done(bench.client(SALLY).submit(new RegisterOffer(HAIRCUT, "sallys-salon", 10, HOUR, Optional.empty())));
         int each = MarketLimits.OPEN_REQUESTS_PER_BUYER;
         List<ServiceRequest> open = new ArrayList<>();
         while (open.size() < 2 * MarketLimits.LISTED_REQUESTS) {
             Identity buyer = ServiceHarness.identity("buyer " + open.size());
             Identity provider = open.size() < MarketLimits.LISTED_REQUESTS ? SIMON : SALLY;
-            done(new MacClient(bench.harness.client(MINT)).mint(10, each, buyer.id()));
+            done(bench.harness.client(MINT).submit(new Mint(10, each, buyer.id())));
             List<PurchaseOrder> orders = coins(21 + open.size(), each).stream()
                     .map(coin -> bench.haircut(buyer, provider, List.of(coin)))
                     .toList();
@@ -129,20 +135,32 @@ class RequestLifeTest {
                 .execute(SALLY, new Payments.SettleTrade(open.id(), /* toSeller= */ true))
                 .is(MarketStatus.ONLY_FOR_THE_COURT));
         assertEquals(before, bench.roots());
-        done(bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        done(bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         assertEquals(30, bench.balance(SALLY));
     }
 
     @Test
     void aDeclinedRequestIsRefundedAtOnceAndTakesNoReply() {
         ServiceRequest open = bench.published(1);
-        assertEquals(List.of(open.id()), done(bench.client(SALLY).openRequests(HAIRCUT)));
-        bench.refused(MarketStatus.NOT_THE_PROVIDER, () -> bench.client(BELLA).decline(open.id(), "changed my mind"));
-        ServiceRequest declined = done(bench.client(SALLY).decline(open.id(), "closed today"));
+        assertEquals(
+                List.of(open.id()),
+                done(bench.client(SALLY)
+                        .submit(new ListOpenRequests(
+                                HAIRCUT, bench.client(SALLY).id()))));
+        bench.refused(
+                MarketStatus.NOT_THE_PROVIDER,
+                () -> bench.client(BELLA).submit(new DeclineRequest(open.id(), "changed my mind")));
+        ServiceRequest declined = done(bench.client(SALLY).submit(new DeclineRequest(open.id(), "closed today")));
         assertEquals(Settlement.declined(START, "closed today"), declined.settlement());
         assertEquals(100, bench.balance(BELLA));
-        assertEquals(List.of(), done(bench.client(SALLY).openRequests(HAIRCUT)));
-        bench.refused(MarketStatus.ALREADY_REPLIED, () -> bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        assertEquals(
+                List.of(),
+                done(bench.client(SALLY)
+                        .submit(new ListOpenRequests(
+                                HAIRCUT, bench.client(SALLY).id()))));
+        bench.refused(
+                MarketStatus.ALREADY_REPLIED,
+                () -> bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         bench.harness.advanceTo(START + HOUR);
         assertEquals(declined, bench.request(open.id()));
     }
@@ -150,12 +168,12 @@ class RequestLifeTest {
     @Test
     void theSameOrderAgainShowsTheReplyAndPaysOnce() {
         PurchaseOrder order = bench.haircut(1);
-        ServiceRequest open = done(bench.client(BELLA).request(order));
-        assertEquals(open, done(bench.client(BELLA).request(order)));
-        done(bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        ServiceRequest open = done(bench.trader(BELLA).request(order));
+        assertEquals(open, done(bench.trader(BELLA).request(order)));
+        done(bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         assertEquals(
                 bytes("cut"),
-                done(bench.client(BELLA).request(order)).settlement().reply());
+                done(bench.trader(BELLA).request(order)).settlement().reply());
         assertEquals(70, bench.balance(BELLA));
         assertEquals(30, bench.balance(SALLY));
     }
@@ -165,8 +183,8 @@ class RequestLifeTest {
         PurchaseOrder bellas = bench.haircut(1);
         PurchaseOrder boriss = new PurchaseOrder(
                 bellas.message(), HAIRCUT, Optional.empty(), 30, coins(11, 3), 0, ByteString.EMPTY, Optional.empty());
-        done(bench.client(BELLA).request(bellas));
-        done(bench.client(BORIS).request(boriss));
+        done(bench.trader(BELLA).request(bellas));
+        done(bench.trader(BORIS).request(boriss));
         assertEquals(60, bench.ledger().supply().escrowed());
     }
 
@@ -174,14 +192,14 @@ class RequestLifeTest {
     @Test
     void aSellerWhoDemandsAnotherPriceIsRefusedAndCanReplyAgain() {
         ServiceRequest open = bench.published(1);
-        done(bench.client(SALLY).withdrawOffer(HAIRCUT));
-        done(bench.client(SALLY).offer(HAIRCUT, "sallys-salon", 20, HOUR));
+        done(bench.client(SALLY).submit(new WithdrawOffer(HAIRCUT)));
+        done(bench.client(SALLY).submit(new RegisterOffer(HAIRCUT, "sallys-salon", 20, HOUR, Optional.empty())));
         for (long demand : new long[] {31, 1_000}) {
             bench.refused(
                     MarketStatus.CHARGE_ABOVE_THE_PRICE_AGREED,
-                    () -> bench.client(SALLY).reply(open.id(), demand, bytes("cut")));
+                    () -> bench.client(SALLY).submit(new ReplyToRequest(open.id(), demand, bytes("cut"))));
         }
-        done(bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        done(bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         assertEquals(70, bench.balance(BELLA));
     }
 
@@ -198,8 +216,8 @@ class RequestLifeTest {
             List<Spend> penny = List.of(new Spend(new CoinId(coin), 0, SIMON.id()));
             done(crowded.harness.execute(BORIS, new OpenEscrow(penny, START + HOUR)));
         }
-        done(crowded.client(SALLY).defineType(HAIRCUT, "haircut"));
-        done(crowded.client(SALLY).offer(HAIRCUT, "sallys-salon", 1, HOUR));
+        done(crowded.client(SALLY).submit(new DefineType(HAIRCUT, "haircut", Optional.empty())));
+        done(crowded.client(SALLY).submit(new RegisterOffer(HAIRCUT, "sallys-salon", 1, HOUR, Optional.empty())));
         PurchaseOrder order = new PurchaseOrder(
                 crowded.nextId(BELLA),
                 HAIRCUT,
@@ -209,9 +227,9 @@ class RequestLifeTest {
                 0,
                 ByteString.EMPTY,
                 Optional.empty());
-        ServiceRequest open = done(crowded.client(BELLA).request(order));
+        ServiceRequest open = done(crowded.trader(BELLA).request(order));
         assertEquals(11, crowded.balance(BELLA), "a deposit of 28 is locked with the penny");
-        done(crowded.client(SALLY).reply(open.id(), 1, bytes("cut")));
+        done(crowded.client(SALLY).submit(new ReplyToRequest(open.id(), 1, bytes("cut"))));
         assertEquals(39, crowded.balance(BELLA));
     }
 
@@ -219,15 +237,17 @@ class RequestLifeTest {
     void aRefusalByAServiceAboveMovesNeitherMoneyNorGoods() {
         ServiceRequest open = bench.published(1);
         bench.witness().veto(RequestService.RequestEnded.class);
-        bench.refused(CoreStatus.RESULT_TOO_LARGE, () -> bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        bench.refused(
+                CoreStatus.RESULT_TOO_LARGE,
+                () -> bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         assertEquals(RequestState.OPEN, bench.request(open.id()).state());
     }
 
     @Test
     void aRequestWithoutANamedProviderGoesToTheIdlestAtThatPrice() {
-        done(bench.client(SIMON).offer(HAIRCUT, "simons", 30, 0));
-        ServiceRequest first = done(bench.client(BELLA).request(anybody(coins(1, 3))));
-        ServiceRequest second = done(bench.client(BELLA).request(anybody(coins(4, 3))));
+        done(bench.client(SIMON).submit(new RegisterOffer(HAIRCUT, "simons", 30, 0, Optional.empty())));
+        ServiceRequest first = done(bench.trader(BELLA).request(anybody(coins(1, 3))));
+        ServiceRequest second = done(bench.trader(BELLA).request(anybody(coins(4, 3))));
         assertEquals(SALLY.id(), first.provider(), "the senior offer");
         assertEquals(SIMON.id(), second.provider(), "the idler provider");
         assertEquals(START + MarketLimits.TIME_FRAME_MICROS_MAX, second.terms().deadlineMicros());
@@ -238,19 +258,19 @@ class RequestLifeTest {
         ServiceRequest open = bench.published(1);
         Digest oldQuote =
                 bench.market().offer(HAIRCUT, SALLY.id()).orElseThrow().quote();
-        done(bench.client(SALLY).offer(HAIRCUT, "sallys-salon", 50, HOUR));
+        done(bench.client(SALLY).submit(new RegisterOffer(HAIRCUT, "sallys-salon", 50, HOUR, Optional.empty())));
         ServiceOffer offer = bench.market().offer(HAIRCUT, SALLY.id()).orElseThrow();
         assertEquals(50, offer.price());
         assertTrue(!offer.quote().equals(oldQuote));
-        done(bench.client(SALLY).withdrawOffer(HAIRCUT));
-        done(bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        done(bench.client(SALLY).submit(new WithdrawOffer(HAIRCUT)));
+        done(bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         assertEquals(30, bench.balance(SALLY));
     }
 
     @Test
     void providersOfATypeReceiveEveryRequestOfIt() {
         List<ServiceRequest> heard = new ArrayList<>();
-        bench.client(SALLY).onRequests(HAIRCUT, heard::add);
+        bench.trader(SALLY).onRequests(HAIRCUT, heard::add);
         ServiceRequest open = bench.published(1);
         assertEquals(List.of(open), heard);
     }
@@ -258,14 +278,14 @@ class RequestLifeTest {
     @Test
     void aForgottenRequestLeavesAFloorUnderWhichItsIdNeverActsAgain() {
         PurchaseOrder order = bench.haircut(1);
-        ServiceRequest open = done(bench.client(BELLA).request(order));
-        done(bench.client(SALLY).reply(open.id(), 30, bytes("cut")));
+        ServiceRequest open = done(bench.trader(BELLA).request(order));
+        done(bench.client(SALLY).submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS - 1);
         assertTrue(bench.market().request(open.id()).isPresent());
         bench.harness.advanceTo(START + MarketLimits.CLOSED_REQUEST_MICROS);
         assertEquals(Optional.empty(), bench.market().request(open.id()));
-        bench.refused(MarketStatus.REQUEST_ID_TOO_OLD, () -> bench.client(BELLA).request(order));
-        bench.refused(MarketStatus.REQUEST_UNKNOWN, () -> bench.client(BELLA).lookUp(open.id()));
+        bench.refused(MarketStatus.REQUEST_ID_TOO_OLD, () -> bench.trader(BELLA).request(order));
+        bench.refused(MarketStatus.REQUEST_UNKNOWN, () -> bench.client(BELLA).submit(new LookUpRequest(open.id())));
         bench.published(4);
     }
 
@@ -275,11 +295,11 @@ class RequestLifeTest {
         MarketBench rich = MarketBench.withoutMoney(new LedgerConfiguration(MINT.id(), Long.MAX_VALUE, List.of(huge)));
         rich.harness.execute(MINT, new Mint(huge, 1, BELLA.id()));
         rich.harness.advanceTo(START);
-        done(rich.client(SALLY).defineType(HAIRCUT, "haircut"));
-        done(rich.client(SALLY).offer(HAIRCUT, "sallys-salon", 30, HOUR));
+        done(rich.client(SALLY).submit(new DefineType(HAIRCUT, "haircut", Optional.empty())));
+        done(rich.client(SALLY).submit(new RegisterOffer(HAIRCUT, "sallys-salon", 30, HOUR, Optional.empty())));
         List<CoinId> named = Collections.nCopies(MarketLimits.COINS_PER_REQUEST, new CoinId(1));
         rich.refused(
-                MarketStatus.PAYMENT_NOT_HELD, () -> rich.client(BELLA).request(rich.haircut(BELLA, SALLY, named)));
+                MarketStatus.PAYMENT_NOT_HELD, () -> rich.trader(BELLA).request(rich.haircut(BELLA, SALLY, named)));
     }
 
     private PurchaseOrder anybody(List<CoinId> coins) {

@@ -30,6 +30,8 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
@@ -61,7 +63,7 @@ class RequestProperties {
 
         History() {
             this(MarketBench.withSally());
-            done(bench.client(SIMON).offer(HAIRCUT, "simons", 10, HOUR / 2));
+            done(bench.client(SIMON).submit(new RegisterOffer(HAIRCUT, "simons", 10, HOUR / 2, Optional.empty())));
         }
 
         private History(MarketBench bench) {
@@ -105,7 +107,7 @@ class RequestProperties {
             int first = number == 19 ? 1 : nextCoin.merge(buyer.id(), 3, Integer::sum) - 3;
             int ofBuyer = 1 + first % (MarketBench.COINS_EACH - 2) + (buyer == BORIS ? MarketBench.COINS_EACH : 0);
             PurchaseOrder order = bench.haircut(buyer, seller, coins(ofBuyer, seller == SALLY ? 3 : 1));
-            Answer<ServiceRequest> answer = bench.client(buyer).request(order).join();
+            Answer<ServiceRequest> answer = bench.trader(buyer).request(order).join();
             note(answer);
             answer.value().map(ServiceRequest::id).ifPresent(requests::add);
         }
@@ -116,7 +118,7 @@ class RequestProperties {
             Identity provider = terms.provider().equals(SALLY.id()) ? SALLY : SIMON;
             long charge = terms.price() + (number == 18 ? 1 : number == 17 ? -1 : 0);
             note(bench.client(number == 19 ? seller : provider)
-                    .reply(id, charge, bytes("cut"))
+                    .submit(new ReplyToRequest(id, charge, bytes("cut")))
                     .join());
         }
 

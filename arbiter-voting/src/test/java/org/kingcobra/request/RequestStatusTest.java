@@ -18,37 +18,49 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.request.MarketCommands.ClaimItem;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.DeleteType;
+import org.kingcobra.request.MarketCommands.ListOpenRequests;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
 
 /** Tests each refusal once, and the precedence where two apply. A refusal changes no state. */
 class RequestStatusTest {
     private static final TypeId MASSAGE = new TypeId(8);
 
     private final MarketBench bench = MarketBench.withSally();
-    private final MarketClient bella = bench.client(BELLA);
-    private final MarketClient sally = bench.client(SALLY);
+    private final MarketClient bella = bench.trader(BELLA);
+    private final MarketClient sally = bench.trader(SALLY);
 
     @Test
     void suspendedClientStillBuysButSellsNothingUntilItIsReadmitted() {
         bench.suspend(BELLA);
         ServiceRequest open = bench.published(1);
         bench.suspend(SALLY);
-        bench.refused(MarketStatus.SERVICE_REFUSED, () -> sally.offer(HAIRCUT, "again", 1, 0));
-        bench.refused(MarketStatus.SERVICE_REFUSED, () -> sally.reply(open.id(), 30, bytes("cut")));
+        bench.refused(
+                MarketStatus.SERVICE_REFUSED,
+                () -> sally.client().submit(new RegisterOffer(HAIRCUT, "again", 1, 0, Optional.empty())));
+        bench.refused(
+                MarketStatus.SERVICE_REFUSED,
+                () -> sally.client().submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         bench.readmit(SALLY);
-        done(sally.reply(open.id(), 30, bytes("cut")));
+        done(sally.client().submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
     }
 
     @Test
     void withoutAgreedTimeNoDeadlineCanStart() {
         MarketBench early = MarketBench.beforeTime();
         early.refused(
-                MarketStatus.AGREED_TIME_UNKNOWN, () -> early.client(BELLA).request(order(MASSAGE, 1)));
+                MarketStatus.AGREED_TIME_UNKNOWN, () -> early.trader(BELLA).request(order(MASSAGE, 1)));
         early.refused(
-                MarketStatus.AGREED_TIME_UNKNOWN,
-                () -> early.client(BELLA).queues().claim("work", 1));
+                MarketStatus.AGREED_TIME_UNKNOWN, () -> early.client(BELLA).submit(new ClaimItem("work", 1)));
     }
 
     @Test
@@ -63,22 +75,26 @@ class RequestStatusTest {
     @Test
     void anUnknownTypeIsRefusedTheSameEverywhere() {
         bench.refused(MarketStatus.TYPE_UNKNOWN, () -> bella.request(order(MASSAGE, 99)));
-        bench.refused(MarketStatus.TYPE_UNKNOWN, () -> sally.offer(MASSAGE, "massage", 1, 0));
-        bench.refused(MarketStatus.TYPE_UNKNOWN, () -> sally.withdrawOffer(MASSAGE));
+        bench.refused(
+                MarketStatus.TYPE_UNKNOWN,
+                () -> sally.client().submit(new RegisterOffer(MASSAGE, "massage", 1, 0, Optional.empty())));
+        bench.refused(MarketStatus.TYPE_UNKNOWN, () -> sally.client().submit(new WithdrawOffer(MASSAGE)));
         bench.refused(MarketStatus.TYPE_UNKNOWN, () -> sally.offers(MASSAGE));
     }
 
     @Test
     void aTypeIsDefinedOnce() {
-        bench.refused(MarketStatus.TYPE_ALREADY_DEFINED, () -> sally.defineType(HAIRCUT, "other"));
+        bench.refused(
+                MarketStatus.TYPE_ALREADY_DEFINED,
+                () -> sally.client().submit(new DefineType(HAIRCUT, "other", Optional.empty())));
     }
 
     @Test
     void aTypeWithoutOffersCannotBeBought() {
-        done(sally.defineType(MASSAGE, "massage"));
+        done(sally.client().submit(new DefineType(MASSAGE, "massage", Optional.empty())));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(MASSAGE, 99)));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(to(SIMON.id(), 30, 0, coins(1, 3))));
-        bench.refused(MarketStatus.NOT_OFFERED, () -> bench.client(SIMON).withdrawOffer(HAIRCUT));
+        bench.refused(MarketStatus.NOT_OFFERED, () -> bench.client(SIMON).submit(new WithdrawOffer(HAIRCUT)));
         bench.refused(MarketStatus.NOT_OFFERED, () -> bella.request(order(HAIRCUT, 29)));
     }
 
@@ -128,15 +144,15 @@ class RequestStatusTest {
 
     @Test
     void oneBuyerCannotCrowdOutTheOthersAndEveryEndFreesItsQuota() {
-        MarketClient simon = bench.client(SIMON);
-        done(simon.offer(HAIRCUT, "free-cuts", 0, HOUR));
+        Client simon = bench.client(SIMON);
+        done(simon.submit(new RegisterOffer(HAIRCUT, "free-cuts", 0, HOUR, Optional.empty())));
         ServiceRequest last = done(bella.request(to(SIMON.id(), 0, 0, List.of())));
         for (int i = 1; i < MarketLimits.OPEN_REQUESTS_PER_BUYER; i++) {
             last = done(bella.request(to(SIMON.id(), 0, 0, List.of())));
         }
         bench.refused(MarketStatus.QUOTA_EXHAUSTED, () -> bella.request(to(SIMON.id(), 0, 0, List.of())));
-        done(bench.client(BORIS).request(bench.haircut(BORIS, SIMON, List.of())));
-        done(simon.reply(last.id(), 0, bytes("cut")));
+        done(bench.trader(BORIS).request(bench.haircut(BORIS, SIMON, List.of())));
+        done(simon.submit(new ReplyToRequest(last.id(), 0, bytes("cut"))));
         done(bella.request(to(SIMON.id(), 0, 0, List.of())));
         bench.refused(MarketStatus.QUOTA_EXHAUSTED, () -> bella.request(to(SIMON.id(), 0, 0, List.of())));
         bench.harness.advanceTo(START + HOUR);
@@ -165,49 +181,64 @@ class RequestStatusTest {
     @Test
     void aReplyToNoRequestIsRefused() {
         RequestId unknown = new RequestId(BELLA.id(), new MessageId(1, 1, 1));
-        bench.refused(MarketStatus.REQUEST_UNKNOWN, () -> sally.reply(unknown, 30, bytes("cut")));
-        bench.refused(MarketStatus.REQUEST_UNKNOWN, () -> sally.lookUp(unknown));
+        bench.refused(
+                MarketStatus.REQUEST_UNKNOWN,
+                () -> sally.client().submit(new ReplyToRequest(unknown, 30, bytes("cut"))));
+        bench.refused(MarketStatus.REQUEST_UNKNOWN, () -> sally.client().submit(new LookUpRequest(unknown)));
     }
 
     @Test
     void onlyTheProviderReplies() {
         ServiceRequest open = bench.published(1);
-        bench.refused(MarketStatus.NOT_THE_PROVIDER, () -> bench.client(SIMON).reply(open.id(), 99, bytes("cut")));
-        bench.refused(MarketStatus.NOT_THE_PROVIDER, () -> bella.reply(open.id(), 30, bytes("cut")));
+        bench.refused(
+                MarketStatus.NOT_THE_PROVIDER,
+                () -> bench.client(SIMON).submit(new ReplyToRequest(open.id(), 99, bytes("cut"))));
+        bench.refused(
+                MarketStatus.NOT_THE_PROVIDER,
+                () -> bella.client().submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
     }
 
     @Test
     void aSecondReplyIsRefusedAlsoAfterTheDeadline() {
         ServiceRequest open = bench.published(1);
-        done(sally.reply(open.id(), 30, bytes("cut")));
-        bench.refused(MarketStatus.ALREADY_REPLIED, () -> sally.reply(open.id(), 30, bytes("cut")));
+        done(sally.client().submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
+        bench.refused(
+                MarketStatus.ALREADY_REPLIED,
+                () -> sally.client().submit(new ReplyToRequest(open.id(), 30, bytes("cut"))));
         bench.harness.advanceTo(START + HOUR);
-        bench.refused(MarketStatus.ALREADY_REPLIED, () -> sally.reply(open.id(), 99, bytes("other")));
+        bench.refused(
+                MarketStatus.ALREADY_REPLIED,
+                () -> sally.client().submit(new ReplyToRequest(open.id(), 99, bytes("other"))));
     }
 
     @Test
     void aLateReplyIsRefusedAndPaysNothing() {
         ServiceRequest open = bench.published(1);
         bench.harness.advanceTo(START + HOUR);
-        bench.refused(MarketStatus.DEADLINE_PASSED, () -> sally.reply(open.id(), 99, bytes("cut")));
+        bench.refused(
+                MarketStatus.DEADLINE_PASSED,
+                () -> sally.client().submit(new ReplyToRequest(open.id(), 99, bytes("cut"))));
     }
 
     @Test
     void aReplyUnderThePriceIsRefused() {
         ServiceRequest open = bench.published(1);
-        bench.refused(MarketStatus.CHARGE_BELOW_THE_PRICE_AGREED, () -> sally.reply(open.id(), 29, bytes("cut")));
+        bench.refused(
+                MarketStatus.CHARGE_BELOW_THE_PRICE_AGREED,
+                () -> sally.client().submit(new ReplyToRequest(open.id(), 29, bytes("cut"))));
     }
 
     @Test
     @Tag("full")
     void theOrdersOfOthersFillNoProvider() {
-        done(bench.client(SIMON).offer(HAIRCUT, "free-cuts", 0, 0));
+        done(bench.client(SIMON).submit(new RegisterOffer(HAIRCUT, "free-cuts", 0, 0, Optional.empty())));
         for (int i = 0; i < MarketLimits.LISTED_REQUESTS; i++) {
             var buyer = ServiceHarness.identity("buyer " + i / 250);
-            done(bench.client(buyer).request(bench.haircut(buyer, SIMON, List.of())));
+            done(bench.trader(buyer).request(bench.haircut(buyer, SIMON, List.of())));
         }
         ServiceRequest newest = done(bella.request(to(SIMON.id(), 0, 0, List.of())));
-        List<RequestId> listed = done(bench.client(SIMON).openRequests(HAIRCUT));
+        List<RequestId> listed = done(bench.client(SIMON)
+                .submit(new ListOpenRequests(HAIRCUT, bench.client(SIMON).id())));
         assertEquals(
                 List.of(MarketLimits.LISTED_REQUESTS, false), List.of(listed.size(), listed.contains(newest.id())));
     }
@@ -215,25 +246,31 @@ class RequestStatusTest {
     @Test
     void aProviderOffersABoundedNumberOfServicesAndAClientDefinesABoundedNumberOfTypes() {
         for (int i = 0; i < MarketLimits.TYPES_PER_CLIENT; i++) {
-            done(bella.defineType(new TypeId(100 + i), "t"));
-            done(bella.offer(new TypeId(100 + i), "s", 0, 0));
+            done(bella.client().submit(new DefineType(new TypeId(100 + i), "t", Optional.empty())));
+            done(bella.client().submit(new RegisterOffer(new TypeId(100 + i), "s", 0, 0, Optional.empty())));
         }
-        bench.refused(MarketStatus.QUOTA_EXHAUSTED, () -> bella.defineType(MASSAGE, "massage"));
-        bench.refused(MarketStatus.QUOTA_EXHAUSTED, () -> bella.offer(HAIRCUT, "cut", 0, 0));
-        done(bella.withdrawOffer(new TypeId(100)));
-        done(bella.offer(HAIRCUT, "cut", 0, 0));
-        done(bench.client(AUTHORITY).defineType(MASSAGE, "massage"));
+        bench.refused(
+                MarketStatus.QUOTA_EXHAUSTED,
+                () -> bella.client().submit(new DefineType(MASSAGE, "massage", Optional.empty())));
+        bench.refused(
+                MarketStatus.QUOTA_EXHAUSTED,
+                () -> bella.client().submit(new RegisterOffer(HAIRCUT, "cut", 0, 0, Optional.empty())));
+        done(bella.client().submit(new WithdrawOffer(new TypeId(100))));
+        done(bella.client().submit(new RegisterOffer(HAIRCUT, "cut", 0, 0, Optional.empty())));
+        done(bench.client(AUTHORITY).submit(new DefineType(MASSAGE, "massage", Optional.empty())));
     }
 
     @Test
     void itsDefinerDeletesATypeThatNobodyOffers() {
-        MarketClient authority = bench.client(AUTHORITY);
-        bench.refused(MarketStatus.TYPE_UNKNOWN, () -> bella.deleteType(MASSAGE));
-        bench.refused(MarketStatus.NOT_THE_OWNER, () -> sally.deleteType(HAIRCUT));
-        bench.refused(MarketStatus.TYPE_IS_OFFERED, () -> authority.deleteType(HAIRCUT));
-        done(sally.withdrawOffer(HAIRCUT));
-        done(authority.deleteType(HAIRCUT));
-        bench.refused(MarketStatus.TYPE_UNKNOWN, () -> sally.offer(HAIRCUT, "sallys-salon", 30, HOUR));
+        Client authority = bench.client(AUTHORITY);
+        bench.refused(MarketStatus.TYPE_UNKNOWN, () -> bella.client().submit(new DeleteType(MASSAGE)));
+        bench.refused(MarketStatus.NOT_THE_OWNER, () -> sally.client().submit(new DeleteType(HAIRCUT)));
+        bench.refused(MarketStatus.TYPE_IS_OFFERED, () -> authority.submit(new DeleteType(HAIRCUT)));
+        done(sally.client().submit(new WithdrawOffer(HAIRCUT)));
+        done(authority.submit(new DeleteType(HAIRCUT)));
+        bench.refused(
+                MarketStatus.TYPE_UNKNOWN,
+                () -> sally.client().submit(new RegisterOffer(HAIRCUT, "sallys-salon", 30, HOUR, Optional.empty())));
     }
 
     private static void assertDeadline(long expected, ServiceRequest request) {

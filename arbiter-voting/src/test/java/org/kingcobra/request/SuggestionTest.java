@@ -9,19 +9,23 @@ import static org.kingcobra.request.MarketBench.done;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.request.MarketCommands.DecideSuggestion;
+import org.kingcobra.request.MarketCommands.ListSuggestions;
+import org.kingcobra.request.MarketCommands.MakeSuggestion;
 import org.kingcobra.request.MarketCommands.Suggestion;
 
 class SuggestionTest {
     private final MarketBench bench = MarketBench.empty();
-    private final MarketClient bella = bench.client(BELLA);
-    private final MarketClient authority = bench.client(AUTHORITY);
+    private final Client bella = bench.client(BELLA);
+    private final Client authority = bench.client(AUTHORITY);
 
     @Test
     void aSuggestionIsOpenThenDecidedWithAReasonForEverybodyToRead() {
-        done(bella.suggest("longer leases"));
-        done(bella.suggest("free haircuts"));
-        done(authority.decide(2, false, "who would pay the hairdresser"));
+        done(bella.submit(new MakeSuggestion("longer leases")));
+        done(bella.submit(new MakeSuggestion("free haircuts")));
+        done(authority.submit(new DecideSuggestion(2, false, "who would pay the hairdresser")));
         assertEquals(
                 List.of(
                         new Suggestion(1, BELLA.id(), "longer leases", Suggestion.State.OPEN, ""),
@@ -31,35 +35,40 @@ class SuggestionTest {
                                 "free haircuts",
                                 Suggestion.State.DECLINED,
                                 "who would pay the hairdresser")),
-                done(bench.client(BORIS).suggestions(1)));
-        done(authority.decide(1, true, "in the next version"));
+                done(bench.client(BORIS).submit(new ListSuggestions(1))));
+        done(authority.submit(new DecideSuggestion(1, true, "in the next version")));
         assertEquals(
-                Suggestion.State.ACCEPTED, done(bella.suggestions(1)).get(0).state());
-        assertEquals(1, done(bella.suggestions(2)).size());
+                Suggestion.State.ACCEPTED,
+                done(bella.submit(new ListSuggestions(1))).get(0).state());
+        assertEquals(1, done(bella.submit(new ListSuggestions(2))).size());
     }
 
     @Test
     void onlyTheAuthorityDecides() {
-        done(bella.suggest("longer leases"));
-        bench.refused(MarketStatus.NOT_THE_AUTHORITY, () -> bella.decide(1, true, "because I say so"));
-        bench.refused(MarketStatus.NOT_THE_AUTHORITY, () -> bella.decide(99, true, "because I say so"));
+        done(bella.submit(new MakeSuggestion("longer leases")));
+        bench.refused(
+                MarketStatus.NOT_THE_AUTHORITY, () -> bella.submit(new DecideSuggestion(1, true, "because I say so")));
+        bench.refused(
+                MarketStatus.NOT_THE_AUTHORITY, () -> bella.submit(new DecideSuggestion(99, true, "because I say so")));
     }
 
     @Test
     void aSuggestionNeverMadeCannotBeDecided() {
-        bench.refused(MarketStatus.SUGGESTION_UNKNOWN, () -> authority.decide(1, true, "fine"));
+        bench.refused(MarketStatus.SUGGESTION_UNKNOWN, () -> authority.submit(new DecideSuggestion(1, true, "fine")));
     }
 
     @Test
     @Tag("full")
     void aDecisionIsFinalAndIsKept() {
         for (int i = 1; i <= MarketLimits.OPEN_SUGGESTIONS + 1; i++) {
-            done(bella.suggest("number " + i));
-            done(authority.decide(i, true, "fine"));
+            done(bella.submit(new MakeSuggestion("number " + i)));
+            done(authority.submit(new DecideSuggestion(i, true, "fine")));
         }
-        assertEquals(1, done(bella.suggestions(1)).get(0).number());
-        bench.refused(MarketStatus.SUGGESTION_ALREADY_DECIDED, () -> authority.decide(1, false, "no"));
-        bench.refused(MarketStatus.SUGGESTION_ALREADY_DECIDED, () -> authority.decide(2, false, "no"));
+        assertEquals(1, done(bella.submit(new ListSuggestions(1))).get(0).number());
+        bench.refused(
+                MarketStatus.SUGGESTION_ALREADY_DECIDED, () -> authority.submit(new DecideSuggestion(1, false, "no")));
+        bench.refused(
+                MarketStatus.SUGGESTION_ALREADY_DECIDED, () -> authority.submit(new DecideSuggestion(2, false, "no")));
     }
 
     @Test
@@ -67,13 +76,13 @@ class SuggestionTest {
     void theInboxIsBoundedForOneAndForAll() {
         for (int i = 0; i < MarketLimits.OPEN_SUGGESTIONS; i++) {
             var author = ServiceHarness.identity("author " + i / MarketLimits.OPEN_SUGGESTIONS_PER_CLIENT);
-            done(bench.client(author).suggest("number " + i));
+            done(bench.client(author).submit(new MakeSuggestion("number " + i)));
         }
-        bench.refused(MarketStatus.MARKET_FULL, () -> bella.suggest("one more"));
+        bench.refused(MarketStatus.MARKET_FULL, () -> bella.submit(new MakeSuggestion("one more")));
         bench.refused(
                 MarketStatus.QUOTA_EXHAUSTED,
-                () -> bench.client(ServiceHarness.identity("author 0")).suggest("one more"));
-        done(authority.decide(1, false, "no"));
-        done(bella.suggest("one more"));
+                () -> bench.client(ServiceHarness.identity("author 0")).submit(new MakeSuggestion("one more")));
+        done(authority.submit(new DecideSuggestion(1, false, "no")));
+        done(bella.submit(new MakeSuggestion("one more")));
     }
 }

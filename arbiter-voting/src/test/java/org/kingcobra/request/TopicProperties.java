@@ -15,8 +15,13 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.Size;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.request.MarketCommands.CreateTopic;
+import org.kingcobra.request.MarketCommands.FetchMessages;
+import org.kingcobra.request.MarketCommands.PublishMessage;
+import org.kingcobra.request.MarketCommands.Subscribe;
 import org.kingcobra.request.MarketEvents.TopicMessage;
 
 class TopicProperties {
@@ -27,26 +32,26 @@ class TopicProperties {
     void numbersHaveNoGapSubscribersSeeOneSequenceAndPublishersKeepTheirOrder(
             @ForAll @Size(max = 40) List<@IntRange(max = 5) Integer> script) {
         MarketBench bench = MarketBench.empty();
-        done(bench.client(BELLA).topics().create("a"));
-        done(bench.client(BELLA).topics().create("b"));
-        PUBLISHERS.forEach(reader -> done(bench.client(reader).topics().subscribe("a")));
+        done(bench.client(BELLA).submit(new CreateTopic("a")));
+        done(bench.client(BELLA).submit(new CreateTopic("b")));
+        PUBLISHERS.forEach(reader -> done(bench.client(reader).submit(new Subscribe("a"))));
         List<List<TopicMessage>> pushed = new ArrayList<>();
         for (Identity reader : PUBLISHERS) {
             List<TopicMessage> heard = new ArrayList<>();
-            bench.client(reader).topics().onMessages("a", heard::add);
+            bench.client(reader).on(TopicMessage.class, "a", heard::add);
             pushed.add(heard);
         }
         List<String> published = new ArrayList<>();
         for (int i = 0; i < script.size(); i++) {
-            TopicClient topics = bench.client(PUBLISHERS.get(script.get(i) % 3)).topics();
-            long number = done(topics.publish(script.get(i) < 3 ? "a" : "b", bytes("message " + i)));
+            Client topics = bench.client(PUBLISHERS.get(script.get(i) % 3));
+            long number = done(topics.submit(new PublishMessage(script.get(i) < 3 ? "a" : "b", bytes("message " + i))));
             if (script.get(i) < 3) {
                 published.add("message " + i);
                 assertEquals(published.size(), number);
             }
         }
         List<TopicMessage> fetched =
-                done(bench.client(BORIS).topics().fetch("a", 1, 256)).messages();
+                done(bench.client(BORIS).submit(new FetchMessages("a", 1, 256))).messages();
         assertEquals(
                 published,
                 fetched.stream().map(message -> message.body().toStringUtf8()).toList());

@@ -25,7 +25,9 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupStoppedException;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.request.MarketCommands.ListOpenRequests;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.typed.RequestSchema;
 import org.kingcobra.request.typed.TypedMarket;
@@ -107,7 +109,9 @@ class TypedMarketTest {
         bench.refused(MarketStatus.TYPE_ALREADY_DEFINED, () -> buyer.define(other));
         bench.refused(MarketStatus.SCHEMA_MISMATCH, () -> buyer.buy(other, new Postcode(600_001), 30));
         bench.refused(MarketStatus.SCHEMA_MISMATCH, () -> seller.serve(other, 30, Duration.ZERO, code -> HOT));
-        bench.refused(MarketStatus.SCHEMA_MISMATCH, () -> bench.client(SIMON).offer(WEATHER.type(), "raw", 30, 0));
+        bench.refused(
+                MarketStatus.SCHEMA_MISMATCH,
+                () -> bench.client(SIMON).submit(new RegisterOffer(WEATHER.type(), "raw", 30, 0, Optional.empty())));
     }
 
     @Test
@@ -141,7 +145,7 @@ class TypedMarketTest {
     @Test
     void bytesThatAreNoOrderAreDeclined() {
         serve(seller, 30, city -> HOT);
-        ServiceRequest open = done(bench.client(BELLA)
+        ServiceRequest open = done(bench.trader(BELLA)
                 .request(new PurchaseOrder(
                         bench.nextId(BELLA),
                         WEATHER.type(),
@@ -159,9 +163,12 @@ class TypedMarketTest {
     void aBuyerLearnsOfMalformedGoodsAndOfADeadline() {
         offerOnly();
         var cheated = buyer.buy(WEATHER, CHENNAI, 30);
-        RequestId first = done(bench.client(SALLY).openRequests(WEATHER.type())).get(0);
+        RequestId first = done(bench.client(SALLY)
+                        .submit(new ListOpenRequests(
+                                WEATHER.type(), bench.client(SALLY).id())))
+                .get(0);
         var ignored = buyer.buy(WEATHER, CHENNAI, 30);
-        done(bench.client(SALLY).reply(first, 30, bytes("junk")));
+        done(bench.client(SALLY).submit(new ReplyToRequest(first, 30, bytes("junk"))));
         assertTrue(now(cheated).is(TypedMarket.Refusal.MALFORMED_GOODS));
         assertFalse(ignored.isDone());
         bench.harness.advanceTo(START + HOUR);

@@ -3,39 +3,28 @@ package org.kingcobra.request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Service;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.request.ServiceRequest.RequestState;
 
 /** A service above the market that records all events, and can refuse one kind of event. */
-final class Witness implements Service {
+final class Witness {
     static final int TAG = 9;
-    static final Mount MOUNT = new Mount(TAG, "witness", state -> new Witness());
+    static final Mount MOUNT = Services.mount(TAG, "witness", Witness::new);
 
-    private final List<DomainEvent> heard = new ArrayList<>();
-    private Optional<Class<? extends DomainEvent>> vetoed = Optional.empty();
+    private final List<Object> heard = new ArrayList<>();
+    private Optional<Class<?>> vetoed = Optional.empty();
 
-    @Override
-    public Reply apply(Ordered command, Context context) {
-
-        return Reply.DONE;
+    private Witness(Definition service) {
+        service.on(Object.class, (event, call) -> {
+            call.require(vetoed.filter(kind -> kind.isInstance(event)).isEmpty(), CoreStatus.RESULT_TOO_LARGE);
+            heard.add(event);
+        });
     }
 
-    @Override
-    public Reply on(DomainEvent event, Ordered cause, Context context) {
-        if (vetoed.filter(kind -> kind.isInstance(event)).isPresent()) {
-            return Reply.refused(CoreStatus.RESULT_TOO_LARGE);
-        }
-        heard.add(event);
-        return Reply.DONE;
-    }
-
-    void veto(Class<? extends DomainEvent> kind) {
+    void veto(Class<?> kind) {
         vetoed = Optional.of(kind);
     }
 
@@ -48,7 +37,7 @@ final class Witness implements Service {
                 .toList();
     }
 
-    <E extends DomainEvent> List<E> heard(Class<E> kind) {
+    <E> List<E> heard(Class<E> kind) {
         return heard.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 }

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "bench",
-        description = "Measures rate, latency and the cost of a faulty leader, also compared with Raft or for "
+        description = "Measures rate, latency and the cost of a faulty leader. It also measures Raft or "
                 + "your own service.",
         subcommands = {FaultsCommand.class, RecordCallsCommand.class, CheckCallsCommand.class},
         mixinStandardHelpOptions = true,

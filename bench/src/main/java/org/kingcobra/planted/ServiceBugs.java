@@ -132,7 +132,7 @@ final class ServiceBugs {
                 bug(
                         "reply-of-another-history-convicts",
                         "a reply is judged without a look at its history",
-                        in("Convictions", "!named.equals(history.bytes())", "named.isEmpty()")),
+                        in("Convictions", "!named.equals(historyId.bytes())", "named.isEmpty()")),
                 bug(
                         "convicted-standby-takes-over",
                         "a convicted standby may replace a voter",

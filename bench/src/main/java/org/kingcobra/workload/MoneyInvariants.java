@@ -97,7 +97,7 @@ final class MoneyInvariants implements Check {
     private void onRunEnded(RunEnded event) {
         for (ReplicaState standing : event.replicas()) {
             List<String> audit = standing.executor()
-                    .filter(executor -> standing.hasArchive())
+                    .filter(executor -> standing.hasTiles())
                     .map(executor -> executor.service(Ledger.class).audit())
                     .orElse(List.of());
             if (!audit.isEmpty()) {

@@ -32,10 +32,10 @@ final class Trader extends ServiceUser {
     private static final int MINT = 0;
     private static final int FIRST_COINS = 3;
 
-    /** Enough hops for one archive file of a simulated replica. */
+    /** Enough hops for one tile file of a simulated replica. */
     private static final int RESERVE_COINS = 64;
 
-    /** Holds coins that never move. They push the others' hops into the archive. */
+    /** Holds coins that never move. They push the others' hops into the tile store. */
     private static final ClientId RESERVE = new ClientId(Digest.ZERO.bytes());
 
     private static final List<Long> DENOMINATIONS = List.of(1L, 2L, 5L, 10L);

@@ -141,7 +141,7 @@ final class CapacitySection {
         long bytes = group.snapshot(0).pages().stream()
                 .mapToLong(page -> page.bytes().size())
                 .sum();
-        benchRun.note(Figure.of("state of a replica, without its archive", bytes / MEBIBYTE, "MiB"));
+        benchRun.note(Figure.of("state of a replica, without its tile store", bytes / MEBIBYTE, "MiB"));
     }
 
     static long liveHeapBytes() {

@@ -33,7 +33,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.ProveTrail;
 import org.kingcobra.mac.TrailProof;
 
-/** One shipped replica in a folder, over a long history: its heap, its archive, and a proof of the first hop after a restart. */
+/** One shipped replica in a folder, over a long history: its heap, its tile store, and a proof of the first hop after a restart. */
 final class EndlessSection {
     /** The length of a full run. */
     static final long TRANSFERS_TARGET = 300_000_000;
@@ -70,9 +70,7 @@ final class EndlessSection {
             GroupOptions options = benchRun.options(BenchRun.CLIENT).withFolder(folder.path(), Durability.DURABLE);
             transfer(options);
             benchRun.note(Figure.of(
-                    "archive files, for each hop",
-                    (double) archiveBytes(folder.path()) / (transfers + scale.coins()),
-                    "B"));
+                    "tile files, for each hop", (double) tileBytes(folder.path()) / (transfers + scale.coins()), "B"));
             proveAfterRestart(options);
         }
         String title = String.format(Locale.ROOT, "endless: one replica, DURABLE, %,d coins", scale.coins());
@@ -163,9 +161,9 @@ final class EndlessSection {
         }
     }
 
-    private static long archiveBytes(Path folder) {
+    private static long tileBytes(Path folder) {
         try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> folder.relativize(file).toString().contains("archive"))
+            return files.filter(file -> folder.relativize(file).toString().contains("tiles"))
                     .mapToLong(file -> file.toFile().length())
                     .sum();
         } catch (IOException e) {

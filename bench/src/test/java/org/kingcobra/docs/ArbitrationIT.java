@@ -79,7 +79,7 @@ class ArbitrationIT {
                 .splitToList(line.replace("alice/...", request)
                         .replace(GATEWAY, gateway)
                         .replace("./judge.sh", folder.resolve("judge.sh").toString())));
-        words.add(1, "--config=" + folder.resolve(GroupConfig.FILE_NAME));
+        words.add(line.startsWith("analyse") ? 2 : 1, "--config=" + folder.resolve(GroupConfig.FILE_NAME));
         return words;
     }
 
@@ -118,7 +118,7 @@ class ArbitrationIT {
         assertEquals("60\n", run("client balance bob").out());
         assertFalse(run("status").out().contains("silent"));
         assertEquals(0, run("client --as bob cite alice 4").status());
-        assertTrue(run("merit --seeds bob --json").out().contains("\"id\":\"alice\""));
+        assertTrue(run("analyse merit --seeds bob --json").out().contains("\"id\":\"alice\""));
     }
 
     /** A command that depends on a program in the background is repeated until that has caught up. */

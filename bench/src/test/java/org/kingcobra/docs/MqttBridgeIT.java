@@ -422,8 +422,8 @@ public final class MqttBridgeIT {
         await(() -> heard("fused").size() == rounds.size());
 
         Path file = Files.write(folder.resolve("arrived.csv"), arrived);
-        CommandRun offline =
-                CommandRun.of("fuse", "--local", "--input=" + file, "--tau=12", "--half-width=10", "--roster=fixed");
+        CommandRun offline = CommandRun.of(
+                "analyse", "fuse", "--local", "--input=" + file, "--tau=12", "--half-width=10", "--roster=fixed");
         assertEquals(
                 offline.lines().stream().skip(1).toList(),
                 Lists.transform(heard("fused"), MqttBridgeIT::row),

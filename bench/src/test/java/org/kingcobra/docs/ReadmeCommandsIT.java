@@ -25,7 +25,7 @@ class ReadmeCommandsIT {
 
     @Test
     void theReadmeShowsTheTestedCommands() throws IOException {
-        assertEquals(List.of("demo --seed 7", "fuse --input docs/examples/readings.csv --tau 1"), commands());
+        assertEquals(List.of("demo --seed 7", "analyse fuse --input docs/examples/readings.csv --tau 1"), commands());
     }
 
     @Test

@@ -36,7 +36,7 @@ class SeveralMachinesIT {
             assertTrue(expect(0, folder, client + "--as alice send 30 bob").contains("sent=30 to=bob payment=2"));
             assertTrue(expect(0, folder, client + "trail 1").contains("holder=bob how=SENT"));
 
-            assertTrue(expect(1, folder, "reconfigure --config group/group.yaml remove 3")
+            assertTrue(expect(1, folder, "govern --config group/group.yaml remove 3")
                     .contains("the group refused"));
             changeTheGroup(folder);
             assertTrue(expect(2, folder, "init --dir group").contains("choose another folder"));
@@ -55,26 +55,24 @@ class SeveralMachinesIT {
     }
 
     private static void changeTheGroup(Path folder) {
-        String reconfigure = "reconfigure --config group/group.yaml ";
+        String govern = "govern --config group/group.yaml ";
         String balance = "client --config group/group.yaml --as alice balance";
-        expect(0, folder, reconfigure + "clients listed");
-        expect(0, folder, reconfigure + "permit alice");
+        expect(0, folder, govern + "clients listed");
+        expect(0, folder, govern + "permit alice");
         expect(0, folder, balance);
-        expect(0, folder, reconfigure + "revoke alice");
+        expect(0, folder, govern + "revoke alice");
         String refusal = expect(1, folder, balance);
         assertTrue(refusal.contains("CLIENT_NOT_PERMITTED"), refusal);
-        assertTrue(expect(1, folder, reconfigure + "withdraw").contains("no replacement waits"));
-        expect(0, folder, reconfigure + "await 3");
+        assertTrue(expect(1, folder, govern + "withdraw").contains("no replacement waits"));
+        expect(0, folder, govern + "await 3");
         expect(0, folder, "client --config group/group.yaml key next");
-        assertTrue(expect(2, folder, reconfigure + "authority 3 alice bob").contains("a threshold from 1 to 2"));
-        assertTrue(
-                expect(0, folder, reconfigure + "authority 2 alice bob gateway").contains("governed by 2 of the keys"));
+        assertTrue(expect(2, folder, govern + "authority 3 alice bob").contains("a threshold from 1 to 2"));
+        assertTrue(expect(0, folder, govern + "authority 2 alice bob gateway").contains("governed by 2 of the keys"));
         saveAndVerifyAReceipt(folder);
-        assertTrue(expect(1, folder, reconfigure + "--as bob --if-configuration 0 replace 3 next")
+        assertTrue(expect(1, folder, govern + "--as bob --if-configuration 0 replace 3 next")
                 .contains("CONFIGURATION_CHANGED"));
-        assertTrue(expect(4, folder, reconfigure + "--as alice replace 3 next")
-                .contains("proposal 1 has 1 of 2 approvals"));
-        expect(0, folder, reconfigure + "--as bob --if-configuration 1 replace 3 next");
+        assertTrue(expect(4, folder, govern + "--as alice replace 3 next").contains("proposal 1 has 1 of 2 approvals"));
+        expect(0, folder, govern + "--as bob --if-configuration 1 replace 3 next");
         assertTrue(expect(3, folder, "replica --config group/group.yaml --id 3").contains("with its new key"));
         assertTrue(expect(2, folder, "status --config group").contains("got a folder"));
     }

@@ -34,8 +34,8 @@ class TamperedReplicaIT {
             for id in 0 1 2 4; do ./kingcobra replica --config shop/group.yaml --id $id --service shop.Inventory & done
             ./kingcobra replica --config shop/group.yaml --id 3 --service inventory=shop.TamperedInventory &
             ./kingcobra client --config shop/group.yaml --as alice call Restock '{"sku":"tea","amount":5}' # prints {"free":"5","held":"0"}
-            ./kingcobra reconfigure --config shop/group.yaml await 4 # prints configuration 1 with voters [0, 1, 2, 4]
-            ./kingcobra faults --config shop/group.yaml --proofs proofs # prints replica 3 signed false results ... replaced by standby 4
+            ./kingcobra govern --config shop/group.yaml await 4 # prints configuration 1 with voters [0, 1, 2, 4]
+            ./kingcobra convictions --config shop/group.yaml --proofs proofs # prints replica 3 signed false results ... replaced by standby 4
             ./kingcobra verify proofs/conviction-1.cbor --config shop/group.yaml # prints VALID ... The group convicted replica 3
             """.lines().toList();
 
@@ -83,9 +83,9 @@ class TamperedReplicaIT {
         assertTrue(shown.size() >= 4);
         shown.forEach(expected -> assertTrue(output.contains(expected.strip()), expected + " is not in " + output));
 
-        assertEquals(0, run("reconfigure", "clients", "listed").status());
-        assertEquals(1, run("faults").status());
-        CommandRun faults = run("faults", "--json", "--as", "authority");
+        assertEquals(0, run("govern", "clients", "listed").status());
+        assertEquals(1, run("convictions").status());
+        CommandRun faults = run("convictions", "--json", "--as", "authority");
         assertEquals(0, faults.status(), faults::toString);
         assertTrue(
                 faults.out().contains("\"replica\":3,") && faults.out().contains("\"replacedBy\":4,"),
@@ -96,7 +96,7 @@ class TamperedReplicaIT {
         assertTrue(json.matches(".*\"id\":4,[^{]*\"role\":\"voter\",[^{]*\"convicted\":false.*\n"), json);
         CommandRun status = run("status", "--as", "authority", "--timeout-ms", "60000");
         assertTrue(status.out().contains("replaced by standby 4"), status::toString);
-        assertTrue(run("reconfigure", "lift", "0", "no reason").err().contains("not convicted"));
+        assertTrue(run("govern", "lift", "0", "no reason").err().contains("not convicted"));
     }
 
     /** One client works without a pause until the standby votes. The test prints how long each step took. */
@@ -111,7 +111,7 @@ class TamperedReplicaIT {
             CompletableFuture<Long> namedNanos = CompletableFuture.supplyAsync(() -> {
                 Awaitility.await()
                         .atMost(WAIT_MAX)
-                        .until(() -> run("faults").out().contains("replica 3 signed false results"));
+                        .until(() -> run("convictions").out().contains("replica 3 signed false results"));
                 return System.nanoTime();
             });
             long operations = 0;
@@ -122,7 +122,7 @@ class TamperedReplicaIT {
             } while (!namedNanos.isDone()
                     || !new GroupAuthority(alice).membershipStatus().isVoting(4));
             System.out.printf(
-                    "after the first false reply: named by 'faults' in %.1f s, replaced in %.1f s; %d operations, none failed%n",
+                    "after the first false reply: named by 'convictions' in %.1f s, replaced in %.1f s; %d operations, none failed%n",
                     (namedNanos.join() - startNanos) / 1e9, (System.nanoTime() - startNanos) / 1e9, operations);
         }
     }

@@ -41,11 +41,11 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MerkleLog;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -183,12 +183,12 @@ final class FormatSamples {
     }
 
     /** Its top files are of two tiers. */
-    static StoredTiles archive() {
+    static StoredTiles tiles() {
         Journal journal = new Journal(2_048);
-        MerkleLog log = MerkleLog.archived(journal);
+        MerkleLog log = MerkleLog.withTileFiles(journal);
         IntStream.range(0, 24).forEach(block -> log.append(new byte[] {(byte) block}, 1));
         log.commit();
-        return journal.archive();
+        return journal.tiles();
     }
 
     /** All standard services, with {@link #CLIENT} in every role. It checks no envelope's signature. */

@@ -50,10 +50,10 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.schema.RecordCodec;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.time.EventNetText;
 import org.kingcobra.bft.verify.OfflineVerifier;
 import org.kingcobra.cli.CommandRun;
@@ -87,7 +87,7 @@ public enum FuzzTarget {
     STATE,
     /** One byte selects the kind of a frame to a client, and the rest is its payload. */
     LINK,
-    ARCHIVE,
+    TILE,
     ENVELOPE,
     REPLY,
     EVIDENCE,
@@ -115,7 +115,7 @@ public enum FuzzTarget {
     private static final OfflineVerifier VERIFIER = new OfflineVerifier(FormatSamples.GENESIS, ANY_SIGNATURE);
     private static final MapStorage FOLDER = FormatSamples.folder(FormatVersion.NEWEST);
     private static final StateImage IMAGE = FormatSamples.state();
-    private static final StoredTiles FILES = FormatSamples.archive();
+    private static final StoredTiles FILES = FormatSamples.tiles();
 
     /** Jazzer calls this first, so that the timeout of an input does not include the loading of classes. */
     public static void fuzzerInitialize() {
@@ -164,7 +164,7 @@ public enum FuzzTarget {
                         bytes, LogRecordCodec::decode, entry -> LogRecordCodec.encode(entry, FormatVersion.NEWEST)));
             case LOG_FILES -> logFiles(bytes);
             case STATE -> state(selector(bytes), rest(bytes));
-            case ARCHIVE -> FILES.topFiles().stream().anyMatch(file -> any(FILES.children(file, bytes)));
+            case TILE -> FILES.topFiles().stream().anyMatch(file -> any(FILES.children(file, bytes)));
             case ENVELOPE ->
                 any(
                         new EnvelopeCheck(FormatSamples.GENESIS.groupId(), ANY_SIGNATURE)
@@ -376,8 +376,8 @@ public enum FuzzTarget {
     /** A bad file is never answered with a stack trace. */
     private static boolean table(boolean isPayments, Path file) {
         CommandRun run = isPayments
-                ? CommandRun.of("flow", "--input", file.toString())
-                : CommandRun.of("fuse", "--input", file.toString(), "--local");
+                ? CommandRun.of("analyse", "flow", "--input", file.toString())
+                : CommandRun.of("analyse", "fuse", "--input", file.toString(), "--local");
         assertTrue(run.status() <= ExitCode.USAGE && !run.err().contains("\tat org.kingcobra"), run::toString);
         return run.status() == ExitCode.OK;
     }

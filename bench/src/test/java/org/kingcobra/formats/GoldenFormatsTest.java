@@ -32,9 +32,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.shop.Inventory;
 
@@ -126,11 +126,11 @@ class GoldenFormatsTest {
                 Snapshot.manifest(state, Snapshot.index(state.pages(), 1))
                         .digest()
                         .bytes());
-        StoredTiles archive = FormatSamples.archive();
-        archive.topFiles()
+        StoredTiles tiles = FormatSamples.tiles();
+        tiles.topFiles()
                 .forEach(file -> add(
-                        "archive file of tier " + file.tier(),
-                        archive.file(file.root()).orElseThrow()));
+                        "tile file of tier " + file.tier(),
+                        tiles.file(file.root()).orElseThrow()));
     }
 
     private void addFiles() throws IOException {

@@ -156,7 +156,7 @@ final class HistorySample {
     private static void trade(Path folder) {
         for (String name : List.of("alice", "bob")) {
             run(folder, "client --config ~/group.yaml key " + name);
-            run(folder, "reconfigure --config ~/group.yaml permit " + name);
+            run(folder, "govern --config ~/group.yaml permit " + name);
         }
         String request = "";
         for (String line : TRADE.lines().toList()) {

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.kingcobra.bft.internal.log.Storage;
 
-/** A replica's files in a map. Archive files are dropped. */
+/** A replica's files in a map. Tile files are dropped. */
 final class MapStorage implements Storage {
     final TreeMap<String, ByteString> files = new TreeMap<>();
 
@@ -32,12 +32,12 @@ final class MapStorage implements Storage {
     }
 
     @Override
-    public Outcome archive(String file, ByteString bytes) {
+    public Outcome writeTile(String file, ByteString bytes) {
         return Outcome.WRITTEN;
     }
 
     @Override
-    public ByteString readArchived(String file, int offset, int length) {
+    public ByteString readTile(String file, int offset, int length) {
         return ByteString.EMPTY;
     }
 

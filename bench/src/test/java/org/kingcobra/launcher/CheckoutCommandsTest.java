@@ -20,7 +20,7 @@ class CheckoutCommandsTest {
         Set<String> others = Sets.difference(
                 Launcher.COMMANDS.parser().getSubcommands().keySet(),
                 server.getSubcommands().keySet());
-        assertTrue(others.contains("fuse"));
+        assertTrue(others.contains("analyse"));
         for (String name : others) {
             for (String line : List.of(name, name + " --json", "help " + name)) {
                 StringWriter err = new StringWriter();
@@ -30,5 +30,12 @@ class CheckoutCommandsTest {
                 assertTrue(err.toString().contains("run './kingcobra " + name + "' in a checkout"), err::toString);
             }
         }
+    }
+
+    @Test
+    void theHelpFitsAScreenAndAHalf() {
+        String help = Launcher.COMMANDS.parser().getUsageMessage(CommandLine.Help.Ansi.OFF);
+        assertTrue(help.lines().count() <= 40 && help.lines().allMatch(line -> line.length() <= 100), help);
+        assertTrue(help.lines().anyMatch(line -> line.startsWith("  5 ")), help);
     }
 }

@@ -279,7 +279,9 @@ class InventoryUpgradeIT {
                 folder.resolve("backup").toString());
         killAll();
         String[] own = {"--service", "shop.Inventory", "--class-path", release.toString()};
-        String[] flow = {"flow", "--json", "--input", folder.resolve("backup").toString()};
+        String[] flow = {
+            "analyse", "flow", "--json", "--input", folder.resolve("backup").toString()
+        };
         assertTrue(run(0, ObjectArrays.concat(flow, own, String.class)).contains("\"volume\":3,"));
         String[] recover = {
             "recover",

@@ -12,9 +12,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
@@ -40,9 +38,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -58,10 +55,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ArchitectureTest {
     private static final String ROOT = "org.kingcobra.";
     private static final Path PUBLIC_TYPES = Path.of("../docs/reference/public-types.txt");
-
-    private static final Pattern STABILITY = Pattern.compile("Stability: <b>(stable|low-level)</b>");
-    private static final String LIBRARY_MODULES =
-            "bft-core bft-core/http brooks-iyengar mac-state mac-state/economy arbiter-voting simulator";
 
     private static final String SERVICES = "mac.. request.. court.. fusion..";
     private static final String LIBRARIES = "bft.. http.. sim.. advice.. " + SERVICES;
@@ -406,17 +399,12 @@ class ArchitectureTest {
                 "The public types differ from " + PUBLIC_TYPES + ". If that is intended, change the list.");
     }
 
-    /** The word in the Javadoc of the type's package. */
     private static String stabilityOf(JavaClass type) {
-        String file = "src/main/java/" + type.getPackageName().replace('.', '/') + "/package-info.java";
-        Path info = words(LIBRARY_MODULES)
-                .map(module -> Path.of("..", module, file))
-                .filter(Files::exists)
-                .findAny()
-                .orElseThrow(() -> new AssertionError("no library has " + file));
-        Matcher stated = STABILITY.matcher(assertDoesNotThrow(() -> Files.readString(info)));
-        assertTrue(stated.find(), info + " lacks " + STABILITY);
-        return stated.group(1);
+        return type.tryGetAnnotationOfType(API.class)
+                        .filter(api -> api.status() == API.Status.STABLE)
+                        .isPresent()
+                ? "stable"
+                : "may-change";
     }
 
     /** In Guava's edition for Android, which gRPC brings, the result of these methods is no supplier of the JDK. */

@@ -26,7 +26,8 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.bft.time.EventNetClient;
+import org.kingcobra.bft.time.EventNetRequests.AppendEvent;
+import org.kingcobra.bft.time.EventNetRequests.CreateNet;
 import org.kingcobra.bft.time.EventNetService;
 import org.kingcobra.bft.time.EventStamp;
 import org.kingcobra.bft.time.NetEvent;
@@ -198,8 +199,8 @@ class JointTradeSimulationTest {
             client = Optional.of(newClient);
             task = CompletableFuture.completedFuture(0);
             if (number == 0) {
-                bazaar.setting.clients().forEach(holder -> task = new MacClient(newClient).mint(1, 2, holder));
-                task = new EventNetClient(newClient).create("trades", bazaar.setting.clients());
+                bazaar.setting.clients().forEach(holder -> task = newClient.submit(new Mint(1, 2, holder)));
+                task = newClient.submit(new CreateNet("trades", bazaar.setting.clients()));
             }
         }
 
@@ -262,12 +263,12 @@ class JointTradeSimulationTest {
 
         private CompletableFuture<?> log() {
             List<EventStamp> causes = bazaar.stamps.isEmpty() ? List.of() : List.of(random.pick(bazaar.stamps));
-            return new EventNetClient(client.orElseThrow())
-                    .append(
+            return client.orElseThrow()
+                    .submit(new AppendEvent(
                             new NetId(1),
                             number,
                             NetEvent.of("trade"),
-                            causes.stream().map(EventStamp::id).toList())
+                            causes.stream().map(EventStamp::id).toList()))
                     .thenAccept(answer -> answer.value()
                             .map(RecordedEvent::stamp)
                             .ifPresent(stamp -> {

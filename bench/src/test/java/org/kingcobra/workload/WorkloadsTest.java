@@ -103,11 +103,11 @@ class WorkloadsTest {
         return ShareOfTries.of(List.copyOf(EnumSet.complementOf(EnumSet.of(DiskOutcome.FULL))));
     }
 
-    /** The audit at the end reads every hop of every replica, most of them from the archive. */
+    /** The audit at the end reads every hop of every replica, most of them from the tile store. */
     @ParameterizedTest
     @MethodSource("diskLosses")
     @Tag("scaled")
-    void aLedgerRecoversItsArchiveAfterAnyDiskLoss(DiskOutcome found) {
+    void aLedgerRecoversItsTilesAfterAnyDiskLoss(DiskOutcome found) {
         Scenario scenario = Scenario.parse(
                 "v2:4:1:money:4.8.16.1048576.1024.200000.50000.500000:2.25.2.10000:600000:within:crash,2,150000+restart,2,400000,"
                         + found);

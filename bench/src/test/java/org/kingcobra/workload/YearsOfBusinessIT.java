@@ -112,7 +112,7 @@ class YearsOfBusinessIT {
         IntStream.range(8, 16).forEach(this::work);
     }
 
-    /** The vote log, the buffers and the cache of the maps, and the open files of the archive are still nearly empty after two months. */
+    /** The vote log, the buffers and the cache of the maps, and the open files of the tile store are still nearly empty after two months. */
     @Test
     @Tag("nightly")
     void tenYearsAddAtMost64MiBOfBuffersToTheHeap() {

@@ -3,6 +3,7 @@ package org.kingcobra.bft;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.net.HostAndPort;
+import org.apiguardian.api.API;
 
 /**
  * The network address of a replica. The name is resolved anew for each connection.
@@ -10,6 +11,7 @@ import com.google.common.net.HostAndPort;
  * @param host a host name or an IP address, without brackets
  * @param port a TCP port
  */
+@API(status = API.Status.STABLE)
 public record Address(String host, int port) {
     /**
      * Checks the host and the port.

@@ -3,6 +3,7 @@ package org.kingcobra.bft;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
@@ -14,6 +15,7 @@ import org.kingcobra.bft.state.MalformedStateException;
  * @param value present if and only if it is done
  * @param explanation more about a refusal; may be empty
  */
+@API(status = API.Status.STABLE)
 public record Answer<T>(Status status, Optional<T> value, String explanation) {
     /** The value of an answer that only says it is done. */
     public enum Done {

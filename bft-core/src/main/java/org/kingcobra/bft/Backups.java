@@ -27,7 +27,7 @@ public final class Backups {
      * @param sequence its last batch. Every operation that was acknowledged before the call is in a batch up to this one
      * @param bytes its size
      */
-    public record Backup(Digest group, Digest history, long sequence, long bytes) {}
+    public record Backup(Digest group, Digest historyId, long sequence, long bytes) {}
 
     /**
      * How a backup is taken. Start from {@link #DEFAULT}.

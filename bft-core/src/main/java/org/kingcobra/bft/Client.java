@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -18,6 +19,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  * order in which they were submitted. For an order beyond that, wait for the reply. All methods are safe to call
  * from any thread.
  */
+@API(status = API.Status.STABLE)
 public interface Client extends AutoCloseable {
     /** The public key of this client's identity. */
     ClientId id();

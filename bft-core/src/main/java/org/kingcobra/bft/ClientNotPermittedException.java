@@ -8,7 +8,7 @@ public final class ClientNotPermittedException extends ClientException {
     /** Creates the exception for the refused key. */
     public ClientNotPermittedException(ClientId key) {
         super(CoreStatus.CLIENT_NOT_PERMITTED
-                + ": the group does not serve this key. Ask its authority for 'kingcobra reconfigure permit "
+                + ": the group does not serve this key. Ask its authority for 'kingcobra govern permit "
                 + HexFormat.of().formatHex(key.key().toByteArray()) + "'");
     }
 }

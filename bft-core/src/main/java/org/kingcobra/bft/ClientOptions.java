@@ -2,6 +2,7 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Limits;
 
 /**
@@ -21,6 +22,7 @@ import org.kingcobra.bft.model.Limits;
  *     are safe with f faulty replicas. The option costs n answers and up to f+1 signature checks an envelope. Only
  *     {@link Describe} stays an unordered, unsigned read
  */
+@API(status = API.Status.STABLE)
 public record ClientOptions(
         int envelopesInFlight,
         int envelopeOperations,

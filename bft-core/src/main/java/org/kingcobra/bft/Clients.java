@@ -1,9 +1,11 @@
 package org.kingcobra.bft;
 
 import java.time.Duration;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Identity;
 
 /** Connects to groups on several machines. It needs {@code io.netty:netty-handler} 4.1 or 4.2 (docs/how-to/run-a-group.md). */
+@API(status = API.Status.STABLE)
 public final class Clients {
     private Clients() {}
 

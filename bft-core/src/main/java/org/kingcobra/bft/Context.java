@@ -120,9 +120,6 @@ public interface Context {
         return Optional.empty();
     }
 
-    /** Notifies services mounted above, in mount order, before the command ends. This is <b>low-level</b>. */
-    void emit(DomainEvent event);
-
     /** Passes an event to the listeners of all typed services, before the command ends. */
     default void broadcast(Object event) {}
 
@@ -143,9 +140,6 @@ public interface Context {
      * @throws RefusedException if the topic exceeds 256 bytes of UTF-8
      */
     void publish(String topic, ByteString payload);
-
-    /** An event of one service. Services mounted above it may react within the same command. */
-    interface DomainEvent {}
 
     /** Implemented by the typed service that keeps members and sentences. See {@link Context#standing}. */
     interface StandingRegistry {

@@ -1,6 +1,9 @@
 package org.kingcobra.bft;
 
+import org.apiguardian.api.API;
+
 /** The statuses that the library itself answers with, in descending precedence. */
+@API(status = API.Status.STABLE)
 public enum CoreStatus implements Status {
     DONE(0),
     /**

@@ -129,14 +129,13 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
                             + " not deterministic. The group skips only " + f + " as leader, and replaces "
                             + (replacementsLeft == 0 ? "no more" : "at most " + replacementsLeft + " more")
                             + ". Follow " + Split.PAGE
-                            + " first. Then run 'kingcobra reconfigure lift ID REASON' for each sound"
-                            + " replica, and 'kingcobra reconfigure resume' to let standbys replace the others.");
+                            + " first. Then run 'kingcobra govern lift ID REASON' for each sound"
+                            + " replica, and 'kingcobra govern resume' to let standbys replace the others.");
         } else if (replacementsLeft == 0 && !standbys().isEmpty()) {
-            return Optional.of(
-                    subject + "The standbys wait for the authority. Run 'kingcobra reconfigure resume' to let"
-                            + " a standby take over, or 'lift' if the cause is mended.");
+            return Optional.of(subject + "The standbys wait for the authority. Run 'kingcobra govern resume' to let"
+                    + " a standby take over, or 'lift' if the cause is mended.");
         } else if (standbys().isEmpty()) {
-            return Optional.of(subject + "The group has no standby. Run 'kingcobra reconfigure replace',"
+            return Optional.of(subject + "The group has no standby. Run 'kingcobra govern replace',"
                     + " or 'lift' if the cause is mended. For a bad release, see " + Split.PAGE + ".");
         }
         return Optional.of(subject + "One of the standbys " + standbys()

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.Digest;
@@ -27,10 +28,11 @@ import org.kingcobra.bft.model.Identity;
  * @param addresses the replicas' addresses, by replica id
  * @param services settings from which tools make the services. The id of a group of parties covers them
  * @param keyFolder where the key files are; at first the folder of {@code group.yaml}
- * @param history the only history that replicas and clients accept. With it, replicas on empty folders wait for their
- *     peers instead of beginning another one. {@link GroupStatus#history()} names it once the group has started
+ * @param historyId the only history that replicas and clients accept. With it, replicas on empty folders wait for their
+ *     peers instead of beginning another one. {@link GroupStatus#historyId()} names it once the group has started
  * @param succession in a recovered group, the proof that it continues its predecessor
  */
+@API(status = API.Status.STABLE)
 public record GroupConfig(
         Genesis genesis,
         ConfigurationChain chain,
@@ -39,7 +41,7 @@ public record GroupConfig(
 
         SortedMap<String, String> services,
         Path keyFolder,
-        Optional<Digest> history,
+        Optional<Digest> historyId,
         Optional<Succession> succession) {
     /** The usual name of the configuration file. */
     public static final String FILE_NAME = "group.yaml";
@@ -151,7 +153,7 @@ public record GroupConfig(
                 charter.origin().equals(succession.map(Succession::origin)),
                 "expected the succession that the group id covers");
         checkArgument(
-                succession.isEmpty() || history.equals(Optional.of(genesis.groupId())),
+                succession.isEmpty() || historyId.equals(Optional.of(genesis.groupId())),
                 "expected the history that begins with the recovered state");
         succession.ifPresent(proof -> proof.check(genesis.groupId()));
     }
@@ -239,23 +241,23 @@ public record GroupConfig(
     /** A copy with these addresses, by replica id. */
     public GroupConfig withAddresses(Map<Integer, Address> byReplica) {
         return new GroupConfig(
-                genesis, chain, rules, new TreeMap<>(byReplica), services, keyFolder, history, succession);
+                genesis, chain, rules, new TreeMap<>(byReplica), services, keyFolder, historyId, succession);
     }
 
     /** A copy with another chain of this group's configurations. */
     public GroupConfig withChain(ConfigurationChain known) {
-        return new GroupConfig(genesis, known, rules, addresses, services, keyFolder, history, succession);
+        return new GroupConfig(genesis, known, rules, addresses, services, keyFolder, historyId, succession);
     }
 
     /** A copy with these settings of services. */
     public GroupConfig withServices(Map<String, String> settings) {
         return new GroupConfig(
-                genesis, chain, rules, addresses, new TreeMap<>(settings), keyFolder, history, succession);
+                genesis, chain, rules, addresses, new TreeMap<>(settings), keyFolder, historyId, succession);
     }
 
     /** A copy that reads its key files from another folder. */
     public GroupConfig withKeyFolder(Path folder) {
-        return new GroupConfig(genesis, chain, rules, addresses, services, folder, history, succession);
+        return new GroupConfig(genesis, chain, rules, addresses, services, folder, historyId, succession);
     }
 
     /** A copy that accepts only this history. */

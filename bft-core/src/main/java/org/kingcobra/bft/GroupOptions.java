@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.model.Identity;
  * The immutable options of an embedded group. Start from {@link #DEFAULT} or {@link #in}, and change them with the {@code with}
  * methods. Each returns a copy.
  */
+@API(status = API.Status.STABLE)
 public final class GroupOptions {
     /** A group in memory, on the engine {@code smart}, with the system clock and new keys. */
     public static final GroupOptions DEFAULT = new GroupOptions(new Draft());

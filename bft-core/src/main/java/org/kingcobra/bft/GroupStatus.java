@@ -60,7 +60,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param linkedPeers how many other replicas it has a link to
      * @param formatVersion the newest format that it speaks
      * @param certificateExpiry when its TLS certificate expires
-     * @param history the id of its history; empty while it waits with an empty folder
+     * @param historyId the id of its history; empty while it waits with an empty folder
      * @param foreignPeers the replicas that last announced another history to it
      * @param damagedFiles how many it has found and replaced since its start
      * @param envelopes how many it has executed since its start
@@ -75,7 +75,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
             int linkedPeers,
             int formatVersion,
             Instant certificateExpiry,
-            Optional<Digest> history,
+            Optional<Digest> historyId,
             List<Integer> foreignPeers,
             long damagedFiles,
             long envelopes,
@@ -101,11 +101,11 @@ public record GroupStatus(List<MemberStatus> replicas) {
     }
 
     /** The history that a quorum is in, if there is one. {@link GroupConfig#withHistory} makes it the only one. */
-    public Optional<Digest> history() {
-        List<Digest> named = voters().flatMap(member -> member.report().flatMap(SelfReport::history).stream())
+    public Optional<Digest> historyId() {
+        List<Digest> named = voters().flatMap(member -> member.report().flatMap(SelfReport::historyId).stream())
                 .toList();
         return named.stream()
-                .filter(history -> Collections.frequency(named, history) >= size().quorum())
+                .filter(historyId -> Collections.frequency(named, historyId) >= size().quorum())
                 .findFirst();
     }
 
@@ -129,7 +129,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
         Map<Optional<Digest>, Map<Integer, SelfReport>> byHistory = new LinkedHashMap<>();
         voters().forEach(voter -> voter.report()
                 .ifPresent(report -> byHistory
-                        .computeIfAbsent(report.history(), unused -> new TreeMap<>())
+                        .computeIfAbsent(report.historyId(), unused -> new TreeMap<>())
                         .put(voter.id(), report)));
         return byHistory.values().stream()
                 .flatMap(reports -> Split.among(reports, size()).stream())

@@ -5,12 +5,14 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.util.JdkProvider;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /** Creates identities, which are Ed25519 key pairs. */
+@API(status = API.Status.STABLE)
 public final class Identities {
     /** The length of a private seed. */
     public static final int SEED_BYTES = 32;

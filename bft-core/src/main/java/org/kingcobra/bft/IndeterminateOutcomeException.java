@@ -1,9 +1,12 @@
 package org.kingcobra.bft;
 
+import org.apiguardian.api.API;
+
 /**
  * It is unknown whether the operation has taken effect, or still will. {@link Client#retry} is safe, because the
  * operation takes effect at most once.
  */
+@API(status = API.Status.STABLE)
 public final class IndeterminateOutcomeException extends ClientException {
     private final transient OperationId operation;
 

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Journal;
@@ -27,6 +28,7 @@ import org.kingcobra.bft.state.StateSpace;
  * @param oldestVersion the oldest version of the service that this code can run, from {@link #FIRST_VERSION}
  * @param newestVersion the newest one; see {@link #withVersions}
  */
+@API(status = API.Status.STABLE)
 public record Mount(
         int tag,
         String name,

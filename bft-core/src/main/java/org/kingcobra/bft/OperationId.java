@@ -2,6 +2,7 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 
@@ -11,6 +12,7 @@ import org.kingcobra.bft.model.ClientInstance;
  * @param instance the id of the {@link ClientInstance} that sent it. Two instances of a key may use the same number
  * @param number counted by that instance, from 1
  */
+@API(status = API.Status.STABLE)
 public record OperationId(ClientId client, long instance, long number) implements Comparable<OperationId> {
     /**
      * Checks the id.

@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -14,6 +15,7 @@ import org.kingcobra.bft.model.ClientId;
  *     for that when it starts
  * @param origin the signed envelope that holds the command
  */
+@API(status = API.Status.STABLE)
 public record Ordered(
         long sequence, int index, OperationId operation, ByteString payload, long agreedTimeMicros, Origin origin) {
     /** The client that signed the command. */

@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import org.apiguardian.api.API;
 
 /**
  * An answer together with a file that proves it to strangers. The file holds the request, the reply, the group's
@@ -10,6 +11,7 @@ import com.google.protobuf.ByteString;
  * @param sequence the batch that executed the request
  * @param file the content of the file, for {@code kingcobra verify} or {@code ProofFile.decode}
  */
+@API(status = API.Status.STABLE)
 public record Receipt<R>(Answer<R> answer, Reply reply, long sequence, ByteString file) {
     /** The receipt of an untyped call, whose answer is the bytes of the result. */
     public static Receipt<ByteString> of(Reply reply, long sequence, ByteString file) {

@@ -3,11 +3,13 @@ package org.kingcobra.bft;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import org.apiguardian.api.API;
 
 /**
  * A request was refused, and all its changes were undone. A service throws this to refuse, under the name of any enum
  * constant. {@link Client#call} throws it again with that name.
  */
+@API(status = API.Status.STABLE)
 public final class RefusedException extends RuntimeException {
     private final transient Status status;
     private final String explanation;

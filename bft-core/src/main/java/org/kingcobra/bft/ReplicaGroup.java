@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -12,6 +13,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
 
 /** A running group of replicas. All methods are safe to call from any thread. */
+@API(status = API.Status.STABLE)
 public interface ReplicaGroup extends AutoCloseable {
     /** The group's first replicas and its nonce, from which its id follows. */
     Genesis genesis();
@@ -53,7 +55,7 @@ public interface ReplicaGroup extends AutoCloseable {
      */
     <S extends Service, R> R inspect(int replica, Class<S> type, Function<S, R> view);
 
-    /** The state of one replica, page by page. Of its archive files it holds only the roots. */
+    /** The state of one replica, page by page. Of its tile files it holds only the roots. */
     StateImage snapshot(int replica);
 
     /**

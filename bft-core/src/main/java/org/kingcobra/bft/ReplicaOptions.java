@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.model.Identity;
 
@@ -12,6 +13,7 @@ import org.kingcobra.bft.model.Identity;
  * The immutable options of one replica of a group on several machines. Replicas may differ in all of them. Start from
  * {@link #DEFAULT}, and change them with the {@code with} methods. Each returns a copy.
  */
+@API(status = API.Status.STABLE)
 public final class ReplicaOptions {
     /** A durable replica whose key and folder lie in the key folder of its {@link GroupConfig}. */
     public static final ReplicaOptions DEFAULT = new ReplicaOptions(new Draft());

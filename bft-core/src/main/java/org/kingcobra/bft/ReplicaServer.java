@@ -3,9 +3,11 @@ package org.kingcobra.bft;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.state.StateImage;
 
 /** One running replica of a group on several machines. All methods are safe to call from any thread. */
+@API(status = API.Status.STABLE)
 public interface ReplicaServer extends AutoCloseable {
     /** The replica's id. */
     int id();

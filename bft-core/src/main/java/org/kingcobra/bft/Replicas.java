@@ -5,9 +5,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Identity;
 
 /** Starts embedded groups, and replicas of groups on several machines. */
+@API(status = API.Status.STABLE)
 public final class Replicas {
     private Replicas() {}
 

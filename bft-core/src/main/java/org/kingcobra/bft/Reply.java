@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import org.apiguardian.api.API;
 
 /**
  * The result of a command.
@@ -12,6 +13,7 @@ import com.google.protobuf.ByteString;
  * @param status a {@link Status#code()}; 0 is done
  * @param result the bytes for the client to decode
  */
+@API(status = API.Status.STABLE)
 public record Reply(boolean effective, int status, ByteString result) {
     /** A success with an empty result. */
     public static final Reply DONE = done(ByteString.EMPTY);

@@ -1,5 +1,6 @@
 package org.kingcobra.bft;
 
+import org.apiguardian.api.API;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
@@ -9,4 +10,5 @@ import org.kingcobra.bft.schema.RecordCodec;
  * @param <R> the type of the answer
  */
 @SuppressWarnings("UnusedTypeParameter") // It ties a request to its answer.
+@API(status = API.Status.STABLE)
 public sealed interface Request<R> permits Command, Query {}

@@ -1,9 +1,11 @@
 package org.kingcobra.bft;
 
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 
 /** The authenticated client behind a command, a query or a subscription. */
+@API(status = API.Status.STABLE)
 public interface Requester {
     /** The client's public key. */
     ClientId client();

@@ -3,7 +3,6 @@ package org.kingcobra.bft;
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.Set;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
 /**
@@ -29,18 +28,10 @@ public interface Service {
     Reply apply(Ordered command, Context context);
 
     /**
-     * Handles an event that a service mounted below emitted. An answer that is not {@link Reply#effective()} refuses
-     * the whole command, and undoes it in every service.
-     */
-    default Reply on(DomainEvent event, Ordered cause, Context context) {
-        return Reply.DONE;
-    }
-
-    /**
      * Is called when a clock reading has advanced agreed time to {@code cause.agreedTimeMicros()}. Handle deadlines and
      * expiry here. Bound the work, and leave the rest for the next call.
      *
-     * <p>Each call is atomic. If it throws, or a service above refuses one of its events, its changes are undone and
+     * <p>Each call is atomic. If it throws, or a listener refuses one of its events, its changes are undone and
      * the failure is logged. Agreed time still advances.
      */
     default void onTime(Ordered cause, Context context) {}

@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import org.apiguardian.api.API;
 
 /**
  * The simplest replicated service: a deterministic state that commands change one at a time. Equal states and equal
@@ -15,6 +16,7 @@ import com.google.protobuf.ByteString;
  * <p>Bound your recursion by the length of the command: the stack holds a simple call for each byte of it. Deeper
  * recursion may overflow at some replicas only, since compiled calls take less stack than interpreted ones.
  */
+@API(status = API.Status.STABLE)
 public interface StateMachine {
     /** Executes one command. It must answer every payload, and not throw. */
     Reply apply(Ordered command);

@@ -41,7 +41,7 @@ public record Succession(
      */
     public Succession {
         checkArgument(
-                predecessor.history().isPresent()
+                predecessor.historyId().isPresent()
                         && predecessor.chain().newest().authority().isPresent(),
                 "expected a predecessor with a history and an authority");
         predecessor = predecessor.withKeyFolder(Path.of(""));
@@ -61,7 +61,7 @@ public record Succession(
         ConfigurationChain chain = predecessor.chain();
         return Digest.hasher()
                 .add(chain.statement(chain.newest()))
-                .add(predecessor.history().orElseThrow())
+                .add(predecessor.historyId().orElseThrow())
                 .add(sequence)
                 .add(chainHead)
                 .add(state)
@@ -102,7 +102,7 @@ public record Succession(
                     .map(earlier -> earlier.reasonAgainst(trusted))
                     .orElse(Optional.of("it does not succeed group "
                             + trusted.genesis().groupId().abbreviated()));
-        } else if (trusted.history().isPresent() && !trusted.history().equals(predecessor.history())) {
+        } else if (trusted.historyId().isPresent() && !trusted.historyId().equals(predecessor.historyId())) {
             return Optional.of("it continues another history of the group");
         }
         Configuration newest = trusted.chain().newest();

@@ -2,8 +2,6 @@
  * The public API: {@code Replicas} starts a {@code ReplicaGroup}, and a {@code Client} calls it. No signature names a
  * type from {@code internal}. Write a service with {@code org.kingcobra.bft.service}, or as a {@code StateMachine} that
  * brings its own bytes.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft;

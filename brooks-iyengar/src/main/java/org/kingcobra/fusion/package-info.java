@@ -5,8 +5,6 @@
  * {@code java.base}, and no clock, thread, random source or file.
  *
  * <p>Start with {@link org.kingcobra.fusion.BrooksIyengar}. {@code docs/explanation/fusion.md} states and derives the guarantees.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.fusion;

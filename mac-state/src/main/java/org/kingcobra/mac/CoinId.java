@@ -3,6 +3,7 @@ package org.kingcobra.mac;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.UUID;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -11,6 +12,7 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param serial from 1 to 2^62 - 1
  */
+@API(status = API.Status.STABLE)
 public record CoinId(long serial) implements Comparable<CoinId> {
     private static final long VERSION_8 = 0x8000L;
     private static final long RFC_VARIANT = 0x8000_0000_0000_0000L;

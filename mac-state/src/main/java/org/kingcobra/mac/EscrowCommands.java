@@ -92,13 +92,6 @@ final class EscrowCommands {
     }
 
     /** Handles a service's call, which takes the coins at their newest hops. */
-    LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
-        return hold(
-                id,
-                new Escrow(state.participants.number(payer), payee, serials(coins), deadlineMicros),
-                Optional.empty());
-    }
-
     LedgerStatus hold(EscrowId id, Escrow escrow, Optional<Stamp> stamp) {
         return hold(id, escrow, newestHops(escrow.coins()), stamp);
     }
@@ -154,19 +147,9 @@ final class EscrowCommands {
         return admitted;
     }
 
-    /** Handles a service's call. */
-    LedgerStatus release(EscrowId id, Invocation call) {
-        Optional<Escrow> found = escrows.find(id);
-        if (found.isEmpty()) {
-            return LedgerStatus.ESCROW_UNKNOWN;
-        }
-        Escrow escrow = found.get();
-        if (escrow.deadlineMicros() <= call.nowMicros()) {
-            return LedgerStatus.DEADLINE_PASSED;
-        }
-        if (!state.hasCapacity(escrow.coins().size(), escrow.payee())) {
-            return LedgerStatus.LEDGER_FULL;
-        }
+    private void release(EscrowId id, Escrow escrow, Invocation call) {
+        call.require(escrow.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
+        call.require(state.hasCapacity(escrow.coins().size(), escrow.payee()), LedgerStatus.LEDGER_FULL);
         Stamp stamp = stamp(call);
         book.add(
                 escrow.payer(),
@@ -177,7 +160,6 @@ final class EscrowCommands {
         if (escrow.isManaged()) {
             index.receive(state.participants.number(escrow.payee()), escrow.coins(), Optional.of(stamp));
         }
-        return LedgerStatus.DONE;
     }
 
     /** Pays the coins that a function selects among those of the caller's escrow. */
@@ -215,13 +197,6 @@ final class EscrowCommands {
         return payment;
     }
 
-    /** Handles a service's call. */
-    LedgerStatus refund(EscrowId id) {
-        Optional<Escrow> found = escrows.find(id);
-        found.ifPresent(escrow -> escrows.refund(id, escrow));
-        return found.isPresent() ? LedgerStatus.DONE : LedgerStatus.ESCROW_UNKNOWN;
-    }
-
     /** Handles a release by the payer, or by the service that opened the escrow. */
     Done release(Money.Release release, Invocation call) {
         EscrowId id = release.escrow();
@@ -231,9 +206,9 @@ final class EscrowCommands {
             call.require(payer(escrow).equals(call.client()), LedgerStatus.NOT_THE_PAYER);
             call.require(!isForSlips(escrow), LedgerStatus.SET_ASIDE_FOR_SLIPS);
         }
-        release(id, call).orRefuse();
+        release(id, escrow, call);
         if (!isIssuer(id, call)) {
-            call.emit(new EscrowReleased(id, payer(escrow), escrow.payee(), escrows.value(escrow)));
+            call.broadcast(new EscrowReleased(id, payer(escrow), escrow.payee(), escrows.value(escrow)));
         }
         return Done.DONE;
     }
@@ -256,7 +231,7 @@ final class EscrowCommands {
         call.require(isDue || !escrow.isManaged(), LedgerStatus.HELD_BY_A_SERVICE);
         call.require(isDue || escrow.payee().equals(call.client()), LedgerStatus.NOT_THE_PAYEE);
         call.require(isDue || !isForSlips(escrow), LedgerStatus.SET_ASIDE_FOR_SLIPS);
-        refundAndEmit(id, escrow, isDue, call.ordered(), call.context());
+        refundAndBroadcast(id, escrow, isDue, call.ordered(), call.context());
         return Done.DONE;
     }
 
@@ -285,7 +260,7 @@ final class EscrowCommands {
     private void refundAtDeadline(EscrowId id, Escrow escrow, Ordered reading, Context context) {
         state.books.balance();
         Reply outcome = context.attempt(reading, () -> "the refund of " + id, own -> {
-            refundAndEmit(id, escrow, true, reading, own);
+            refundAndBroadcast(id, escrow, true, reading, own);
             state.books.balance();
             return Reply.DONE;
         });
@@ -295,10 +270,10 @@ final class EscrowCommands {
         }
     }
 
-    private void refundAndEmit(EscrowId id, Escrow escrow, boolean atDeadline, Ordered cause, Context context) {
+    private void refundAndBroadcast(EscrowId id, Escrow escrow, boolean atDeadline, Ordered cause, Context context) {
         long value = escrows.refund(id, escrow);
         mergeReturned(escrow, cause);
-        context.emit(new EscrowRefunded(id, payer(escrow), escrow.payee(), value, atDeadline));
+        context.broadcast(new EscrowRefunded(id, payer(escrow), escrow.payee(), value, atDeadline));
     }
 
     /** Many refunds would otherwise leave their payer with many small coins. */

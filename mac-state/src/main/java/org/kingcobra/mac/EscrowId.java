@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ClientId;
 
@@ -14,6 +15,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param issuer the tag of the service that opens it; the ledger's tag if a client opens it
  * @param name 1 to {@value #NAME_BYTES_MAX} bytes
  */
+@API(status = API.Status.STABLE)
 public record EscrowId(int issuer, ByteString name) implements Comparable<EscrowId> {
     public static final int NAME_BYTES_MAX = 64;
 

@@ -24,7 +24,7 @@ import org.kingcobra.mac.ledger.HopKind;
 
 /**
  * Iterates over all hops that a ledger had when the reader was created, oldest first. The reader holds one page of
- * hops, and each coin's holder and value. So its memory does not grow with the hops, and replicas read their archives
+ * hops, and each coin's holder and value. So its memory does not grow with the hops, and replicas read their tile files
  * in order.
  *
  * <p>It blocks while it fetches a page. If that throws, nothing is skipped, and the call may be repeated. It is not

@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
@@ -135,7 +134,7 @@ public final class JointTransaction {
     }
 
     /** Announces a transaction to the services above the ledger. Each of them may refuse the whole command. */
-    public record Committed(JointTransaction transaction) implements DomainEvent {}
+    public record Committed(JointTransaction transaction) {}
 
     private final Digest ledger;
     private final List<Part> parts;

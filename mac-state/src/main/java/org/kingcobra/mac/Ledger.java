@@ -45,8 +45,8 @@ import org.kingcobra.mac.wire.LedgerCommand;
  * The replicated ledger, which records the coins, their holders and their history. Every command is atomic, so each
  * coin always has exactly one holder or is retired.
  *
- * <p>Mount it with {@link #mount(LedgerConfiguration)}, and use it through {@link MacClient}. The instance methods are
- * for services mounted above, within one of their commands. Their changes are undone if that command is refused.
+ * <p>Mount it with {@link #mount(LedgerConfiguration)}, and use it through {@link MacClient}. Other services move
+ * coins with {@link Money}, and may read the ledger through the instance methods.
  */
 public final class Ledger implements Service, StakeRegistry {
     /** The ledger's tag in the order of services. */
@@ -62,7 +62,6 @@ public final class Ledger implements Service, StakeRegistry {
     /** The cost of finding a receiver by its key, and of assigning it a number. */
     private static final int RECEIVER_STEPS = 192;
 
-    private final Definition service;
     private final LedgerState state;
     private final StateRootProofs rootProofs;
     private final SpendColumns columns = new SpendColumns();
@@ -81,7 +80,7 @@ public final class Ledger implements Service, StakeRegistry {
 
     /** Creates a ledger with another transfer rule. Tests plant their bugs here. */
     Ledger(LedgerConfiguration configuration, Definition service, TransferRule.Factory rules) {
-        this.service = service;
+
         StateSpace space = service.space();
         service.capacity(Long.MAX_VALUE); // The configuration's budget bounds the maps.
         state = new LedgerState(service.setting("configuration", configuration), service);
@@ -120,31 +119,32 @@ public final class Ledger implements Service, StakeRegistry {
         service.command(OpenEscrow.class, balancing(escrowCommands::hold));
         service.command(Money.Release.class, balancing(escrowCommands::release));
         service.command(Money.Refund.class, balancing(escrowCommands::refund));
-        definePayments(payments);
+        definePayments(service, payments);
         service.command(
                 Redeem.class, balancing(new SlipCommands(state, rule, escrows, book, Ed25519.fastest())::redeem));
         service.command(Commit.class, balancing(transactionCommands::commit));
         service.command(ProveTrail.class, queries::proveTrail);
-        defineQueries(book, receipts);
+        defineQueries(service, book, receipts);
     }
 
-    private void definePayments(PaymentCommands payments) {
-        service.command(Money.ReleasePart.class, balancing(payments::releasePart));
+    private void definePayments(Definition service, PaymentCommands payments) {
+        Definition ofServices = service.onlyForServices(LedgerStatus.ONLY_FOR_SERVICES);
+        ofServices.command(Money.ReleasePart.class, balancing(payments::releasePart));
         service.command(LedgerCommands.MergeCoins.class, (merge, call) -> payments.merge(call));
         service.command(Money.Pay.class, balancing(payments::pay));
-        service.command(Money.PayCoins.class, balancing(payments::pay));
-        service.command(Money.PayFor.class, balancing(payments::payFor));
-        service.command(Money.HoldFor.class, balancing(payments::holdFor));
-        service.command(Money.Payout.class, balancing(payments::payOut));
-        service.command(Money.Burn.class, balancing(payments::burn));
-        service.command(Money.Hold.class, balancing(payments::hold));
-        service.command(Money.HoldCoins.class, balancing(payments::hold));
+        ofServices.command(Money.PayCoins.class, balancing(payments::pay));
+        ofServices.command(Money.PayFor.class, balancing(payments::payFor));
+        ofServices.command(Money.HoldFor.class, balancing(payments::holdFor));
+        ofServices.command(Money.Payout.class, balancing(payments::payOut));
+        ofServices.command(Money.Burn.class, balancing(payments::burn));
+        ofServices.command(Money.Hold.class, balancing(payments::hold));
+        ofServices.command(Money.HoldCoins.class, balancing(payments::hold));
         service.command(Money.Collect.class, balancing(payments::collect));
         service.governedBy(state.configuration.mint(), LedgerStatus.NOT_THE_MINT)
                 .action(Money.Grant.class, (grant, call) -> payments.grant(grant));
     }
 
-    private void defineQueries(PaymentBook book, ReceiptBook receipts) {
+    private void defineQueries(Definition service, PaymentBook book, ReceiptBook receipts) {
         service.query(LedgerQueries.StatementOf.class, book::statement);
         service.query(LedgerQueries.PaymentOf.class, book::find);
         service.query(LedgerQueries.RecentPayments.class, book::recent);
@@ -240,36 +240,6 @@ public final class Ledger implements Service, StakeRegistry {
     }
 
     /**
-     * Puts coins of the payer into escrow, all or none, until they are released, refunded or due. This method,
-     * {@link #release} and {@link #refund} are <b>low-level</b>: a typed service uses {@link Money}.
-     *
-     * @param deadlineMicros agreed time at which the coins return. If it has passed, they return when time next
-     *     advances
-     */
-    public LedgerStatus hold(EscrowId id, ClientId payer, ClientId payee, List<CoinId> coins, long deadlineMicros) {
-        return balanced(escrowCommands.hold(id, payer, payee, coins, deadlineMicros));
-    }
-
-    /** Pays an escrow's coins to its payee. From the deadline on, it returns {@link LedgerStatus#DEADLINE_PASSED}. */
-    public LedgerStatus release(EscrowId id, Ordered cause, Context context) {
-        state.beginRequest();
-        return balanced(escrowCommands.release(id, service.invocation(cause, context)));
-    }
-
-    /**
-     * Returns an escrow's coins to its payer. If no such escrow is open, it returns
-     * {@link LedgerStatus#ESCROW_UNKNOWN}.
-     */
-    public LedgerStatus refund(EscrowId id) {
-        return balanced(escrowCommands.refund(id));
-    }
-
-    private LedgerStatus balanced(LedgerStatus status) {
-        state.books.balance();
-        return status;
-    }
-
-    /**
      * The holder of a coin, or empty if the coin is unknown or retired. A coin in escrow still belongs to its payer.
      */
     public Optional<ClientId> owner(CoinId coin) {
@@ -306,7 +276,7 @@ public final class Ledger implements Service, StakeRegistry {
         return queries.trail(coin.serial(), 0, Trail.HOPS_MAX);
     }
 
-    /** As {@link #trail}, without proofs. The path of an unknown coin is empty. Only archived hops count as work. */
+    /** As {@link #trail}, without proofs. The path of an unknown coin is empty. Only hops in files count as work. */
     public HopPath path(CoinId coin) {
         return queries.path(coin.serial());
     }

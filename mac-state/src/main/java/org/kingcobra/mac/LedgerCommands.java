@@ -13,7 +13,7 @@ import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
 /**
- * The ledger's commands; {@link MacClient} sends them for you. Transfers are payloads for {@link Ledger#TAG}, and all others
+ * The ledger's commands. Transfers are payloads for {@link Ledger#TAG}, and all others
  * are records. {@link Money} has the payment by amount, the commands for services, and the release and refund of an escrow.
  */
 public final class LedgerCommands {

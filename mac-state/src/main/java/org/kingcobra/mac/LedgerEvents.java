@@ -2,10 +2,9 @@ package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.model.ClientId;
 
-/** The events of the ledger. Clients see only {@link Received}, and the services above see all. See also {@link JointTransaction.Committed}. */
+/** The events of the ledger. Clients see only {@link Received}, and services see all. See also {@link JointTransaction.Committed}. */
 public final class LedgerEvents {
     private LedgerEvents() {}
 
@@ -23,17 +22,15 @@ public final class LedgerEvents {
      * @param receiver the client to which the slip promised the coin, and which redeemed the slip in time
      * @param evidence decodes and verifies as a {@link DoubleSpend}
      */
-    public record DoubleSpendAttempted(ClientId spender, ClientId receiver, CoinId coin, ByteString evidence)
-            implements DomainEvent {}
+    public record DoubleSpendAttempted(ClientId spender, ClientId receiver, CoinId coin, ByteString evidence) {}
 
     /** Coins in escrow went to the payee, by the payer's own command. */
-    public record EscrowReleased(EscrowId id, ClientId payer, ClientId payee, long value) implements DomainEvent {}
+    public record EscrowReleased(EscrowId id, ClientId payer, ClientId payee, long value) {}
 
     /**
      * Coins in escrow went back to the payer, by the payee's own command or at the deadline.
      *
      * @param atDeadline whether the deadline caused the refund
      */
-    public record EscrowRefunded(EscrowId id, ClientId payer, ClientId payee, long value, boolean atDeadline)
-            implements DomainEvent {}
+    public record EscrowRefunded(EscrowId id, ClientId payer, ClientId payee, long value, boolean atDeadline) {}
 }

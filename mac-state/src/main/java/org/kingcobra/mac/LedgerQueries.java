@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.ledger.HopKind;
 
-/** The ledger's queries and their answers; {@link MacClient} sends them for you. Each is a linearizable read. */
+/** The ledger's queries and their answers. Each is a linearizable read. */
 public final class LedgerQueries {
     /** The most coins or participants in one query, and the most coins in one page. */
     public static final int ASKED_MAX = 8_192;

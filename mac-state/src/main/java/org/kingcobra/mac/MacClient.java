@@ -17,15 +17,12 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.events.EventFollower;
-import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.LedgerCommands.Commit;
-import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.ProveTrail;
-import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerQueries.BalancesOf;
@@ -37,7 +34,6 @@ import org.kingcobra.mac.LedgerQueries.HoldingsOf;
 import org.kingcobra.mac.LedgerQueries.NextSerial;
 import org.kingcobra.mac.LedgerQueries.OutcomeOf;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
-import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.TransferReply;
 
@@ -59,16 +55,13 @@ public final class MacClient {
         this.wallet = Wallet.of(client);
     }
 
-    public ClientId id() {
-        return client.id();
+    /** The client of the same identity, which sends all other commands and queries as records. */
+    public Client client() {
+        return client;
     }
 
-    /**
-     * Issues {@code count} coins of one denomination, and answers with the id of the first. Only the mint's identity
-     * may do this.
-     */
-    public CompletableFuture<Answer<CoinId>> mint(long denomination, int count, ClientId receiver) {
-        return mint(new Mint(denomination, count, receiver));
+    public ClientId id() {
+        return client.id();
     }
 
     /**
@@ -78,34 +71,8 @@ public final class MacClient {
     public CompletableFuture<Answer<CoinId>> mint(long denomination, int count, ClientId receiver, ProofOfWork work) {
         return then(
                 client.submit(new NextSerial()),
-                next -> mint(work.mintCommand(groupId(), next, denomination, count, receiver)));
-    }
-
-    private CompletableFuture<Answer<CoinId>> mint(Mint mint) {
-        return client.submit(mint).thenApply(answer -> answer.map(Minted::first));
-    }
-
-    /**
-     * Pays an amount, with change. The ledger chooses the coins, so handles from {@link #coins} may become outdated.
-     *
-     * @throws IllegalArgumentException for a reference that {@link Money} does not allow
-     */
-    public CompletableFuture<Answer<Payment>> pay(ClientId to, long amount, String reference) {
-        return client.submit(new Money.Pay(to, amount, reference));
-    }
-
-    /**
-     * As {@link #pay(ClientId, long, String)}, under a {@linkplain RequestIds request id}. It is safe to repeat, also after a crash.
-     *
-     * @throws IllegalArgumentException for an invalid id or reference
-     */
-    public CompletableFuture<Answer<Payment>> payOnce(String id, ClientId to, long amount, String reference) {
-        return RequestIds.submit(client, id, new Money.Pay(to, amount, reference));
-    }
-
-    /** The next page of this client's statement, after the payment with this number. The first page comes after 0. */
-    public CompletableFuture<Answer<LedgerQueries.Statement>> statement(long after) {
-        return client.submit(new LedgerQueries.StatementOf(id(), after));
+                next -> client.submit(work.mintCommand(groupId(), next, denomination, count, receiver))
+                        .thenApply(answer -> answer.map(Minted::first)));
     }
 
     /** Follows the payments to this client, from a position that the caller can store. Close the follower after use. */
@@ -217,7 +184,7 @@ public final class MacClient {
         /** No coin went to its receiver. */
         NOT_PAID,
         /**
-         * The outcome is unknown, or only some coins moved: see {@link Settled#statuses}. {@link #trail} shows where a
+         * The outcome is unknown, or only some coins moved: see {@link Settled#statuses}. {@link TrailOf} shows where a
          * coin went after the signed hop.
          */
         NOT_KNOWN;
@@ -309,42 +276,13 @@ public final class MacClient {
         return new Redemption(client, slip).run();
     }
 
-    /** Pays an escrow that this client has opened to its payee. It is refused from the deadline on. */
-    public CompletableFuture<Answer<Done>> release(EscrowId escrow) {
-        return client.submit(new Money.Release(escrow));
-    }
-
-    /** Returns an escrow to its payer. Before the deadline, only the payee may do this. */
-    public CompletableFuture<Answer<Done>> refund(EscrowId escrow) {
-        return client.submit(new Money.Refund(escrow));
-    }
-
-    /** Runs the reaper now, and answers with the number of retired coins that it has reaped. */
-    public CompletableFuture<Answer<Integer>> reap() {
-        return client.submit(new Reap());
-    }
-
     /** The value that a participant can spend. */
     public CompletableFuture<Answer<Long>> balance(ClientId participant) {
         return client.submit(new BalancesOf(List.of(participant)))
                 .thenApply(answer -> answer.map(balances -> balances.get(0).value()));
     }
 
-    /** The totals of minted, held, escrowed and retired value. */
-    public CompletableFuture<Answer<Supply>> supply() {
-        return client.submit(new TotalSupply());
-    }
-
-    /**
-     * A page of a coin's trail: at most {@link Trail#HOPS_MAX} holders with their proofs, newest first.
-     *
-     * @param fromHop 0 for the newest hop, or the {@link Trail#nextHop} of the previous page
-     */
-    public CompletableFuture<Answer<Trail>> trail(CoinId coin, long fromHop) {
-        return client.submit(new TrailOf(coin, fromHop));
-    }
-
-    /** As {@link #trail}, for a verifier that trusts only the root of the ledger's state. */
+    /** As {@link TrailOf}, for a verifier that trusts only the root of the ledger's state. */
     public CompletableFuture<Answer<TrailProof>> trailProof(CoinId coin, long fromHop) {
         return client.submit(new ProveTrail(coin, fromHop))
                 .thenApply(answer -> answer.map(bytes -> Encodings.trusted(TrailProof.decode(bytes))));

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.model.ClientId;
@@ -24,6 +25,7 @@ import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
  * Each constructor throws an {@link IllegalArgumentException} for a reference with a control character, or of more than
  * {@value Payment#REFERENCE_BYTES_MAX} bytes. See docs/how-to/take-payments.md and docs/how-to/pay-with-coins.md.
  */
+@API(status = API.Status.STABLE)
 public final class Money {
     private static final ByteString ACCOUNT_DOMAIN = ByteString.copyFromUtf8("kingcobra service account 1");
 
@@ -55,7 +57,7 @@ public final class Money {
 
     /**
      * Locks exactly an amount, chosen as by {@link Pay}, until the calling service releases or refunds it.
-     * After the timeout the ledger refunds it, and emits {@link EscrowRefunded}.
+     * After the timeout the ledger refunds it, and broadcasts {@link EscrowRefunded}.
      *
      * @param reference that of the payment which a release makes
      * @param name the {@link EscrowId#name}. The ledger's own choices have 8 bytes, so a service names all its escrows or none

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.base.Utf8;
 import java.time.Instant;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.model.ClientId;
 
@@ -19,6 +20,7 @@ import org.kingcobra.bft.model.ClientId;
  * @param firstHop the hop of its first coin. The hops of the others follow it
  * @param coins how many coins moved
  */
+@API(status = API.Status.STABLE)
 public record Payment(
         long number,
         Instant time,

@@ -57,7 +57,6 @@ final class PaymentCommands {
     }
 
     long pay(Money.PayCoins pay, Invocation call) {
-        requireService(call);
         LedgerState.requireInUse(pay.payee(), call);
         return escrowCommands
                 .pay(payer(call), pay.payee(), EscrowCommands.serials(pay.coins()), "", call)
@@ -80,7 +79,6 @@ final class PaymentCommands {
     }
 
     private void requireRightTo(ClientId payer, Invocation call) {
-        requireService(call);
         int tag = call.caller().orElseThrow();
         call.require(
                 payer.equals(call.client()) || grants.getOrDefault(tag, GRANTED_AT_FIRST.contains(tag)),
@@ -128,7 +126,6 @@ final class PaymentCommands {
     }
 
     Payment releasePart(Money.ReleasePart part, Invocation call) {
-        requireService(call);
         call.require(part.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
         return escrowCommands.releasePart(part, coins -> change.select(coins, part.amount(), stamp(call)), call);
     }
@@ -148,7 +145,6 @@ final class PaymentCommands {
     }
 
     Money.Held hold(Money.HoldCoins hold, Invocation call) {
-        requireService(call);
         return hold(
                 payer(call),
                 new Money.Hold(hold.payee(), 0, hold.timeout()),
@@ -174,19 +170,11 @@ final class PaymentCommands {
         return new Money.Held(id, state.value(coins), coins.size());
     }
 
-    private static void requireService(Invocation call) {
-        RefusedException.unless(
-                call.caller().isPresent(),
-                LedgerStatus.ONLY_FOR_SERVICES,
-                "expected a call from a service's handler: a client pays with Pay");
-    }
-
     private List<Long> choose(int payer, ClientId payee, long amount, Invocation call) {
         return index.exactly(payer, amount, state.participants.number(payee) == 0, stamp(call));
     }
 
     private int account(Invocation call) {
-        requireService(call);
         return state.participants.number(Money.account(call.caller().orElseThrow()));
     }
 

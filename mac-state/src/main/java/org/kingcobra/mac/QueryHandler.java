@@ -51,9 +51,9 @@ final class QueryHandler {
     /** The cost of proving one hop and its receiver. */
     private static final int PROVED_HOP_STEPS = 1_024;
 
-    /** The cost of reading one hop from the archive, and of finding its receiver's key. */
+    /** The cost of reading one hop from the tile store, and of finding its receiver's key. */
     private static final int HOP_STEPS = 96;
-    /** The cost of reading the archive's blocks at both ends of a page. */
+    /** The cost of reading the tile store's blocks at both ends of a page. */
     private static final int PAGE_STEPS = 1_024;
 
     private final LedgerState state;
@@ -171,7 +171,7 @@ final class QueryHandler {
         // A trail has at most 128 hops, so they can be charged afterwards. A proof reads the block and its path.
         trail.steps()
                 .forEach(step ->
-                        state.work.spend(2L * state.hops.archiveSteps(step.hop().index() + 1)));
+                        state.work.spend(2L * state.hops.tileSteps(step.hop().index() + 1)));
         return trail;
     }
 
@@ -189,7 +189,7 @@ final class QueryHandler {
             if (state.hops.serial(hop) != serial || state.hops.position(hop) != position - i) {
                 break;
             }
-            state.work.count(state.hops.archiveSteps(hop));
+            state.work.count(state.hops.tileSteps(hop));
             holders.add(state.participants.id(state.hops.receiver(hop)));
             hop = state.hops.previous(hop);
         }

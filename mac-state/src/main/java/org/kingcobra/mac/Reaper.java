@@ -23,7 +23,7 @@ final class Reaper {
     /** The most coins that wait. A command that retires more runs the reaper itself. */
     private static final int WAITING_MAX = Retire.COINS_MAX;
 
-    /** A run also ends after it has moved this many rolls to the archive. */
+    /** A run also ends after it has moved this many rolls to the tile store. */
     private static final int ROLLS_PER_RUN_MAX = 512;
 
     private final LedgerState state;

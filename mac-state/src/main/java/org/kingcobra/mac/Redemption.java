@@ -12,7 +12,7 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.ledger.Hop;
 
 /**
- * The receiver's side of redeeming a slip. A dishonest payer can bury a double spend under more archived hops than one
+ * The receiver's side of redeeming a slip. A dishonest payer can bury a double spend under more hops in files than one
  * command may read. The receiver then follows the trails page by page, and sends the number of that hop to the ledger.
  */
 final class Redemption {

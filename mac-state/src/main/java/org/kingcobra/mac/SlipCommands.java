@@ -31,7 +31,7 @@ final class SlipCommands {
     /** The cost of proving four records and updating the roots. */
     private static final int EVIDENCE_STEPS = 8_192;
 
-    /** The cost of reading two archived hops, and comparing one with all coins of a slip. */
+    /** The cost of reading two hops in files, and comparing one with all coins of a slip. */
     private static final int TRACED_STEPS = 8_192;
 
     private final LedgerState state;
@@ -152,7 +152,7 @@ final class SlipCommands {
                 .encode();
         ClientId receiver = slip.receiver();
         CoinId coin = new CoinId(state.hops.serial(spent));
-        context.emit(new DoubleSpendAttempted(slip.payer(), receiver, coin, evidence));
+        context.broadcast(new DoubleSpendAttempted(slip.payer(), receiver, coin, evidence));
         return evidence;
     }
 }

@@ -110,7 +110,7 @@ final class TransactionCommands {
         payAll(transaction, new Stamp(command.sequence(), command.index()));
         deliverAll(transaction, call);
         remember(transaction);
-        call.emit(new JointTransaction.Committed(transaction));
+        call.broadcast(new JointTransaction.Committed(transaction));
         return Done.DONE;
     }
 

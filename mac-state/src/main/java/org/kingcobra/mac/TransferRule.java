@@ -104,12 +104,12 @@ class TransferRule {
         state.work.spend((long) HOP_STEPS * (steps + 1));
         long found = Coins.hop(newest);
         for (int step = 0; step < steps; step++) {
-            state.work.spend(state.hops.archiveSteps(found));
+            state.work.spend(state.hops.tileSteps(found));
             found = state.hops.previous(found);
         }
         // Callers read this hop and the one before.
-        state.work.spend(state.hops.archiveSteps(found));
-        state.work.spend(state.hops.archiveSteps(state.hops.previous(found)));
+        state.work.spend(state.hops.tileSteps(found));
+        state.work.spend(state.hops.tileSteps(state.hops.previous(found)));
         return found;
     }
 }

@@ -3,8 +3,6 @@
  *
  * <p>Clients start with {@link org.kingcobra.mac.MacClient}, and services with {@link org.kingcobra.mac.Money}.
  * {@link org.kingcobra.mac.Ledger} is the service itself.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 @Namespace("mac")

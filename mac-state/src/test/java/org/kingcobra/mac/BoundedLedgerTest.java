@@ -48,7 +48,7 @@ class BoundedLedgerTest {
 
     private static final LedgerConfiguration USUAL = LedgerConfiguration.usual(MINT.id(), 1L << 40);
 
-    /** Small pages make small archive files, so a short history reaches them. */
+    /** Small pages make small tile files, so a short history reaches them. */
     private final MeteredLedger ledger = new MeteredLedger(
             new LedgerConfiguration(
                     MINT.id(),

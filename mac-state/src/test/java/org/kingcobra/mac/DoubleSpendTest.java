@@ -98,7 +98,7 @@ class DoubleSpendTest {
     }
 
     @Test
-    void buryingHopsInTheArchiveDoesNotHideADoubleSpend() {
+    void buryingHopsInTileFilesDoesNotHideADoubleSpend() {
         PaymentSlip slip = Evidence.slip(ALICE, EscrowCommands.SLIP_MICROS_MAX, spend(2, 0, CAROL), spend(1, 0, CAROL));
         cast.transfers(ALICE, spend(1, 0, BOB));
         for (int period = 0; period < 17; period++) {

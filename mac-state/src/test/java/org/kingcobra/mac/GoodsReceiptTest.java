@@ -52,7 +52,8 @@ class GoodsReceiptTest {
     }
 
     private void forgetTransactions() {
-        long coin = client(MINT).mint(10, 1, CAROL.id()).join().orThrow().serial();
+        long coin =
+                client(MINT).client().call(new Mint(10, 1, CAROL.id())).first().serial();
         IntStream.range(0, 4).forEach(hop -> committed(paying(CAROL, spend(coin, hop, CAROL), 10)));
     }
 

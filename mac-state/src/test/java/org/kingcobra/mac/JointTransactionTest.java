@@ -41,6 +41,7 @@ import org.kingcobra.mac.JointTransaction.Part;
 import org.kingcobra.mac.LedgerCommands.Commit;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Redeem;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.SignedTransaction;
 
 class JointTransactionTest {
@@ -71,8 +72,8 @@ class JointTransactionTest {
             MacClient mint = new MacClient(group.client(MINT));
             MacClient seller = new MacClient(group.client(ALICE));
             MacClient buyer = new MacClient(group.client(BOB));
-            mint.mint(10, 1, ALICE.id()).join().orThrow();
-            mint.mint(100, 1, BOB.id()).join().orThrow();
+            mint.client().call(new Mint(10, 1, ALICE.id()));
+            mint.client().call(new Mint(100, 1, BOB.id()));
             long tomorrow = (System.currentTimeMillis() + 86_400_000) * 1_000;
             Goods tea = new Goods(ALICE.id(), "tea", 3, tomorrow);
             MacTransaction buying = buyer.transaction()
@@ -100,7 +101,7 @@ class JointTransactionTest {
                             .toList());
             assertEquals(
                     List.of(BOB.id(), ALICE.id()),
-                    mint.trail(new CoinId(1), 0).join().orThrow().holders());
+                    mint.client().call(new TrailOf(new CoinId(1), 0)).holders());
         }
     }
 

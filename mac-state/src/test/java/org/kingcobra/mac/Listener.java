@@ -3,14 +3,17 @@ package org.kingcobra.mac;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.Services;
 
 /**
  * A service above the ledger, like the market and the court. It receives the ledger's events, and calls it within its
@@ -19,15 +22,11 @@ import org.kingcobra.bft.Service;
 final class Listener {
     static final int TAG = 9;
 
-    /** The service's call to the ledger in its next command. */
-    @FunctionalInterface
-    interface Call {
-        Object on(Ledger ledger, Ordered cause, Context context);
-    }
-
-    private final List<DomainEvent> heard = new ArrayList<>();
+    private final List<Object> heard = new ArrayList<>();
     private boolean refuses;
-    Call next = (ledger, cause, context) -> "";
+
+    /** What the service does on an empty command. */
+    Consumer<Invocation> next = call -> {};
 
     /** The command on which the service sends this request for its client. */
     static ByteString calling(Request<?> request) {
@@ -35,10 +34,10 @@ final class Listener {
     }
 
     Mount mount() {
-        return new Mount(TAG, "listener", space -> new Above());
+        return Services.mount(TAG, "listener", Above::new);
     }
 
-    List<DomainEvent> heard() {
+    List<Object> heard() {
         return List.copyOf(heard);
     }
 
@@ -48,20 +47,29 @@ final class Listener {
     }
 
     private final class Above implements Service {
+        private final Definition service;
+
+        Above(Definition service) {
+            this.service = service;
+            for (Class<?> type : List.of(
+                    LedgerEvents.DoubleSpendAttempted.class,
+                    LedgerEvents.EscrowReleased.class,
+                    LedgerEvents.EscrowRefunded.class,
+                    JointTransaction.Committed.class)) {
+                service.on(type, (event, call) -> {
+                    heard.add(event);
+                    call.require(!refuses, LedgerStatus.LEDGER_FULL);
+                });
+            }
+        }
+
         @Override
         public Reply apply(Ordered command, Context context) {
             if (!command.payload().isEmpty()) {
                 return context.call(command.payload());
             }
-            String answer =
-                    next.on(context.service(Ledger.class), command, context).toString();
-            return answer.equals("refuse") ? Reply.refused(LedgerStatus.ESCROW_UNKNOWN) : Reply.done(answer);
-        }
-
-        @Override
-        public Reply on(DomainEvent event, Ordered cause, Context context) {
-            heard.add(event);
-            return refuses ? Reply.refused(LedgerStatus.LEDGER_FULL) : Reply.DONE;
+            next.accept(service.invocation(command, context));
+            return Reply.DONE;
         }
     }
 }

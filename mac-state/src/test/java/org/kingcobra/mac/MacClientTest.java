@@ -17,7 +17,10 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.MacTransaction.Moves;
 
 class MacClientTest {
@@ -130,29 +133,35 @@ class MacClientTest {
                 .join()
                 .value()
                 .orElseThrow();
-        alice.release(one).join().orThrow();
-        bob.refund(other).join().orThrow();
+        alice.client().call(new Money.Release(one));
+        bob.client().call(new Money.Refund(other));
         assertEquals(110, bob.balance(BOB.id()).join().orThrow());
     }
 
     @Test
     void theMintIssuesAndTheReaperReaps() {
-        Answer<CoinId> minted = wallet(MINT).mint(1, 3, ALICE.id()).join();
+        Answer<CoinId> minted =
+                wallet(MINT).client().submit(new Mint(1, 3, ALICE.id())).join().map(LedgerCommands.Minted::first);
         assertEquals(Optional.of(new CoinId(4)), minted.value());
         assertEquals(
-                LedgerStatus.NOT_THE_MINT, alice.mint(1, 3, ALICE.id()).join().status());
+                LedgerStatus.NOT_THE_MINT,
+                alice.client().submit(new Mint(1, 3, ALICE.id())).join().status());
         alice.receive(new CoinId(4)).join().orThrow().retire().join();
-        bob.reap().join();
-        assertEquals(
-                new Supply(1_000_000, 123, 122, 0, 1, 1), bob.supply().join().orThrow());
+        bob.client().submit(new Reap()).join();
+        assertEquals(new Supply(1_000_000, 123, 122, 0, 1, 1), bob.client().call(new TotalSupply()));
     }
 
     @Test
     void aTrailIsAskedAndVerified() {
-        Trail trail = alice.trail(new CoinId(1), 0).join().value().orElseThrow();
+        Trail trail = alice.client()
+                .submit(new TrailOf(new CoinId(1), 0))
+                .join()
+                .value()
+                .orElseThrow();
         assertEquals("", trail.reasonAgainst(new CoinId(1), cast.ledger().roots()));
         assertEquals(
-                LedgerStatus.COIN_UNKNOWN, alice.trail(new CoinId(9), 0).join().status());
+                LedgerStatus.COIN_UNKNOWN,
+                alice.client().submit(new TrailOf(new CoinId(9), 0)).join().status());
     }
 
     @Test

@@ -27,6 +27,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
+import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -119,8 +120,7 @@ class PaymentTest {
     }
 
     private Answer<Payment> payOnce(Identity payer) {
-        return new MacClient(cast.harness.client(payer))
-                .payOnce("rent", BOB.id(), 30, "")
+        return RequestIds.submit(cast.harness.client(payer), "rent", new Money.Pay(BOB.id(), 30, ""))
                 .join();
     }
 

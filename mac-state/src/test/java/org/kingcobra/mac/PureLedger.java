@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -40,7 +39,7 @@ final class PureLedger {
             .build()
             .toByteString();
 
-    private final List<DomainEvent> events = new ArrayList<>();
+    private final List<Object> events = new ArrayList<>();
     private OptionalInt caller = OptionalInt.empty();
     private final Context alone = new Context() {
         @Override
@@ -54,7 +53,7 @@ final class PureLedger {
         }
 
         @Override
-        public void emit(DomainEvent event) {
+        public void broadcast(Object event) {
             events.add(event);
         }
 
@@ -141,7 +140,7 @@ final class PureLedger {
         journal.commit();
     }
 
-    List<DomainEvent> events() {
+    List<Object> events() {
         return events;
     }
 
@@ -153,7 +152,7 @@ final class PureLedger {
         return space.root();
     }
 
-    /** The size of a snapshot, which has all state outside the archive. */
+    /** The size of a snapshot, which has all state outside the tile store. */
     long stateBytes() {
         FrozenState frozen = new FrozenState(sequence, Digest.ZERO);
         space.addTo(frozen);
@@ -173,7 +172,7 @@ final class PureLedger {
         } catch (MalformedStateException e) {
             throw new AssertionError("a snapshot of our own must restore", e);
         }
-        copy.journal.archive().keepIn(journal.archive().store());
+        copy.journal.tiles().keepIn(journal.tiles().store());
         copy.sequence = sequence;
         copy.nowMicros = nowMicros;
         return copy;

@@ -7,11 +7,19 @@ import static org.kingcobra.mac.Cast.CAROL;
 import static org.kingcobra.mac.Cast.spend;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.Codec;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.Retire;
 import org.kingcobra.mac.LedgerEvents.EscrowRefunded;
@@ -20,8 +28,9 @@ import org.kingcobra.mac.ledger.HopKind;
 
 /** The calls that services such as the market make to the ledger within their own commands. */
 class ServicesAboveTest {
-    private static final EscrowId ESCROW = new EscrowId(Listener.TAG, ByteString.copyFromUtf8("request 1"));
+    private static final EscrowId ESCROW = new EscrowId(Listener.TAG, Codec.LONG.encode(1L));
     private static final long DEADLINE_MICROS = 1_000_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final Listener above = new Listener();
     private final Cast cast = Cast.withThreeCoins(above.mount());
@@ -30,17 +39,17 @@ class ServicesAboveTest {
     void aServiceHoldsAndReleasesWhatThePayerNamed() {
         assertEquals("DONE", hold(BOB.id(), 1, 2));
         assertEquals(0, cast.ledger().balance(ALICE.id()));
-        assertEquals("DONE", call((ledger, cause, context) -> ledger.release(ESCROW, cause, context)));
+        assertEquals("DONE", call(new Money.Release(ESCROW)));
         assertEquals(120, cast.ledger().balance(BOB.id()));
-        assertEquals("ESCROW_UNKNOWN", call((ledger, cause, context) -> ledger.release(ESCROW, cause, context)));
+        assertEquals("ESCROW_UNKNOWN", call(new Money.Release(ESCROW)));
     }
 
     @Test
     void aServiceRefunds() {
         hold(BOB.id(), 1);
-        assertEquals("DONE", call((ledger, cause, context) -> ledger.refund(ESCROW)));
+        assertEquals("DONE", call(new Money.Refund(ESCROW)));
         assertEquals(20, cast.ledger().balance(ALICE.id()));
-        assertEquals("ESCROW_UNKNOWN", call((ledger, cause, context) -> ledger.refund(ESCROW)));
+        assertEquals("ESCROW_UNKNOWN", call(new Money.Release(ESCROW)));
     }
 
     @Test
@@ -62,18 +71,35 @@ class ServicesAboveTest {
 
     @Test
     void anEscrowOfOneNameIsOpenedOnce() {
-        hold(BOB.id(), 1);
-        assertEquals("ESCROW_ALREADY_OPEN", hold(BOB.id(), 2));
+        var hold = new Money.Hold(BOB.id(), 10, TIMEOUT, "", Optional.of(ByteString.copyFromUtf8("request 1")));
+        assertEquals("DONE", call(hold));
+        assertEquals("ESCROW_ALREADY_OPEN", call(hold));
+    }
+
+    @Test
+    void theSchemaOfClientsOmitsTheCommandsForServices() {
+        ApiSchema schema = Services.schema(List.of(Ledger.mount(cast.ledger().configuration())), RecordCodec.NEWEST);
+        List<String> names =
+                schema.entries().stream().map(ApiSchema.Entry::name).toList();
+        assertEquals(
+                List.of("Collect", "Grant", "Pay", "Refund", "Release"),
+                Stream.of(Money.class.getClasses())
+                        .filter(type -> names.contains(RecordCodec.of(type).name()))
+                        .map(Class::getSimpleName)
+                        .sorted()
+                        .toList());
     }
 
     @Test
     void aServicesChangesAreUndoneWhenItsCommandIsRefused() {
         var root = cast.harness.stateRoots().get(Ledger.NAME);
-        assertEquals("", call((ledger, cause, context) -> {
-            ledger.hold(ESCROW, ALICE.id(), CAROL.id(), List.of(new CoinId(1)), DEADLINE_MICROS);
-            ledger.release(ESCROW, cause, context).orRefuse();
-            return "refuse";
-        }));
+        above.next = call -> {
+            Money.Held held = call.call(new Money.HoldCoins(CAROL.id(), List.of(new CoinId(1)), TIMEOUT));
+            call.call(new Money.Release(held.escrow()));
+            throw new RefusedException(LedgerStatus.NOT_THE_MINT);
+        };
+        assertEquals(
+                "NOT_THE_MINT", cast.does(ALICE, ByteString.EMPTY, Listener.TAG).statusName());
         assertEquals(root, cast.harness.stateRoots().get(Ledger.NAME));
     }
 
@@ -141,11 +167,10 @@ class ServicesAboveTest {
     private String hold(ClientId payee, long... serials) {
         List<CoinId> coins =
                 java.util.Arrays.stream(serials).mapToObj(CoinId::new).toList();
-        return call((ledger, cause, context) -> ledger.hold(ESCROW, ALICE.id(), payee, coins, DEADLINE_MICROS));
+        return call(new Money.HoldCoins(payee, coins, TIMEOUT));
     }
 
-    private String call(Listener.Call call) {
-        above.next = call;
-        return cast.does(CAROL, ByteString.EMPTY, Listener.TAG).text();
+    private String call(Request<?> request) {
+        return cast.does(ALICE, Listener.calling(request), Listener.TAG).statusName();
     }
 }

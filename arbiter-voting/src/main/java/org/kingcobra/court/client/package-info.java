@@ -1,7 +1,5 @@
 /**
  * The programs that take part in the court's cases, and a reader for its lists.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.court.client;

@@ -16,6 +16,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.MessageIds;
@@ -84,7 +85,10 @@ final class Buyer {
                     endUnlessOpen.accept(placed);
                     placed.value()
                             .ifPresent(open -> poller.until(
-                                    end, () -> market.lookUp(open.id()).thenAccept(endUnlessOpen)));
+                                    end,
+                                    () -> market.client()
+                                            .submit(new LookUpRequest(open.id()))
+                                            .thenAccept(endUnlessOpen)));
                     return end;
                 })
                 .whenComplete((answer, failure) -> replies.close());

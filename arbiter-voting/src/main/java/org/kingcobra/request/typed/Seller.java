@@ -13,7 +13,12 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.ListOpenRequests;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.MarketEvents;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.RequestId;
@@ -63,16 +68,21 @@ final class Seller {
             orders.close();
             removals.close();
             if (stopped.complete(null)) {
-                send("withdraw the offer of " + type.name(), () -> market.withdrawOffer(type.type()), () -> {});
+                send(
+                        "withdraw the offer of " + type.name(),
+                        () -> market.client().submit(new WithdrawOffer(type.type())),
+                        () -> {});
             }
         };
     }
 
     private CompletableFuture<?> handleOpenRequests() {
-        return market.openRequests(type.type())
+        return market.client()
+                .submit(new ListOpenRequests(type.type(), market.id()))
                 .thenCompose(open -> CompletableFuture.allOf(open.orThrow().stream()
                         .filter(id -> !handled.contains(id))
-                        .map(id -> market.lookUp(id)
+                        .map(id -> market.client()
+                                .submit(new LookUpRequest(id))
                                 .thenAccept(found -> found.value().ifPresent(this::handle)))
                         .toArray(CompletableFuture[]::new)));
     }
@@ -88,7 +98,8 @@ final class Seller {
     @SuppressWarnings("IllegalCatch") // The handler is the user's code, and may throw anything.
     private Supplier<CompletableFuture<? extends Answer<?>>> answerTo(ServiceRequest request) {
         if (request.terms().warranty() > 0 && !request.terms().typeTerms().equals(type.terms())) {
-            return () -> market.decline(request.id(), "the type has other terms than the seller expects");
+            return () -> market.client()
+                    .submit(new DeclineRequest(request.id(), "the type has other terms than the seller expects"));
         }
         String reason;
         try {
@@ -97,7 +108,8 @@ final class Seller {
                     goods.size() <= MarketLimits.BODY_BYTES,
                     "expected goods of at most %s bytes",
                     MarketLimits.BODY_BYTES);
-            return () -> market.reply(request.id(), request.terms().price(), goods)
+            return () -> market.client()
+                    .submit(new ReplyToRequest(request.id(), request.terms().price(), goods))
                     .thenCompose(answer -> declineIfRefused(request, answer));
         } catch (MalformedStateException e) {
             reason = "the order does not follow the schema";
@@ -108,7 +120,7 @@ final class Seller {
             reason = "the seller's handler has failed";
         }
         String declined = reason;
-        return () -> market.decline(request.id(), declined);
+        return () -> market.client().submit(new DeclineRequest(request.id(), declined));
     }
 
     /** A seller that cannot lock the warranty must not keep the buyer waiting. */
@@ -117,9 +129,10 @@ final class Seller {
         if (reply.isDone()) {
             return CompletableFuture.completedFuture(reply);
         }
-        return market.decline(
+        return market.client()
+                .submit(new DeclineRequest(
                         request.id(),
-                        "the seller cannot deliver: " + reply.status().name())
+                        "the seller cannot deliver: " + reply.status().name()))
                 .thenApply(declined -> reply);
     }
 

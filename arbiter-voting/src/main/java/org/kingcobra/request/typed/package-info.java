@@ -1,7 +1,5 @@
 /**
  * Buys and sells records on the market. This code runs in client programs, not in replicas. Open {@code TypedMarket} first.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.request.typed;

@@ -18,7 +18,7 @@ import scala.Tuple2;
 import scala.reflect.ClassTag;
 
 /**
- * Computes flow sums, components, trail gaps and the tax audit from the hops of {@code kingcobra export}. No table is
+ * Computes flow sums, components, trail gaps and the tax audit from the hops of {@code kingcobra analyse export}. No table is
  * collected on the driver. docs/how-to/analyse-money.md describes the arguments and the output.
  */
 public final class FlowJob {

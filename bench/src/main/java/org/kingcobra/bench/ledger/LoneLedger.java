@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -22,7 +21,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 
-/** The shipped ledger without a group. It decodes, checks, applies, journals, hashes and archives random transfers. */
+/** The shipped ledger without a group. It decodes, checks, applies, journals, hashes and stores random transfers. */
 public final class LoneLedger {
     public static final int COMMAND_TRANSFERS = 4_000;
 
@@ -103,11 +102,6 @@ public final class LoneLedger {
         @Override
         public <S> S service(Class<S> type) {
             throw new IllegalStateException("expected no call to another service, got one to " + type);
-        }
-
-        @Override
-        public void emit(DomainEvent event) {
-            // there are no subscribers
         }
 
         @Override

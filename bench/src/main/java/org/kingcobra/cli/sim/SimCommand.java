@@ -5,7 +5,7 @@ import picocli.CommandLine.HelpCommand;
 
 @Command(
         name = "sim",
-        description = "Runs groups in virtual time under random faults, and reports violated invariants.",
+        description = "Simulates groups under random faults, and reports violated invariants.",
         subcommands = {
             SimRunCommand.class,
             SimReplayCommand.class,

@@ -103,7 +103,7 @@ final class BackupChecks {
         long answered = group.oracle.reference().sequence();
         Backups.Backup backup = new BackupTaker(
                         GroupRecord.of(group.founding()),
-                        Optional.of(group.history()).filter(unused -> random.below(2) == 0),
+                        Optional.of(group.historyId()).filter(unused -> random.below(2) == 0),
                         new SimDonors(Set.of()),
                         Long.MAX_VALUE)
                 .take(file, Duration.ofMinutes(20));
@@ -120,10 +120,11 @@ final class BackupChecks {
             checkOtherAnswers(file, answered);
         }
         ByteString bytes = ByteString.copyFrom(Files.readAllBytes(file));
-        requireRefused(group.forger.flipped(bytes), group.history(), "a damaged backup");
+        requireRefused(group.forger.flipped(bytes), group.historyId(), "a damaged backup");
         requireRefused(bytes, Digest.of(bytes), "a backup of another history");
         for (int i = 0; i < ALTERATIONS; i++) {
-            requireRefused(group.forger.alteredBackup(bytes, backup.sequence()), group.history(), "an altered backup");
+            requireRefused(
+                    group.forger.alteredBackup(bytes, backup.sequence()), group.historyId(), "an altered backup");
         }
         return file;
     }
@@ -134,7 +135,7 @@ final class BackupChecks {
         try {
             new BackupTaker(
                             GroupRecord.of(group.config()),
-                            Optional.of(group.history()),
+                            Optional.of(group.historyId()),
                             new SimDonors(unreachable),
                             Long.MAX_VALUE)
                     .take(file, Duration.ZERO);
@@ -166,10 +167,10 @@ final class BackupChecks {
         }
     }
 
-    private void requireRefused(ByteString backup, Digest history, String what) throws IOException {
+    private void requireRefused(ByteString backup, Digest historyId, String what) throws IOException {
         Path file = Files.write(group.newPath(), backup.toByteArray());
         try {
-            new StoredGroup(file, Optional.of(GroupRecord.of(group.config())), Optional.of(history)).restore(mounts);
+            new StoredGroup(file, Optional.of(GroupRecord.of(group.config())), Optional.of(historyId)).restore(mounts);
         } catch (IOException | MalformedStateException e) {
             return;
         }
@@ -179,12 +180,13 @@ final class BackupChecks {
     private void checkSource(Path source, long sequence) throws IOException, MalformedStateException {
         StoredGroup stored = random.below(2) == 0
                 ? new StoredGroup(source)
-                : new StoredGroup(source, Optional.of(GroupRecord.of(group.founding())), Optional.of(group.history()));
+                : new StoredGroup(
+                        source, Optional.of(GroupRecord.of(group.founding())), Optional.of(group.historyId()));
         RebuiltBatches rebuilt = new RebuiltBatches();
         StoredGroup.Restored restored = stored.restore(mounts, rebuilt);
         Breach.unless(
                 StoredGroup.isAt(source)
-                        && stored.history().equals(group.history())
+                        && stored.historyId().equals(group.historyId())
                         && stored.group().services().equals(GroupRecord.ServiceRecord.of(mounts))
                         && stored.group()
                                 .chain()
@@ -247,9 +249,9 @@ final class BackupChecks {
         Path log = random.below(3) == 0 ? folder.resolve("set-aside/1") : folder;
         machine.disk.files().forEach(name -> files.putIfAbsent(log.resolve(name), machine.disk.read(name)));
         machine.disk
-                .archivedFiles()
+                .tileFiles()
                 .forEach((name, bytes) ->
-                        files.put(folder.resolve("archive/" + name.substring(0, 2) + "/" + name), bytes));
+                        files.put(folder.resolve("tiles/" + name.substring(0, 2) + "/" + name), bytes));
         for (Map.Entry<Path, ByteString> file : files.entrySet()) {
             MoreFiles.createParentDirectories(file.getKey());
             Files.write(
@@ -271,7 +273,7 @@ final class BackupChecks {
         Breach.unless(chosen == from.sequence(), "I30", "the lost group's folders claim batch %s", chosen);
         try {
             throw new Breach(
-                    "I30", "the folders of two groups pass for history " + new StoredGroup(lostFolders).history());
+                    "I30", "the folders of two groups pass for history " + new StoredGroup(lostFolders).historyId());
         } catch (IOException e) {
             Breach.unless(String.valueOf(e.getMessage()).contains("several histories"), "I30", "%s", e);
         }
@@ -284,7 +286,7 @@ final class BackupChecks {
                 each -> Files.isRegularFile(each) && !each.startsWith(folder.resolve("rebuilt"))))) {
             String name = String.valueOf(file.getFileName());
             ByteString bytes = ByteString.copyFrom(Files.readAllBytes(file));
-            var unused = folder.equals(file.getParent()) ? disk.append(name, bytes) : disk.archive(name, bytes);
+            var unused = folder.equals(file.getParent()) ? disk.append(name, bytes) : disk.writeTile(name, bytes);
         }
         disk.settle();
     }

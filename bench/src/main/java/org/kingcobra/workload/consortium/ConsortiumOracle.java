@@ -45,10 +45,10 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.service.StateEntry;
-import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.workload.consortium.FactoringApi.Book;
@@ -129,9 +129,9 @@ final class ConsortiumOracle {
         journal.undoTo(outcomes.lastEntry().getValue().mark());
         parties.recovered(successor.chain());
         model.recovered(from.clockMicros());
-        TileStore archive = reference.archive().store();
+        TileStore tiles = reference.tiles().store();
         reference = HistoryReplay.executorOf(successor, Factoring.release(Factoring.NEWEST));
-        reference.archive().keepIn(archive);
+        reference.tiles().keepIn(tiles);
         reference.restore(first.copy());
         nowMicros = outcomes.values().stream()
                 .flatMap(each -> each.calls().stream())

@@ -85,7 +85,7 @@ final class Forger {
 
     private Membership membership() {
         return Membership.first(group.config().chain(), group.keys)
-                .inHistory(group.history())
+                .inHistory(group.historyId())
                 .numbered(group.oracle.reference().membership().id());
     }
 
@@ -132,7 +132,7 @@ final class Forger {
                         group.machines);
             case OTHER_HISTORY ->
                 signed(
-                        membership().inHistory(Digest.of(group.history().bytes())),
+                        membership().inHistory(Digest.of(group.historyId().bytes())),
                         kind,
                         sequence,
                         digest,

@@ -256,11 +256,11 @@ final class HistoryChecks {
     private void auditBesideAnotherHistory(Path folder) throws IOException {
         Path other = copyOf(folder);
         Path files = requireNonNull(filesIn(other).get(0).getParent());
-        Digest otherId = Digest.of(group.history().bytes());
+        Digest otherId = Digest.of(group.historyId().bytes());
         Files.move(
                 files,
                 files.resolveSibling(String.valueOf(files.getFileName())
-                        .replace(group.history().toString(), otherId.toString())));
+                        .replace(group.historyId().toString(), otherId.toString())));
         long last = group.oracle.reference().sequence();
         replay(List.of(other, folder), group.config(), last, Hotfix.NONE);
         if (group.founding().succession().isPresent()) {

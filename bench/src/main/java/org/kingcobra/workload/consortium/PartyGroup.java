@@ -61,8 +61,8 @@ final class PartyGroup implements AutoCloseable {
         return founding.genesis().groupId();
     }
 
-    Digest history() {
-        return founding.history().orElseThrow();
+    Digest historyId() {
+        return founding.historyId().orElseThrow();
     }
 
     /** The {@code group.yaml} of the first day. */

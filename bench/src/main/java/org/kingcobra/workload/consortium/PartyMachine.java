@@ -113,7 +113,7 @@ final class PartyMachine {
         List<Mount> mounts = Factoring.release(release);
         ReplicaConfig config = new ReplicaConfig(
                 new OrderingReplica.Replica(
-                        Membership.first(founding.chain(), group.keys).inHistory(group.history()), replicaId, key),
+                        Membership.first(founding.chain(), group.keys).inHistory(group.historyId()), replicaId, key),
                 OrderSettings.DEFAULT
                         .withWindow(rules.window(), rules.checkpointInterval())
                         .withBatchesUpTo(rules.batchEnvelopesMax(), rules.envelopeBytesMax())
@@ -125,10 +125,10 @@ final class PartyMachine {
                                 mounts,
                                 GroupRecord.executionLimits(rules),
                                 group.keys)
-                        .inHistory(group.history()),
+                        .inHistory(group.historyId()),
                 executor -> new BatchValidation(group.envelopes, executor));
         var log = new ReplicaLog.LogSettings(
-                new LogOwner(group.id(), replicaId, group.history()).encode(),
+                new LogOwner(group.id(), replicaId, group.historyId()).encode(),
                 group.random.nextLong(),
                 RunContext.SEGMENT_BYTES);
         Digest nonce = Digest.hasher().add(group.random.nextLong()).digest();
@@ -179,7 +179,7 @@ final class PartyMachine {
     /** Whether it can answer a read from the newest state. */
     boolean isCurrent() {
         return isRunning()
-                && run().node.hasArchive()
+                && run().node.hasTiles()
                 && state().sequence() == group.oracle.reference().sequence();
     }
 
@@ -189,7 +189,7 @@ final class PartyMachine {
 
     SignedReply sign(Execution batch, int leaf) {
         ByteString attestation =
-                SignedReplies.attestation(group.founding().genesis(), group.history(), replicaId, batch);
+                SignedReplies.attestation(group.founding().genesis(), group.historyId(), replicaId, batch);
         return SignedReplies.reply(batch, leaf, attestation, SignedReplies.sign(key, attestation));
     }
 
@@ -252,7 +252,7 @@ final class PartyMachine {
 
         Run(ReplicaConfig config, Boot boot) throws IOException {
             node = new ReplicaNode(config, this, boot);
-            upkeep = new HistoryUpkeep(historyFolder, group.founding(), group.history(), this, this);
+            upkeep = new HistoryUpkeep(historyFolder, group.founding(), group.historyId(), this, this);
         }
 
         boolean knows(PartyMachine peer) {

@@ -109,7 +109,7 @@ final class RelayChecks implements ReplicaKeys {
                 proven.orElse(null) instanceof Proven.Answered answered
                         && answered.request().equals(envelope.operations().get(0))
                         && group.oracle.replyTo(answered.operation()).equals(Optional.of(answered.reply()))
-                        && answered.history().equals(group.history())
+                        && answered.historyId().equals(group.historyId())
                         && answered.agreedTimeMicros()
                                 == group.oracle.reference().agreedTimeMicros(),
                 "I6",

@@ -17,14 +17,14 @@ import org.kingcobra.workload.consortium.FactoringApi.Reason;
 import org.kingcobra.workload.consortium.FactoringApi.Stamp;
 import org.kingcobra.workload.consortium.FactoringApi.StampList;
 
-/** The second service. {@link Factoring} calls it, and it hears that service's events. Its log gives backups an archive. */
+/** The second service. {@link Factoring} calls it, and it hears that service's events. Its log gives backups a tile store. */
 final class StampOffice implements ReplicatedCollection, Journal.Undoable {
 
     private final MerkleLog stamps;
 
     StampOffice(Definition service, Hotfix hotfix) {
         Journal journal = service.space().journal();
-        stamps = MerkleLog.archived(journal);
+        stamps = MerkleLog.withTileFiles(journal);
         service.space().add("stamps", this);
         ServiceCell<Long> heard = service.cell("heard", Long.class, 0L);
         long sign = hotfix == Hotfix.OF_STATE ? -1 : 1;

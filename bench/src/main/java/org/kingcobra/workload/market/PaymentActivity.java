@@ -7,8 +7,10 @@ import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.MacCoin;
+import org.kingcobra.mac.Money;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
@@ -42,7 +44,9 @@ final class PaymentActivity implements Activity {
             role.all()
                     .forEach(one -> role.once(
                             "coins for " + one,
-                            () -> wallet.mint(VALUE, COINS_EACH, one).thenApply(answer -> answer.isDone())));
+                            () -> wallet.client()
+                                    .submit(new Mint(VALUE, COINS_EACH, one))
+                                    .thenApply(answer -> answer.isDone())));
         }
     }
 
@@ -51,7 +55,7 @@ final class PaymentActivity implements Activity {
         mintOnce();
         if (role.isFounder()) {
             if (random.below(KINDS) < role.all().size()) { // It mints as many coins as the others retire.
-                role.expect(wallet.mint(VALUE, 1, random.pick(role.all())));
+                role.expect(wallet.client().submit(new Mint(VALUE, 1, random.pick(role.all()))));
             }
         }
         switch (random.below(KINDS)) {
@@ -60,10 +64,12 @@ final class PaymentActivity implements Activity {
                         role.expect(coin.move(receiver()).thenAccept(moves -> hand.addAll(moves.inHand()))));
             case 3 -> payTwice();
             case 4, 5, 6 -> take().ifPresent(this::hold);
-            case 7, 8 -> Optional.ofNullable(held.poll()).ifPresent(escrow -> role.expect(wallet.release(escrow)));
+            case 7, 8 ->
+                Optional.ofNullable(held.poll())
+                        .ifPresent(escrow -> role.expect(wallet.client().submit(new Money.Release(escrow))));
             case 9 ->
                 Optional.ofNullable(role.mail(role.id()).escrows().poll())
-                        .ifPresent(escrow -> role.expect(wallet.refund(escrow)));
+                        .ifPresent(escrow -> role.expect(wallet.client().submit(new Money.Refund(escrow))));
             case 10 -> take().ifPresent(coin -> role.expect(coin.retire()));
             default -> look();
         }

@@ -5,10 +5,15 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.Acknowledge;
+import org.kingcobra.request.MarketCommands.ClaimItem;
+import org.kingcobra.request.MarketCommands.CreateQueue;
+import org.kingcobra.request.MarketCommands.CreateTopic;
+import org.kingcobra.request.MarketCommands.Enqueue;
+import org.kingcobra.request.MarketCommands.FetchMessages;
+import org.kingcobra.request.MarketCommands.PublishMessage;
+import org.kingcobra.request.MarketCommands.Subscribe;
 import org.kingcobra.request.MarketLimits;
-import org.kingcobra.request.QueueClient;
-import org.kingcobra.request.TopicClient;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.market.Participant.Activity;
 import org.kingcobra.workload.market.Participant.Role;
@@ -21,38 +26,39 @@ final class QueueActivity implements Activity {
 
     private final Role role;
     private final RandomStream random;
-    private final QueueClient queues;
-    private final TopicClient topics;
+    private final Client client;
+
     private final ArrayDeque<Long> claimed = new ArrayDeque<>();
     private long heard;
 
     QueueActivity(Role role, Client client, RandomStream random) {
         this.role = role;
         this.random = random;
-        MarketClient market = new MarketClient(client);
-        this.queues = market.queues();
-        this.topics = market.topics();
+        this.client = client;
     }
 
     @Override
     public void go() {
         if (role.isFounder()) {
-            role.once("queue", () -> queues.create(QUEUE, CAPACITY).thenApply(Answer::isDone));
-            role.once("topic", () -> topics.create(TOPIC).thenApply(Answer::isDone));
+            role.once(
+                    "queue",
+                    () -> client.submit(new CreateQueue(QUEUE, CAPACITY)).thenApply(Answer::isDone));
+            role.once("topic", () -> client.submit(new CreateTopic(TOPIC)).thenApply(Answer::isDone));
         }
-        role.once("subscription", () -> topics.subscribe(TOPIC).thenApply(Answer::isDone));
+        role.once("subscription", () -> client.submit(new Subscribe(TOPIC)).thenApply(Answer::isDone));
         ByteString body = ByteString.copyFromUtf8("item " + random.below(100));
         switch (random.below(8)) {
-            case 0, 1 -> role.expect(queues.enqueue(QUEUE, body));
+            case 0, 1 -> role.expect(client.submit(new Enqueue(QUEUE, body)));
             case 2, 3 ->
-                role.expect(queues.claim(QUEUE, lease())
+                role.expect(client.submit(new ClaimItem(QUEUE, lease()))
                         .thenAccept(answer -> answer.value()
                                 .ifPresent(claim -> work(claim.item().number()))));
             case 4, 5 ->
-                Optional.ofNullable(claimed.poll()).ifPresent(number -> role.expect(queues.acknowledge(QUEUE, number)));
-            case 6 -> role.expect(topics.publish(TOPIC, body));
+                Optional.ofNullable(claimed.poll())
+                        .ifPresent(number -> role.expect(client.submit(new Acknowledge(QUEUE, number))));
+            case 6 -> role.expect(client.submit(new PublishMessage(TOPIC, body)));
             default ->
-                role.expect(topics.fetch(TOPIC, heard + 1, 4)
+                role.expect(client.submit(new FetchMessages(TOPIC, heard + 1, 4))
                         .thenAccept(answer -> answer.value().ifPresent(page -> heard = page.nextNumber() - 1)));
         }
     }
@@ -60,7 +66,7 @@ final class QueueActivity implements Activity {
     /** Some items are acknowledged at once, some later and some never. */
     private void work(long number) {
         if (random.below(2) == 0) {
-            role.expect(queues.acknowledge(QUEUE, number));
+            role.expect(client.submit(new Acknowledge(QUEUE, number)));
         } else {
             claimed.add(number);
         }

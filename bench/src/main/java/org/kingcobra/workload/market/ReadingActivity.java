@@ -5,6 +5,7 @@ import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
 import org.kingcobra.sim.random.RandomStream;
@@ -18,14 +19,14 @@ final class ReadingActivity implements Activity {
 
     private final Role role;
     private final RandomStream random;
-    private final FusionClient client;
+    private final Client client;
     private final ArrayDeque<Standing> standing;
 
     /** @param standing receives this sensor's readings when the group has ordered them */
     ReadingActivity(Role role, Client client, RandomStream random, ArrayDeque<Standing> standing) {
         this.role = role;
         this.random = random;
-        this.client = new FusionClient(client);
+        this.client = client;
         this.standing = standing;
     }
 
@@ -35,7 +36,7 @@ final class ReadingActivity implements Activity {
             Optional.ofNullable(standing.poll()).ifPresent(this::tell);
         } else {
             Optional.ofNullable(role.mail(role.id()).readings().poll())
-                    .ifPresent(reading -> role.expect(client.show(reading)));
+                    .ifPresent(reading -> role.expect(client.submit(new ShowReading(reading))));
         }
     }
 
@@ -48,7 +49,8 @@ final class ReadingActivity implements Activity {
                     .readings()
                     .add(SignedReading.of(role.signer(), role.group(), receiver, said.config(), other));
         } else {
-            role.expect(client.sign(role.signer(), role.group(), receiver, said.config(), reading)
+            role.expect(new FusionClient(client)
+                    .sign(role.signer(), role.group(), receiver, said.config(), reading)
                     .thenAccept(answer -> answer.value()
                             .ifPresent(signed -> role.mail(receiver).readings().add(signed))));
         }

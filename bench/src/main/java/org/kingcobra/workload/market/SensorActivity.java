@@ -10,8 +10,11 @@ import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
-import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.sim.random.RandomStream;
@@ -27,7 +30,7 @@ final class SensorActivity implements Activity {
 
     private final Role role;
     private final RandomStream random;
-    private final FusionClient client;
+    private final Client client;
     private final ArrayDeque<Standing> standing;
     private Optional<FusionConfig> config = Optional.empty();
     /** The last round that this run of the program has measured. */
@@ -37,19 +40,22 @@ final class SensorActivity implements Activity {
     SensorActivity(Role role, Client client, RandomStream random, ArrayDeque<Standing> standing) {
         this.role = role;
         this.random = random;
-        this.client = new FusionClient(client);
+        this.client = client;
         this.standing = standing;
     }
 
     @Override
     public void go() {
         if (role.isFounder()) {
-            role.once("channel", () -> client.create(CHANNEL, rules()).thenApply(Answer::isDone));
+            role.once(
+                    "channel",
+                    () -> client.submit(new CreateChannel(CHANNEL, rules())).thenApply(Answer::isDone));
         }
         if (config.isEmpty() || random.below(8) == 0) {
-            role.expect(client.config(CHANNEL).thenAccept(answer -> config = answer.value()));
+            role.expect(client.submit(new GetChannel(CHANNEL)).thenAccept(answer -> config = answer.value()));
         } else if (role.isFounder() && random.below(6) == 0) {
-            role.expect(client.reconfigure(CHANNEL, rules()).thenAccept(answer -> config = answer.value()));
+            role.expect(client.submit(new ReconfigureChannel(CHANNEL, rules()))
+                    .thenAccept(answer -> config = answer.value()));
         } else if (role.calendar().round() > measured) {
             measured = role.calendar().round();
             submit(config.get(), read(measured));
@@ -57,7 +63,7 @@ final class SensorActivity implements Activity {
     }
 
     private void submit(FusionConfig rules, Reading reading) {
-        role.expect(client.submit(rules, reading).thenAccept(answer -> {
+        role.expect(client.submit(new SubmitReadings(rules, List.of(reading))).thenAccept(answer -> {
             if (answer.value().equals(Optional.of(List.of(FusionStatus.ACCEPTED)))) {
                 standing.add(new Standing(rules, reading));
             }

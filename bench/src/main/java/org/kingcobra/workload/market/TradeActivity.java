@@ -10,8 +10,11 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.AcceptGoods;
 import org.kingcobra.mac.MacCoin;
 import org.kingcobra.request.MarketClient;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.MessageIds;
 import org.kingcobra.request.OrderTerms;
@@ -149,12 +152,15 @@ final class TradeActivity implements Activity {
         boolean isPoor = role.isCheatingSeller() && random.below(4) > 0;
         role.expect(
                 random.below(8) == 0
-                        ? market.decline(order.id(), "sold out")
-                        : market.reply(order.id(), PaymentActivity.VALUE, isPoor ? POOR : GOOD));
+                        ? market.client().submit(new DeclineRequest(order.id(), "sold out"))
+                        : market.client()
+                                .submit(new ReplyToRequest(order.id(), PaymentActivity.VALUE, isPoor ? POOR : GOOD)));
     }
 
     private void lookUp(RequestId request) {
-        role.expect(market.lookUp(request).thenAccept(answer -> answer.value().ifPresent(this::inspect)));
+        role.expect(market.client()
+                .submit(new LookUpRequest(request))
+                .thenAccept(answer -> answer.value().ifPresent(this::inspect)));
     }
 
     private void inspect(ServiceRequest request) {

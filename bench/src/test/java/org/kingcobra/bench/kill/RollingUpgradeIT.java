@@ -183,9 +183,9 @@ public class RollingUpgradeIT {
         assertEquals(UNKNOWN, send(client, "bonus"));
         assertContains(
                 "upgrade more replicas first",
-                run("reconfigure", "upgrade", "shop", "3").err());
-        assertEquals(ExitCode.USAGE, run("reconfigure", "upgrade", "shoq", "2").status());
-        assertEquals("done\n", run("reconfigure", "upgrade", "shop", "2").out());
+                run("govern", "upgrade", "shop", "3").err());
+        assertEquals(ExitCode.USAGE, run("govern", "upgrade", "shoq", "2").status());
+        assertEquals("done\n", run("govern", "upgrade", "shop", "2").out());
         assertEquals(Reply.done("1"), send(client, "bonus"));
         assertContains("but this replica runs only version 1", String.join("\n", group.awaitExit(3)));
         group.start(3, NewRelease.class);

@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Describe;
@@ -49,6 +50,7 @@ import org.slf4j.LoggerFactory;
  * HttpGateway gateway = HttpGateway.builder("127.0.0.1", 7680).start(client);
  * }</pre>
  */
+@API(status = API.Status.STABLE)
 public final class HttpGateway implements AutoCloseable {
     private static final int TOKEN_CHARACTERS_MIN = 16;
     private static final HttpListener.Limits LIMITS = new HttpListener.Limits(
@@ -83,10 +85,10 @@ public final class HttpGateway implements AutoCloseable {
      */
     public static String trustFile(Client client) {
         Relay group = Relay.of(client);
-        Digest history = group.history();
+        Digest historyId = group.historyId();
         try {
             ApiSchema schema = Describe.ask(client);
-            return TrustFile.of(client.groupId(), history, group.configuration(), schema);
+            return TrustFile.of(client.groupId(), historyId, group.configuration(), schema);
         } catch (CompletionException e) {
             throw e.getCause() instanceof ClientException cause ? cause : e;
         }

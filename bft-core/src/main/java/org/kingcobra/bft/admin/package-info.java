@@ -1,7 +1,5 @@
 /**
  * Blocking calls for a group's operator. Nothing here runs inside a replica.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft.admin;

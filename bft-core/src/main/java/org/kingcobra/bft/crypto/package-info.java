@@ -1,8 +1,6 @@
 /**
  * Keys, signatures and the one rule by which a signature is valid on every provider (docs/explanation/protocol.md, rule 3). Only
  * {@code KeyFiles} accesses files. Open {@link org.kingcobra.bft.crypto.Ed25519} first.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft.crypto;

@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
@@ -62,6 +63,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A follower begins at {@link EventPosition#START}. It is for one thread at a time: interrupt that thread to end a wait.
  */
+@API(status = API.Status.STABLE)
 public final class EventFollower<E> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EventFollower.class);
 

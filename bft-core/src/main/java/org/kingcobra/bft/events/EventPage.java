@@ -2,6 +2,7 @@ package org.kingcobra.bft.events;
 
 import java.time.Instant;
 import java.util.List;
+import org.apiguardian.api.API;
 
 /**
  * The next events of an {@link EventFollower}. Store their effects and the page's position in one transaction.
@@ -10,6 +11,7 @@ import java.util.List;
  * @param position the end of the page. Store it also for an empty page, so that the stored position stays within the retention
  * @param isCaughtUp whether the service had no later event when the page was read
  */
+@API(status = API.Status.STABLE)
 public record EventPage<E>(List<Event<E>> events, EventPosition position, boolean isCaughtUp) {
     /**
      * One retained event.

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /**
  * A point in the event stream of one service, just after an event. Store {@link #toString()}, and resume with {@link #parse}.
@@ -13,6 +14,7 @@ import java.util.regex.Pattern;
  * @param hash of the stream up to that event. A group that was recovered from an older backup uses numbers again, but with
  *     other hashes
  */
+@API(status = API.Status.STABLE)
 public record EventPosition(long number, long hash) {
     /** The position before the first event that a service has ever retained. */
     public static final EventPosition START = new EventPosition(0, 0);

@@ -1,9 +1,12 @@
 package org.kingcobra.bft.events;
 
+import org.apiguardian.api.API;
+
 /**
  * A follower cannot continue from its position without skipping events or mixing two histories. It throws this again until
  * the program seeks another position.
  */
+@API(status = API.Status.STABLE)
 public final class PositionLostException extends RuntimeException {
     /** The ways to lose a position. */
     public enum Reason {

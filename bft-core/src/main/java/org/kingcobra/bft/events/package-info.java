@@ -1,8 +1,6 @@
 /**
  * Follows the events that a typed service retains, from any position within its retention (docs/how-to/follow-events.md).
  * Start with {@link org.kingcobra.bft.events.EventFollower}.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft.events;

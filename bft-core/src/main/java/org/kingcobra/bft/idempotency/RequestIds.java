@@ -6,6 +6,7 @@ import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
@@ -28,6 +29,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
  * <p>The group must mount {@link IdempotencyService}. An id holds for that mount's retention, by default 24 hours. After
  * that it may count as new.
  */
+@API(status = API.Status.STABLE)
 public final class RequestIds {
     private RequestIds() {}
 

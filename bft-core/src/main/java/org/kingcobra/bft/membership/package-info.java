@@ -1,7 +1,5 @@
 /**
  * The members of a group, and the signed chain of configurations from its genesis (docs/explanation/reconfiguration.md).
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft.membership;

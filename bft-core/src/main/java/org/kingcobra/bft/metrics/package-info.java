@@ -1,7 +1,5 @@
 /**
  * {@link ReplicaMeters}: the only class that needs Micrometer.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft.metrics;

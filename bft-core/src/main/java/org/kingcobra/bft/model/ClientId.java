@@ -4,12 +4,14 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.util.HexFormat;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.ByteStrings;
 
 /**
  * The Ed25519 public key of a signer, such as a client, a sensor or a replica. Ids are ordered by their unsigned bytes.
  */
+@API(status = API.Status.STABLE)
 public record ClientId(ByteString key) implements Comparable<ClientId> {
     /** The length of a key. */
     public static final int BYTES = 32;

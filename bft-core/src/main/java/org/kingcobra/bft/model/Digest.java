@@ -11,11 +11,13 @@ import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.ByteStrings;
 import org.kingcobra.bft.internal.util.JdkProvider;
 
 /** A SHA-256 digest. Digests are ordered by their unsigned bytes. */
+@API(status = API.Status.STABLE)
 public record Digest(ByteString bytes) implements Comparable<Digest> {
     /** The length of a digest. */
     public static final int BYTES = 32;

@@ -1,8 +1,10 @@
 package org.kingcobra.bft.model;
 
 import com.google.protobuf.ByteString;
+import org.apiguardian.api.API;
 
 /** A signer: a key pair whose public key is its {@link ClientId}. Safe for use from many threads. */
+@API(status = API.Status.STABLE)
 public interface Identity {
     /** The public key. */
     ClientId id();

@@ -69,7 +69,7 @@ public final class Limits {
     /** The largest result of one operation. */
     public static final int RESULT_BYTES_MAX = 1 << 20;
 
-    /** The most events that one command may emit to other services. */
+    /** The most events that one command may broadcast to other services. */
     public static final int EVENTS_PER_COMMAND_MAX = 100_000;
 
     /** The most events that one command may publish to subscribers. */

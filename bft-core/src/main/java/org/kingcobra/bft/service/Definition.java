@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Context;
@@ -52,6 +53,7 @@ import org.kingcobra.bft.state.StateSpace;
  * <p>Each method throws an {@link IllegalArgumentException} for a type that {@link RecordCodec} does not list, and an
  * {@link IllegalStateException} once the constructor has returned.
  */
+@API(status = API.Status.STABLE)
 public final class Definition {
     /** The capacity of a service that names none. */
     public static final long DEFAULT_CAPACITY_BYTES = 8L << 30;
@@ -60,12 +62,15 @@ public final class Definition {
     private final int since;
     private final Consumer<Invocation> guard;
     private final boolean isGoverned;
+    private final boolean isHidden;
 
     Definition(TypedService service, int since) {
-        this(service, since, call -> {}, /* isGoverned= */ false);
+        this(service, since, call -> {}, /* isGoverned= */ false, /* isHidden= */ false);
     }
 
-    private Definition(TypedService service, int since, Consumer<Invocation> guard, boolean isGoverned) {
+    private Definition(
+            TypedService service, int since, Consumer<Invocation> guard, boolean isGoverned, boolean isHidden) {
+        this.isHidden = isHidden;
         this.isGoverned = isGoverned;
         this.service = service;
         this.since = since;
@@ -82,7 +87,7 @@ public final class Definition {
     public Definition since(int version) {
         checkArgument(version >= Mount.FIRST_VERSION, "expected a version from 1, got %s", version);
         service.hasVersion(version);
-        return new Definition(service, version, guard, isGoverned);
+        return new Definition(service, version, guard, isGoverned, isHidden);
     }
 
     /**
@@ -90,7 +95,7 @@ public final class Definition {
      * with {@link Invocation#require}. Queries, timers and listeners are not checked.
      */
     public Definition guardedBy(Consumer<Invocation> check) {
-        return new Definition(service, since, guard.andThen(check), isGoverned);
+        return new Definition(service, since, guard.andThen(check), isGoverned, isHidden);
     }
 
     /**
@@ -99,7 +104,7 @@ public final class Definition {
      * Where one approval suffices, it runs at once. Other clients are refused as {@link CoreStatus#NOT_THE_AUTHORITY}.
      */
     public Definition governed() {
-        return new Definition(service, since, guard, /* isGoverned= */ true);
+        return new Definition(service, since, guard, /* isGoverned= */ true, isHidden);
     }
 
     /**
@@ -111,6 +116,13 @@ public final class Definition {
         return key.equals(ClientId.AUTHORITY)
                 ? governed()
                 : guardedBy(call -> call.require(call.client().equals(key), refusal));
+    }
+
+    /** The same definition, for commands that only other services may call. The clients' schema omits them. */
+    public Definition onlyForServices(Enum<?> refusal) {
+        Consumer<Invocation> check =
+                call -> call.require(call.caller().isPresent(), refusal, "expected a call from a service's handler");
+        return new Definition(service, since, guard.andThen(check), isGoverned, /* isHidden= */ true);
     }
 
     /** A sorted map. A record is a compound key, which sorts field by field. */
@@ -261,7 +273,7 @@ public final class Definition {
     }
 
     /**
-     * Listens to the events that typed services publish, and to those that services with lower tags emit. The listener
+     * Listens to the events that services publish or broadcast. The listener
      * runs at the end of the command that caused the event. Its refusal or exception undoes that whole command.
      */
     public <E> void on(Class<E> type, BiConsumer<E, Invocation> listener) {
@@ -400,8 +412,12 @@ public final class Definition {
     private <T> void handle(
             Kind kind, Class<T> type, Optional<RecordCodec<?>> answer, BiFunction<T, Invocation, ?> handler) {
         Class<T> boxed = Primitives.wrap(type);
+        Declaration declaration = declaration(kind, type, answer);
+        if (isHidden) {
+            service.hide(declaration);
+        }
         service.handle(new HandlerTable.Handler(
-                declaration(kind, type, answer),
+                declaration,
                 (value, requester) -> {
                     Invocation call = (Invocation) requester;
                     if (kind == Kind.COMMAND) {

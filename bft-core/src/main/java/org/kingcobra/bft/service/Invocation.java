@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -27,6 +27,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The current command, timer or event, and all that its handler may do beside using its own state. Do not keep it. */
+@API(status = API.Status.STABLE)
 public final class Invocation implements Requester {
     private final TypedService service;
     private final Ordered command;
@@ -166,9 +167,9 @@ public final class Invocation implements Requester {
         }
     }
 
-    /** Reports an event to the services with higher tags only. It need not be a record, and no client sees it. */
-    public void emit(DomainEvent event) {
-        context.emit(event);
+    /** Passes an event to the listeners of all typed services. It need not be a record, and no client sees it. */
+    public void broadcast(Object event) {
+        context.broadcast(event);
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
@@ -22,6 +23,7 @@ import org.kingcobra.bft.state.WorkMeter;
  * <p>A stream sees later updates and removals, but no key that was added after the stream was made. A new index key
  * counts as added, so a stream meets each entry at most once.
  */
+@API(status = API.Status.STABLE)
 public abstract sealed class MapRange<K, V> permits ServiceMap, ServiceIndex, MapRange.Part {
     static final int ENTRY_STEPS = 32;
 

@@ -2,12 +2,14 @@ package org.kingcobra.bft.service;
 
 import com.google.protobuf.ByteString;
 import java.util.function.UnaryOperator;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 
 /** One replicated value of a typed service. {@link Definition#cell} makes it. */
+@API(status = API.Status.STABLE)
 public final class ServiceCell<V> {
     /**
      * A constructor may change its fields, so a decoded value can differ from the written one. A restored replica has only the

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
@@ -34,6 +35,7 @@ import org.kingcobra.bft.state.WorkMeter;
  * @param <K> the map's key
  * @param <V> the map's value
  */
+@API(status = API.Status.STABLE)
 public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     /**
      * A checked change of the index, which can no longer be refused.

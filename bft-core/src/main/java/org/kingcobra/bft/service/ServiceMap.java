@@ -17,6 +17,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
@@ -39,6 +40,7 @@ import org.kingcobra.bft.state.WorkMeter;
  * Enums sort by ordinal, and the cases of a sealed interface by name. A {@code UUID} sorts as its text does, and a
  * {@code ByteString} or a generated message by its unsigned bytes.
  */
+@API(status = API.Status.STABLE)
 public final class ServiceMap<K, V> extends MapRange<K, V> {
     /** The longest key of a map. Numbers take their width, Latin letters one byte, and other characters three. */
     public static final int KEY_BYTES_MAX = 2 << 10;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.determinism.DeterminismCheck;
@@ -21,8 +22,9 @@ import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 
 /** Mounts typed services. A factory is usually a constructor reference, such as {@code Inventory::new}. */
+@API(status = API.Status.STABLE)
 public final class Services {
-    /** The library's own services have lower tags, so a user's service hears their events. */
+    /** The library's own services have lower tags. */
     private static final int FIRST_DERIVED_TAG = 1 << 10;
 
     private static final int DERIVED_TAGS = 1 << 30;

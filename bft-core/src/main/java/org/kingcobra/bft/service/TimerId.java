@@ -1,5 +1,6 @@
 package org.kingcobra.bft.service;
 
+import org.apiguardian.api.API;
 import org.kingcobra.bft.schema.Namespace;
 
 /**
@@ -9,4 +10,5 @@ import org.kingcobra.bft.schema.Namespace;
  * @param number counted by the service; timers that are due together fire in this order
  */
 @Namespace("kingcobra")
+@API(status = API.Status.STABLE)
 public record TimerId(long dueMicros, long number) {}

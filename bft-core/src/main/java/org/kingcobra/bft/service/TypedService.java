@@ -23,7 +23,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
@@ -77,6 +76,7 @@ final class TypedService implements Dispatcher {
     private final Set<String> required = new TreeSet<>();
     private final ReplicatedCell<Long> lastId;
     private final List<Declaration> declarations = new ArrayList<>();
+    private final List<Declaration> hidden = new ArrayList<>();
     private final HandlerTable requests = new HandlerTable();
     private final HandlerTable timerHandlers = new HandlerTable();
     private final Map<String, Integer> eventVersions = new LinkedHashMap<>();
@@ -147,6 +147,11 @@ final class TypedService implements Dispatcher {
         }
     }
 
+    /** Leaves a request out of the clients' schema. */
+    void hide(Declaration request) {
+        hidden.add(request);
+    }
+
     EventGuards eventGuards() {
         return eventGuards;
     }
@@ -211,6 +216,7 @@ final class TypedService implements Dispatcher {
                 since,
                 RecordCodec.of(ReadEvents.class),
                 Optional.of(RecordCodec.of(ReadEvents.Page.class)));
+        hide(query);
         requests.add(new Handler(
                 query, (read, reader) -> log.read(checked((ReadEvents) read, reader)), /* isGoverned= */ false));
     }
@@ -370,7 +376,7 @@ final class TypedService implements Dispatcher {
     void describe(ApiSchema.Builder schema, String service, int version) {
         for (String name : requests.names()) {
             Handler newest = requests.find(name, version);
-            if (newest != null && !name.equals(ReadEvents.nameFor(state.space().name()))) {
+            if (newest != null && !hidden.contains(newest.declaration())) {
                 Declaration request = newest.declaration();
                 ApiSchema.Kind kind = request.kind() == Kind.QUERY ? ApiSchema.Kind.QUERY : ApiSchema.Kind.COMMAND;
                 schema.add(name, new ApiSchema.Builder.Added(service, kind, version, request.type(), request.result()));
@@ -484,12 +490,6 @@ final class TypedService implements Dispatcher {
                 listener.consumer().accept(event, new Invocation(this, cause, context));
             }
         }
-    }
-
-    @Override
-    public Reply on(DomainEvent event, Ordered cause, Context context) {
-        hear(event, cause, context);
-        return untyped.on(event, cause, context);
     }
 
     @Override

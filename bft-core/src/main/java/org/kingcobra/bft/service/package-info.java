@@ -2,8 +2,6 @@
  * The typed way to write a replicated service: records in, records out. A service is a class whose constructor takes a
  * {@link org.kingcobra.bft.service.Definition}. {@link org.kingcobra.bft.service.Services} mounts it, and
  * {@link org.kingcobra.bft.Client#call} calls it. See docs/how-to/write-a-service.md.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft.service;

@@ -39,7 +39,7 @@ public final class Journal {
     private static final int PAGE_BYTES_MIN = 64;
 
     private final int pageBytes;
-    private final StoredTiles archive;
+    private final StoredTiles tiles;
     private final BlockCache blockCache;
     private Undoable[] collections = new Undoable[INITIAL_CHANGES];
     private long[] indexes = new long[INITIAL_CHANGES];
@@ -71,7 +71,7 @@ public final class Journal {
                 PAGE_BYTES,
                 pageBytes);
         this.pageBytes = pageBytes;
-        this.archive = new StoredTiles(pageBytes);
+        this.tiles = new StoredTiles(pageBytes);
         this.blockCache = new BlockCache(pageBytes);
     }
 
@@ -80,9 +80,9 @@ public final class Journal {
         return blockCache;
     }
 
-    /** The archive in which the logs among these collections keep their old blocks. */
-    public StoredTiles archive() {
-        return archive;
+    /** The tile store in which the logs among these collections keep their old blocks. */
+    public StoredTiles tiles() {
+        return tiles;
     }
 
     /** The budget that the services among these collections share. */

@@ -22,14 +22,14 @@ public final class MerkleLog {
 
     /** The tiles of one height above the blocks. */
     private final class Tier {
-        /** The tiles after the archived ones. */
+        /** The tiles after the ones in files. */
         private final List<Tile> tiles = new ArrayList<>();
 
-        private long archived;
+        private long filed;
         private @Nullable Tile spare;
 
         Tile tile(long number) {
-            return tiles.get((int) (number - archived));
+            return tiles.get((int) (number - filed));
         }
 
         Tile open() {
@@ -46,25 +46,25 @@ public final class MerkleLog {
         }
     }
 
-    private final StoredTiles archive;
-    private final boolean archives;
+    private final StoredTiles store;
+    private final boolean hasFiles;
     private final int height;
     private final int pageBytes;
     private final MerkleHashing hashing = new MerkleHashing();
     private final List<Tier> tiers = new ArrayList<>();
     private long size;
 
-    private MerkleLog(Journal journal, boolean archives) {
-        this.archive = journal.archive();
-        this.archives = archives;
-        this.height = archive.height();
+    private MerkleLog(Journal journal, boolean hasFiles) {
+        this.store = journal.tiles();
+        this.hasFiles = hasFiles;
+        this.height = store.height();
         this.pageBytes = journal.pageBytes();
     }
 
     /** A log that keeps between one and two tiles of blocks in memory. */
-    public static MerkleLog archived(Journal journal) {
+    public static MerkleLog withTileFiles(Journal journal) {
         MerkleLog log = new MerkleLog(journal, true);
-        journal.archive().register(log);
+        journal.tiles().register(log);
         return log;
     }
 
@@ -78,9 +78,9 @@ public final class MerkleLog {
         return size;
     }
 
-    /** Blocks below this index may have to be read from the archive. It depends on the size alone. */
+    /** Blocks below this index may have to be read from the tile store. It depends on the size alone. */
     public long firstResident() {
-        return archives ? Math.max(0, (size >> height) - 1) << height : 0;
+        return hasFiles ? Math.max(0, (size >> height) - 1) << height : 0;
     }
 
     private Tier tier(int tier) {
@@ -109,11 +109,11 @@ public final class MerkleLog {
 
     /** Drops the blocks from an index on. They must have been appended after the last {@link #commit}. */
     public void truncate(long kept) {
-        check(kept >= tier(0).archived << height && kept <= size, "cannot keep %s blocks of %s", kept, size);
+        check(kept >= tier(0).filed << height && kept <= size, "cannot keep %s blocks of %s", kept, size);
         size = kept;
         long leaves = kept;
         for (Tier tier : tiers) {
-            int full = (int) ((leaves >> height) - tier.archived);
+            int full = (int) ((leaves >> height) - tier.filed);
             while (tier.tiles.size() > full + 1) {
                 tier.remove(tier.tiles.size() - 1);
             }
@@ -124,15 +124,15 @@ public final class MerkleLog {
         }
     }
 
-    /** Makes the present blocks final, and moves old tiles to the archive. */
+    /** Makes the present blocks final, and moves old tiles to the tile store. */
     public void commit() {
         long due = firstResident() >> height;
-        for (int i = 0; tier(i).archived < due; i++) {
+        for (int i = 0; tier(i).filed < due; i++) {
             Tier tier = tier(i);
-            while (tier.archived < due) {
-                archive.put(tier.tiles.get(0));
+            while (tier.filed < due) {
+                store.put(tier.tiles.get(0));
                 tier.remove(0);
-                tier.archived++;
+                tier.filed++;
             }
             due >>= height;
         }
@@ -146,20 +146,20 @@ public final class MerkleLog {
     public byte[] block(long index) {
         check(index >= 0 && index < size, "block %s of %s", index, size);
         long tile = index >> height;
-        return tile < tier(0).archived
-                ? archive.block(leaf(1, tile), inTile(index), hashing)
+        return tile < tier(0).filed
+                ? store.block(leaf(1, tile), inTile(index), hashing)
                 : tier(0).tile(tile).block(inTile(index));
     }
 
     private Digest leaf(int tier, long index) {
         long tile = index >> height;
-        return tile < tier(tier).archived
+        return tile < tier(tier).filed
                 ? branch(tier, index).leaf()
                 : tier(tier).tile(tile).node(0, inTile(index));
     }
 
     private StoredTiles.Branch branch(int tier, long index) {
-        return archive.branch(leaf(tier + 1, index >> height), inTile(index), hashing);
+        return store.branch(leaf(tier + 1, index >> height), inTile(index), hashing);
     }
 
     /**
@@ -174,7 +174,7 @@ public final class MerkleLog {
             long index = block >> path.size();
             long tile = index >> height;
             path.addAll(
-                    tile < tier(tier).archived
+                    tile < tier(tier).filed
                             ? branch(tier, index).path()
                             : tier(tier).tile(tile).path(inTile(index)));
         }
@@ -193,25 +193,25 @@ public final class MerkleLog {
         return peaks;
     }
 
-    /** The archived tiles whose parents are in memory, oldest first. */
+    /** The tiles in files whose parents are in memory, oldest first. */
     List<StoredTiles.FileId> topFiles() {
         List<StoredTiles.FileId> files = new ArrayList<>();
         for (int tier = tiers.size() - 2; tier >= 0; tier--) {
-            for (long tile = tier(tier + 1).archived << height; tile < tier(tier).archived; tile++) {
+            for (long tile = tier(tier + 1).filed << height; tile < tier(tier).filed; tile++) {
                 files.add(new StoredTiles.FileId(leaf(tier + 1, tile), tier));
             }
         }
         return files;
     }
 
-    /** Commits, and returns the number of archived tiles, the roots of the top files, and the blocks in memory. */
+    /** Commits, and returns the number of tiles in files, the roots of the top files, and the blocks in memory. */
     public List<Page> pages() {
         commit();
         List<Page> pages = new ArrayList<>();
         if (size > 0) {
             List<StoredTiles.FileId> files = topFiles();
             ByteBuffer head = ByteBuffer.allocate(Long.BYTES + files.size() * Digest.BYTES)
-                    .putLong(tier(0).archived);
+                    .putLong(tier(0).filed);
             files.forEach(file -> file.root().bytes().copyTo(head));
             head.flip();
             while (head.hasRemaining()) {
@@ -235,25 +235,25 @@ public final class MerkleLog {
         }
         ByteBuffer bytes =
                 ByteString.copyFrom(pages.stream().map(Page::bytes).toList()).asReadOnlyByteBuffer();
-        long archived = bytes.remaining() < Long.BYTES ? -1 : bytes.getLong();
-        expect(archived >= 0 && archived < Long.MAX_VALUE >> (height + 1), "the number of archived tiles");
-        restoreRoots(0, archived, bytes);
-        size = archived << height;
+        long filed = bytes.remaining() < Long.BYTES ? -1 : bytes.getLong();
+        expect(filed >= 0 && filed < Long.MAX_VALUE >> (height + 1), "the number of tiles in files");
+        restoreRoots(0, filed, bytes);
+        size = filed << height;
         while (bytes.hasRemaining()) {
             byte[] block = Tile.nextBlock(bytes)
                     .orElseThrow(() -> new MalformedStateException("expected block " + size + " of a log"));
             append(block, block.length);
         }
-        expect(firstResident() == archived << height && pages().equals(pages), "the pages of a log in canonical form");
+        expect(firstResident() == filed << height && pages().equals(pages), "the pages of a log in canonical form");
     }
 
-    private void restoreRoots(int tier, long archived, ByteBuffer bytes) throws MalformedStateException {
-        tier(tier).archived = archived;
-        if (archived > 0) {
-            restoreRoots(tier + 1, archived >> height, bytes);
+    private void restoreRoots(int tier, long filed, ByteBuffer bytes) throws MalformedStateException {
+        tier(tier).filed = filed;
+        if (filed > 0) {
+            restoreRoots(tier + 1, filed >> height, bytes);
         }
-        expect(bytes.remaining() >= inTile(archived) * Digest.BYTES, "the roots of archived tiles");
-        for (int i = 0; i < inTile(archived); i++) {
+        expect(bytes.remaining() >= inTile(filed) * Digest.BYTES, "the roots of tiles in files");
+        for (int i = 0; i < inTile(filed); i++) {
             tier(tier + 1).open().addRoot(new Digest(ByteString.copyFrom(bytes, Digest.BYTES)));
         }
     }

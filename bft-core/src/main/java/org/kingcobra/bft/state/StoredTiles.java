@@ -23,7 +23,7 @@ public final class StoredTiles {
     private static final int SMALL_PAGE_BITS = 10;
 
     /**
-     * The id of an archive file.
+     * The id of a tile file.
      *
      * @param tier 0 if it holds blocks; otherwise it holds the roots of files of the tier below
      */

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.Digest;
 /**
  * A subtree of a {@link MerkleLog}, of a fixed height. Its leaves are blocks, or the roots of the tiles one tier below.
  *
- * <p>A full tile becomes an archive file, with big-endian numbers:
+ * <p>A full tile becomes a tile file, with big-endian numbers:
  * <ul>
  *   <li>the length of the file (4 bytes), and whether it holds blocks (1 byte);
  *   <li>all nodes in in-order, so that every subtree is contiguous (32 bytes each);

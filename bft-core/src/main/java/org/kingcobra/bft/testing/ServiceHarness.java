@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.CoreStatus;
@@ -70,6 +71,7 @@ import org.kingcobra.bft.verify.ProofFile;
  * <p>A group turns a service's exception into the reply {@code SERVICE_FAILED}, which a test easily overlooks. So the
  * harness rethrows it after the batch, unless the test has called {@link #expectingFailures()}.
  */
+@API(status = API.Status.STABLE)
 public final class ServiceHarness {
     /**
      * An exception that a service threw.
@@ -446,7 +448,7 @@ public final class ServiceHarness {
         } catch (MalformedStateException e) {
             throw new AssertionError("a snapshot of our own must restore", e);
         }
-        copy.executor.archive().keepIn(executor.archive().store());
+        copy.executor.tiles().keepIn(executor.tiles().store());
         copy.expectsFailures = expectsFailures;
         copy.operationCounts.putAll(operationCounts);
         check(

@@ -1,7 +1,5 @@
 /**
  * Unit tests of services, without a group. The module {@code simulator} tests them in groups, under faults.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft.testing;

@@ -4,21 +4,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.model.ClientId;
-import org.kingcobra.bft.time.EventNetRequests.AppendEvent;
-import org.kingcobra.bft.time.EventNetRequests.CreateNet;
-import org.kingcobra.bft.time.EventNetRequests.DeleteNet;
 import org.kingcobra.bft.time.EventNetRequests.GetEvents;
 import org.kingcobra.bft.time.EventNetRequests.GetNet;
-import org.kingcobra.bft.time.EventNetRequests.NetRemoved;
-import org.kingcobra.bft.time.EventNetRequests.NetSummary;
 
 /**
- * One identity's access to a group's {@link EventNetService}. Any client may read any net. Safe to use from any thread.
+ * Reads the events of a group's {@link EventNetService}. Any client may read any net. Safe to use from any thread.
  * A refusal is an {@link Answer} with an {@link EventNetStatus}. Futures fail as those of {@link Client} do.
  * An argument beyond the limits in {@link EventNetRequests} throws an {@link IllegalArgumentException}.
  */
@@ -28,31 +21,6 @@ public final class EventNetClient {
     /** Uses a client, and does not close it. */
     public EventNetClient(Client client) {
         this.client = client;
-    }
-
-    /**
-     * Creates a net, or finds this client's net with the same name and writers.
-     *
-     * @param writers the client of process 0, 1, and so on; one client may write several processes
-     */
-    public CompletableFuture<Answer<NetId>> create(String name, List<ClientId> writers) {
-        return client.submit(new CreateNet(name, writers));
-    }
-
-    /** Records the next event of one of this client's processes, after the given causes. */
-    public CompletableFuture<Answer<RecordedEvent>> append(
-            NetId net, int process, NetEvent event, List<EventId> causes) {
-        return client.submit(new AppendEvent(net, process, event, causes));
-    }
-
-    /** Deletes a net that this client created, with all its events. */
-    public CompletableFuture<Answer<Answer.Done>> delete(NetId net) {
-        return client.submit(new DeleteNet(net));
-    }
-
-    /** Reads a net's writers, and the number of each process's newest event. */
-    public CompletableFuture<Answer<NetSummary>> summary(NetId net) {
-        return client.submit(new GetNet(net));
     }
 
     /** Reads one event that the net still keeps. */
@@ -75,12 +43,9 @@ public final class EventNetClient {
      * The answer is {@link EventNetStatus#EVENT_FORGOTTEN} if a process replaces all its events during the call.
      */
     public CompletableFuture<Answer<List<RecordedEvent>>> events(NetId net) {
-        return then(summary(net), summary -> collect(net, summary.newest(), new EventId(0, 1), new ArrayList<>()));
-    }
-
-    /** Reports each net that is deleted or displaced from now on. */
-    public Client.Subscription onRemovals(Consumer<NetId> listener) {
-        return client.on(NetRemoved.class, removed -> listener.accept(removed.net()));
+        return then(
+                client.submit(new GetNet(net)),
+                summary -> collect(net, summary.newest(), new EventId(0, 1), new ArrayList<>()));
     }
 
     private CompletableFuture<Answer<List<RecordedEvent>>> collect(

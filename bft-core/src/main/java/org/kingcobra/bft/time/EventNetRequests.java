@@ -9,7 +9,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 
-/** The commands, queries and events of {@link EventNetService}. {@link EventNetClient} sends and explains them. */
+/** The commands, queries and events of {@link EventNetService}. Any client may read any net. */
 public final class EventNetRequests {
     /** The most processes of one net. */
     public static final int PROCESSES_MAX = 64;
@@ -24,7 +24,7 @@ public final class EventNetRequests {
 
     private EventNetRequests() {}
 
-    /** Creates a net. The writers are the clients of process 0, 1, and so on. */
+    /** Creates a net, or finds the equal one of this client. The writers are those of process 0, 1, and so on. */
     public record CreateNet(String name, List<ClientId> writers) implements Command<NetId> {
         /**
          * Checks the values.

@@ -1,8 +1,6 @@
 /**
  * EventNet: logical time from a graph of causes. {@link org.kingcobra.bft.time.CausalGraph} stamps and sorts a given graph.
  * {@link org.kingcobra.bft.time.EventNetService} stamps events as a group orders them.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 @Namespace("eventnet")

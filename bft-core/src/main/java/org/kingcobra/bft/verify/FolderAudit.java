@@ -214,11 +214,11 @@ final class FolderAudit {
     private Optional<VoteComparison> comparison(ByteString owner) {
         return LogOwner.decode(owner)
                 .filter(known -> known.group().equals(chain.groupId())
-                        && !known.history().equals(Membership.FOUNDING))
+                        && !known.historyId().equals(Membership.FOUNDING))
                 .map(known -> histories.computeIfAbsent(
-                        known.history(),
-                        history -> new VoteComparison(
-                                Membership.first(chain, signatures).inHistory(history))));
+                        known.historyId(),
+                        historyId -> new VoteComparison(
+                                Membership.first(chain, signatures).inHistory(historyId))));
     }
 
     private ForkAudit result() {
@@ -277,8 +277,8 @@ final class FolderAudit {
                 .sorted(Comparator.comparingLong(Branch::regency))
                 .toList();
         Membership keys = comparison.keys().numbered(slot.membership());
-        return Optional.of(
-                new Fork(keys.history(), slot.sequence(), branches, keys.size().oneCorrect()));
+        return Optional.of(new Fork(
+                keys.historyId(), slot.sequence(), branches, keys.size().oneCorrect()));
     }
 
     private static FaultyVoter faulty(ClientId key, Evidence evidence, Membership keys) {

@@ -64,7 +64,7 @@ public record ForkAudit(
      *
      * @param faultyAtLeast f+1, the number of faulty replicas that a fork takes
      */
-    public record Fork(Digest history, long sequence, List<Branch> branches, int faultyAtLeast) {
+    public record Fork(Digest historyId, long sequence, List<Branch> branches, int faultyAtLeast) {
         public Fork {
             branches = List.copyOf(branches);
         }

@@ -36,9 +36,9 @@ public final class OfflineVerifier {
      * A replica's signed statement about one batch.
      *
      * @param root the Merkle root over all replies and events of the batch
-     * @param history in which the batch was ordered. Statements about different histories contradict nothing
+     * @param historyId in which the batch was ordered. Statements about different histories contradict nothing
      */
-    public record AttestedBatch(int replica, long sequence, Digest root, Digest history) {}
+    public record AttestedBatch(int replica, long sequence, Digest root, Digest historyId) {}
 
     private final ConfigurationChain chain;
     private final SignatureCheck signatures;

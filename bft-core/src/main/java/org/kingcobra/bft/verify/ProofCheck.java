@@ -26,8 +26,8 @@ import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedReply;
@@ -160,7 +160,7 @@ final class ProofCheck {
                         once.get().note(),
                         outcome.get().isFinal(),
                         outcome.get().sequence())),
-                outer.history(),
+                outer.historyId(),
                 outer.signers());
     }
 

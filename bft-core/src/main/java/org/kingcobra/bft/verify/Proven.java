@@ -48,7 +48,7 @@ public sealed interface Proven {
      * @param isQuery whether the request was a read, which changed nothing
      * @param sequence the batch that the quorum has signed
      * @param agreedTimeMicros when the group first gave the reply, in microseconds since the epoch; 0 before it knew the time
-     * @param history the history of the group that holds the batch
+     * @param historyId the history of the group that holds the batch
      */
     record Answered(
             OperationId operation,
@@ -59,7 +59,7 @@ public sealed interface Proven {
             long sequence,
             long agreedTimeMicros,
             Optional<UnderId> underId,
-            Digest history,
+            Digest historyId,
             Signers signers)
             implements Proven {
         /** The group's record of convictions, if the request has asked for that. */

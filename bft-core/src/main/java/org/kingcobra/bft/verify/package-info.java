@@ -1,7 +1,5 @@
 /**
  * Offline checks of what clients and replicas have signed, for services and auditors. Open {@code ProofFile} for files, and {@code OfflineVerifier} for single messages.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.bft.verify;

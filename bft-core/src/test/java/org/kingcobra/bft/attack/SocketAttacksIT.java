@@ -252,13 +252,13 @@ class SocketAttacksIT {
 
     /** Signs votes that count in the attacked group's history. */
     private Membership signers() {
-        Digest history = await().atMost(AttackedGroup.TIMEOUT)
+        Digest historyId = await().atMost(AttackedGroup.TIMEOUT)
                 .until(
                         () -> Clients.status(group.config, Duration.ofSeconds(10))
-                                .history(),
+                                .historyId(),
                         Optional::isPresent)
                 .orElseThrow();
-        return new Membership(group.id(), 0, group.config.genesis().replicas(), Ed25519.fastest()).inHistory(history);
+        return new Membership(group.id(), 0, group.config.genesis().replicas(), Ed25519.fastest()).inHistory(historyId);
     }
 
     @Test

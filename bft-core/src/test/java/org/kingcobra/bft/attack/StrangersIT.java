@@ -75,7 +75,7 @@ class StrangersIT {
             var refusal = assertThrows(
                     ClientNotPermittedException.class, () -> client.execute(Chronicle.TAG, Chronicle.time()));
             assertTrue(String.valueOf(refusal.getMessage())
-                    .contains("reconfigure permit " + stranger.id().abbreviated()));
+                    .contains("govern permit " + stranger.id().abbreviated()));
             assertThrows(ClientNotPermittedException.class, client::awaitConnected);
         }
         try (Intruder monitor = connect(stranger, Lane.MONITOR_LANE)) {

@@ -16,8 +16,8 @@ import org.kingcobra.bft.model.Digest;
 /** With tiles of four leaves, so that a few hundred blocks fill four tiers. */
 class MerkleLogTest {
     private final Journal journal = new Journal(2_048);
-    private final StoredTiles archive = journal.archive();
-    private final MerkleLog log = MerkleLog.archived(journal);
+    private final StoredTiles tiles = journal.tiles();
+    private final MerkleLog log = MerkleLog.withTileFiles(journal);
 
     private static byte[] block(long index) {
         return ("block " + index).getBytes(StandardCharsets.UTF_8);
@@ -73,21 +73,21 @@ class MerkleLogTest {
         grow(log, 8);
         log.commit();
         Digest root = tree(0, 4);
-        ByteString intact = archive.file(root).orElseThrow();
+        ByteString intact = tiles.file(root).orElseThrow();
         List<Digest> path = log.path(2);
         for (int at = 0; at < intact.size(); at++) {
             byte[] damaged = intact.toByteArray();
             damaged[at] ^= (byte) (1 << (at % 8));
-            archive.store().quarantine(root);
-            archive.store().put(root, ByteString.copyFrom(damaged));
+            tiles.store().quarantine(root);
+            tiles.store().put(root, ByteString.copyFrom(damaged));
             try {
                 assertArrayEquals(block(2), log.block(2));
                 assertEquals(path, log.path(2));
             } catch (TileException e) {
                 assertTrue(String.valueOf(e.getMessage()).contains(root.toString()));
             }
-            assertEquals(Optional.empty(), archive.file(root));
-            assertEquals(List.of(root), archive.takeLost());
+            assertEquals(Optional.empty(), tiles.file(root));
+            assertEquals(List.of(root), tiles.takeLost());
         }
     }
 
@@ -95,11 +95,10 @@ class MerkleLogTest {
     void catchingALostFileDoesNotHideIt() {
         grow(log, 8);
         log.commit();
-        archive.store().quarantine(tree(0, 4));
+        tiles.store().quarantine(tree(0, 4));
 
         assertThrows(
-                TileException.class,
-                () -> archive.guard(() -> assertThrows(TileException.class, () -> log.block(0))));
-        assertArrayEquals(block(7), archive.guard(() -> log.block(7)));
+                TileException.class, () -> tiles.guard(() -> assertThrows(TileException.class, () -> log.block(0))));
+        assertArrayEquals(block(7), tiles.guard(() -> log.block(7)));
     }
 }

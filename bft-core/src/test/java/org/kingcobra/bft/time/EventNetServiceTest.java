@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
@@ -27,6 +28,7 @@ import org.kingcobra.bft.time.EventNetRequests.AppendEvent;
 import org.kingcobra.bft.time.EventNetRequests.CreateNet;
 import org.kingcobra.bft.time.EventNetRequests.DeleteNet;
 import org.kingcobra.bft.time.EventNetRequests.GetEvents;
+import org.kingcobra.bft.time.EventNetRequests.NetRemoved;
 
 class EventNetServiceTest {
     private static final Identity ALICE = ServiceHarness.identity("alice");
@@ -64,13 +66,11 @@ class EventNetServiceTest {
     void aRealGroupGivesTheNotesGraphTheSameStamps() {
         CausalGraph notes = CausalGraphTest.NOTES;
         try (ReplicaGroup group = Replicas.embedded(4, EventNetService.mount())) {
-            EventNetClient alice = new EventNetClient(group.client(ALICE));
-            EventNetClient bob = new EventNetClient(group.client(BOB));
+            Client alice = group.client(ALICE);
+            Client bob = group.client(BOB);
             CompletableFuture<NetId> removed = new CompletableFuture<>();
-            bob.onRemovals(removed::complete);
-            NetId net = alice.create("notes", List.of(ALICE.id(), BOB.id(), ALICE.id()))
-                    .join()
-                    .orThrow();
+            bob.on(NetRemoved.class, event -> removed.complete(event.net()));
+            NetId net = alice.call(new CreateNet("notes", List.of(ALICE.id(), BOB.id(), ALICE.id())));
             for (NetEvent event : notes.events()) {
                 EventStamp stamp = notes.stamp(event.name());
                 List<EventId> causes = notes.causes(event.name()).stream()
@@ -79,31 +79,35 @@ class EventNetServiceTest {
                 assertEquals(
                         stamp,
                         (stamp.process() == 1 ? bob : alice)
-                                .append(net, stamp.process(), event, causes)
-                                .join()
-                                .orThrow()
+                                .call(new AppendEvent(net, stamp.process(), event, causes))
                                 .stamp());
             }
             group.crash(2);
-            List<RecordedEvent> all = bob.events(net).join().orThrow();
+            List<RecordedEvent> all = new EventNetClient(bob).events(net).join().orThrow();
             assertEquals(notes.events(), all.stream().map(RecordedEvent::event).toList());
             assertEquals(notes.edges(), RecordedEvent.graph(all).edges());
             assertEquals(
                     EventStamp.Relation.AFTER,
-                    bob.relation(net, notes.stamp("e9").id(), notes.stamp("e6").id())
+                    new EventNetClient(bob)
+                            .relation(
+                                    net,
+                                    notes.stamp("e9").id(),
+                                    notes.stamp("e6").id())
                             .join()
                             .orThrow());
-            assertTrue(bob.event(net, new EventId(1, 3)).join().is(EventNetStatus.EVENT_UNKNOWN));
+            assertTrue(
+                    new EventNetClient(bob).event(net, new EventId(1, 3)).join().is(EventNetStatus.EVENT_UNKNOWN));
             IntStream.range(0, 130)
-                    .mapToObj(i -> bob.append(net, 1, NetEvent.of("tick"), List.of()))
+                    .mapToObj(i -> bob.submit(new AppendEvent(net, 1, NetEvent.of("tick"), List.of())))
                     .toList()
                     .forEach(CompletableFuture::join);
             assertEquals(
                     "tick@1.132",
-                    RecordedEvent.graph(bob.events(net).join().orThrow())
+                    RecordedEvent.graph(
+                                    new EventNetClient(bob).events(net).join().orThrow())
                             .order()
                             .get(139));
-            alice.delete(net).join().orThrow();
+            alice.call(new DeleteNet(net));
             assertEquals(net, removed.orTimeout(1, TimeUnit.MINUTES).join());
         }
     }

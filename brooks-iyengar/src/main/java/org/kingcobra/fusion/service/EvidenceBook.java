@@ -30,10 +30,10 @@ final class EvidenceBook {
         records.put(sensor, record);
     }
 
-    /** Stores the evidence, and emits the accusation. */
+    /** Stores the evidence, and broadcasts the accusation. */
     void accuse(Channel channel, SensorKey sensor, SensorEvidence found, Invocation call) {
         evidence.put(new Key(sensor, found.kind()), found);
-        call.emit(new SensorAccused(
+        call.broadcast(new SensorAccused(
                 channel.name(),
                 channel.config().owner(),
                 found.round(),

@@ -12,7 +12,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The commands, queries and answers of {@link FusionService}. {@link FusionClient} sends and explains them. A constructor
+ * The commands, queries and answers of {@link FusionService}. A constructor
  * throws an {@link IllegalArgumentException} for an argument beyond its limit.
  */
 public final class FusionRequests {
@@ -38,7 +38,12 @@ public final class FusionRequests {
     public record DeleteChannel(String channel) implements Command<Done> {}
 
     /**
-     * Submits readings of the client as a sensor. The answer has one status for each reading.
+     * Submits readings of the client as a sensor. The first reading for a round stands. Another one is refused, but is
+     * not held against the sensor, so a restarted program may measure a round again. After
+     * {@link FusionStatus#SIGNED_UNDER_OTHER_RULES}, ask {@link GetChannel} for the new rules.
+     *
+     * <p>The answer has one status for each reading, so check them. If no reading has any effect, the command is
+     * refused with the gravest status.
      *
      * @param rules the {@link FusionConfig#digest()} under which the sensor has measured
      */
@@ -86,7 +91,7 @@ public final class FusionRequests {
     /** Reads the current configuration of a channel. */
     public record GetChannel(String channel) implements Query<FusionConfig> {}
 
-    /** Reads one result with its regions. */
+    /** Reads one result with its regions. A refusal says whether the round is open or forgotten. */
     public record GetRound(String channel, long round) implements Query<ClosedRound> {}
 
     /** Reads results without their regions. Each round is named once, so the kept results bound the answer. */

@@ -33,7 +33,7 @@ import org.kingcobra.fusion.service.Rounds.Deadline;
  * sensor and round, so a sensor gains nothing by sending different values to different receivers. Each
  * {@link ClosedRound} is published on {@link #topic}.
  *
- * <p>The service emits {@link SensorAccused} for two offences only. One is signing a reading to a receiver that differs
+ * <p>The service broadcasts {@link SensorAccused} for two offences only. One is signing a reading to a receiver that differs
  * from the ordered one. The other is breaking the sensor's contract over several rounds, which raises an alarm. An
  * alarmed sensor counts as silent ({@link ContractScore}).
  *

@@ -1,7 +1,6 @@
 package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
@@ -20,5 +19,4 @@ public record SensorAccused(
         ClientId sensor,
         AccusationKind kind,
         EvidenceClass evidenceClass,
-        ByteString evidence)
-        implements DomainEvent {}
+        ByteString evidence) {}

@@ -10,7 +10,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 
 /**
  * A reading that a sensor signed directly to one receiver, which cannot wait for the round to close. If the sensor
- * submits another reading to the group, the receiver can prove that with {@link FusionClient#show}.
+ * submits another reading to the group, the receiver can prove that with {@link FusionRequests.ShowReading}.
  *
  * @param rules the digest of the configuration under which it was read
  */

@@ -4,8 +4,6 @@
  *
  * <p>Clients start with {@link org.kingcobra.fusion.service.FusionClient}.
  * {@link org.kingcobra.fusion.service.FusionService} is the service itself.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 @Namespace("fusion")

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.NamedRequest;
@@ -23,7 +24,9 @@ import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetChannels;
 import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.SensorFile;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
@@ -114,15 +117,15 @@ class EvidenceTest {
     @Test
     void anybodyReadsTheScoreAndStateOfEachSensor() {
         rounds(0, 5, OFF);
-        FusionClient reader = rig.client(STRANGER);
-        assertEquals(List.of(ROOM), reader.channels().join().orThrow());
-        ChannelSensors sensors = reader.sensors(ROOM).join().orThrow();
+        Client reader = rig.client(STRANGER);
+        assertEquals(List.of(ROOM), reader.call(new GetChannels()));
+        ChannelSensors sensors = reader.call(new GetSensors(ROOM));
         assertEquals(new ChannelSensors(rig.config(), 5, sensors.records()), sensors);
         assertEquals(
                 List.of(ContractScore.START, ContractScore.START, ContractScore.START, new ContractScore(415, true)),
                 sensors.records().stream().map(SensorRecord::contract).toList());
         assertFalse(sensors.isTauExceeded());
-        assertTrue(reader.sensors("nowhere").join().is(FusionStatus.UNKNOWN_CHANNEL));
+        assertTrue(reader.submit(new GetSensors("nowhere")).join().is(FusionStatus.UNKNOWN_CHANNEL));
     }
 
     @Test
@@ -234,7 +237,7 @@ class EvidenceTest {
         rounds(30, 40, OFF);
         assertEquals(before, rig.accused.size());
         assertEquals(Outcome.TOO_FEW_READINGS, rig.published().get(39).result().outcome());
-        assertTrue(rig.client(OWNER).sensors(ROOM).join().orThrow().isTauExceeded());
+        assertTrue(rig.client(OWNER).call(new GetSensors(ROOM)).isTauExceeded());
         rig.reconfigure(rules(4, 1));
         round(40, GOOD);
         assertEquals(4, rig.fused(40).present());
@@ -289,7 +292,7 @@ class EvidenceTest {
         rig.submit(4, 4, 10, 20);
         rig.show(STRANGER, rig.told(4, STRANGER, new Reading(4, 11, 21)));
         SensorFile file =
-                rig.client(STRANGER).evidence(ROOM, sensor(4).id()).join().orThrow();
+                rig.client(STRANGER).call(new GetEvidence(ROOM, sensor(4).id()));
         assertEquals(rig.record(4), file.record());
         assertEquals(rig.evidence(4), file.evidence());
         assertEquals(

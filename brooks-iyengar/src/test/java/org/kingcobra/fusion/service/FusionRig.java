@@ -8,17 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
-import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Request;
-import org.kingcobra.bft.Service;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult;
@@ -69,7 +67,10 @@ final class FusionRig {
     /** Nobody has created a channel yet. */
     static FusionRig empty() {
         List<SensorAccused> accused = new ArrayList<>();
-        Mount listener = new Mount(9, "listener", space -> new Listener(accused));
+        Mount listener = Services.mount(9, "listener", service -> {
+            service.on(SensorAccused.class, (accusation, call) -> accused.add(accusation));
+            return accused;
+        });
         return new FusionRig(
                 accused,
                 ServiceHarness.with(FusionService.MOUNT, listener),
@@ -116,8 +117,8 @@ final class FusionRig {
         return execute(sender, NamedRequest.payloadOf(request));
     }
 
-    FusionClient client(Identity sender) {
-        return new FusionClient(harness.client(sender));
+    Client client(Identity sender) {
+        return harness.client(sender);
     }
 
     static FusionConfig configOf(Reply reply) {
@@ -214,20 +215,5 @@ final class FusionRig {
 
     static long[] interval(long lo, long hi) {
         return new long[] {lo, hi};
-    }
-
-    private record Listener(List<SensorAccused> heard) implements Service {
-        @Override
-        public Reply apply(Ordered command, Context context) {
-            return Reply.malformed("no command");
-        }
-
-        @Override
-        public Reply on(DomainEvent event, Ordered cause, Context context) {
-            if (event instanceof SensorAccused accusation) {
-                heard.add(accusation);
-            }
-            return Reply.DONE;
-        }
     }
 }

@@ -15,7 +15,13 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /** A sensor measures a round again after each restart, and gets another value each time. */
 class HonestSignerProperties {
@@ -47,28 +53,39 @@ class HonestSignerProperties {
     @Property(tries = 100)
     void noReceiverEverHoldsAProofAgainstAnHonestSensor(@ForAll("steps") List<Step> steps) {
         FusionRig rig = FusionRig.empty();
-        FusionClient owner = rig.client(OWNER);
-        FusionClient receiver = rig.client(STRANGER);
-        FusionConfig config = owner.create(ROOM, rules(1, 0)).join().value().orElseThrow();
+        Client owner = rig.client(OWNER);
+        Client receiver = rig.client(STRANGER);
+        FusionConfig config = owner.submit(new CreateChannel(ROOM, rules(1, 0)))
+                .join()
+                .value()
+                .orElseThrow();
         FusionConfig before = config;
         List<SignedReading> told = new ArrayList<>();
         for (Step step : steps) {
-            FusionClient started = rig.client(sensor(1));
+            Client started = rig.client(sensor(1));
             FusionConfig known = step.isStale ? before : config;
             switch (step.act) {
                 case SIGN ->
-                    started.sign(sensor(1), ServiceHarness.groupId(), STRANGER.id(), known, step.reading)
+                    new FusionClient(started)
+                            .sign(sensor(1), ServiceHarness.groupId(), STRANGER.id(), known, step.reading)
                             .join()
                             .value()
                             .ifPresent(told::add);
-                case SUBMIT -> started.submit(known, step.reading).join();
-                case CLOSE -> owner.close(ROOM, List.of(step.reading.round())).join();
+                case SUBMIT ->
+                    started.submit(new SubmitReadings(known, List.of(step.reading)))
+                            .join();
+                case CLOSE ->
+                    owner.submit(new CloseRounds(ROOM, List.of(step.reading.round())))
+                            .join();
                 case RECONFIGURE -> {
                     before = config;
-                    config = owner.reconfigure(ROOM, rules(1, 0)).join().value().orElseThrow();
+                    config = owner.submit(new ReconfigureChannel(ROOM, rules(1, 0)))
+                            .join()
+                            .value()
+                            .orElseThrow();
                 }
             }
-            told.forEach(reading -> receiver.show(reading).join());
+            told.forEach(reading -> receiver.submit(new ShowReading(reading)).join());
             assertEquals(List.of(), rig.accused);
         }
     }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.model.Digest;
@@ -34,8 +35,12 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
 import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.GetReading;
+import org.kingcobra.fusion.service.FusionRequests.GetSummaries;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 
 /** Channels with a round in each second, and a grace of five. S1 to S3 have a bridge, and S4 has its own key. */
 class PeriodsTest {
@@ -65,7 +70,7 @@ class PeriodsTest {
     }
 
     private List<FusionStatus> send(Identity sender, SensorValue... values) {
-        return rig.client(sender).submit(ROOM, List.of(values)).join().orThrow();
+        return rig.client(sender).call(new SubmitValues(ROOM, List.of(values)));
     }
 
     private void sendThree() {
@@ -103,10 +108,10 @@ class PeriodsTest {
         sendThree();
         pass(6);
         assertEquals(List.of(second(0), second(86_400)), times());
-        FusionClient reader = rig.client(STRANGER);
+        Client reader = rig.client(STRANGER);
         assertEquals(
                 Lists.reverse(times()),
-                Lists.transform(reader.latest(ROOM, 9).join().orThrow(), ClosedRound::time));
+                Lists.transform(reader.call(new GetLatest(ROOM, 9, Optional.empty())), ClosedRound::time));
         assertEquals(
                 1,
                 rig.harness
@@ -117,7 +122,7 @@ class PeriodsTest {
         pass(6);
         assertEquals(
                 Optional.of(second(86_400)),
-                reader.summaries().join().orThrow().get(0).lastFused());
+                reader.call(new GetSummaries()).get(0).lastFused());
     }
 
     @Test
@@ -203,7 +208,10 @@ class PeriodsTest {
     void theOwnerCanNeitherCloseARoundNorChangeThePeriod() {
         assertTrue(rig.close(START).is(FusionStatus.PERIOD_IS_FIXED));
         ChannelRules slower = rig.config().rules().with(CloseRule.every(Duration.ofHours(1)));
-        assertTrue(rig.client(OWNER).reconfigure(ROOM, slower).join().is(FusionStatus.PERIOD_IS_FIXED));
+        assertTrue(rig.client(OWNER)
+                .submit(new ReconfigureChannel(ROOM, slower))
+                .join()
+                .is(FusionStatus.PERIOD_IS_FIXED));
     }
 
     @Test
@@ -218,7 +226,7 @@ class PeriodsTest {
                 retained(AlarmRaised.class));
         assertEquals(List.of(rig.config().sensor(1).id()), Lists.transform(rig.accused, SensorAccused::sensor));
         assertNotEquals(BRIDGE.id(), rig.accused.get(0).sensor());
-        assertEquals(1, rig.client(STRANGER).summaries().join().orThrow().get(0).alarmed());
+        assertEquals(1, rig.client(STRANGER).call(new GetSummaries()).get(0).alarmed());
     }
 
     private <E> List<E> retained(Class<E> type) throws InterruptedException {
@@ -256,8 +264,10 @@ class PeriodsTest {
         assertEquals(511, rig.accused.size());
         assertEquals(
                 rounds - 1,
-                rig.client(STRANGER).latest(ROOM, 256).join().orThrow().size());
+                rig.client(STRANGER)
+                        .call(new GetLatest(ROOM, 256, Optional.empty()))
+                        .size());
         assertEquals(rounds, retained(ClosedRound.class).size());
-        assertTrue(rig.client(OWNER).delete(ROOM).join().isDone());
+        assertTrue(rig.client(OWNER).submit(new DeleteChannel(ROOM)).join().isDone());
     }
 }

@@ -8,12 +8,15 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetEvidence;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
@@ -41,13 +44,12 @@ class RelayedReadingsTest {
     private static final Identity SENSOR = FusionRig.sensor(1);
 
     private final ServiceHarness harness = ServiceHarness.with(FusionService.MOUNT, Services.mount(Relayer::new));
-    private final FusionClient receiver = new FusionClient(harness.client(FusionRig.OWNER));
+    private final Client receiver = harness.client(FusionRig.OWNER);
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aRelayedReadingFramesNoHonestSensorAndConvictsATwoFacedOne(boolean isDelayed) {
-        FusionConfig config =
-                receiver.create("room", FusionRig.rules(1, 0)).join().orThrow();
+        FusionConfig config = receiver.call(new CreateChannel("room", FusionRig.rules(1, 0)));
         Reading relayed = new Reading(0, 3, 9);
         Reading other = new Reading(0, 4, 10);
         harness.client(SENSOR).call(new Relay(new SubmitReadings(config, List.of(relayed)), isDelayed));
@@ -58,13 +60,13 @@ class RelayedReadingsTest {
                 .join()
                 .orThrow();
         assertEquals(relayed, honest.reading());
-        assertTrue(receiver.show(honest).join().is(FusionStatus.READINGS_AGREE));
+        assertTrue(receiver.submit(new ShowReading(honest)).join().is(FusionStatus.READINGS_AGREE));
 
         SignedReading told = SignedReading.of(SENSOR, ServiceHarness.groupId(), FusionRig.OWNER.id(), config, other);
         harness.client(FusionRig.OWNER).call(new ShowLater(new ShowReading(told)));
         harness.advance(Duration.ofSeconds(1));
         List<SensorEvidence> evidence =
-                receiver.evidence("room", SENSOR.id()).join().orThrow().evidence();
+                receiver.call(new GetEvidence("room", SENSOR.id())).evidence();
         assertEquals(1, evidence.size());
         EquivocationProof proof =
                 EquivocationProof.decode(evidence.get(0).bytes()).orElseThrow();

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
@@ -37,7 +38,10 @@ import org.kingcobra.fusion.FusionResult.TooFewReadings;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.GetRounds;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
@@ -170,10 +174,11 @@ class RoundsTest {
         FusionRig rig = FusionRig.of(1, 0);
         rig.submit(1, 0, 1, 5);
         rig.close(0L);
-        FusionClient stranger = rig.client(STRANGER);
+        Client stranger = rig.client(STRANGER);
         assertEquals(
-                rig.service().round(ROOM, 0), stranger.round(ROOM, 0).join().value());
-        assertTrue(stranger.round(ROOM, 1).join().is(FusionStatus.ROUND_STILL_OPEN));
+                rig.service().round(ROOM, 0),
+                stranger.submit(new GetRound(ROOM, 0)).join().value());
+        assertTrue(stranger.submit(new GetRound(ROOM, 1)).join().is(FusionStatus.ROUND_STILL_OPEN));
 
         Reply brief = rig.execute(STRANGER, new GetRounds(ROOM, List.of(0L, 1L)));
         assertEquals(
@@ -252,9 +257,8 @@ class RoundsTest {
         }
         assertEquals(tau, rig.accused.size());
         assertEquals(
-                sensors,
-                rig.client(OWNER).sensors(ROOM).join().orThrow().records().size());
-        assertTrue(rig.client(OWNER).delete(ROOM).join().isDone());
+                sensors, rig.client(OWNER).call(new GetSensors(ROOM)).records().size());
+        assertTrue(rig.client(OWNER).submit(new DeleteChannel(ROOM)).join().isDone());
     }
 
     @Test

@@ -3,10 +3,10 @@ package org.kingcobra.cli;
 import static java.util.Objects.requireNonNull;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST;
 import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING;
+import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_OPTION_LIST;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.common.primitives.Longs;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +29,8 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses a command line, runs its subcommand, and turns a failure into one line and an exit status. */
 @Command(
         name = "kingcobra",
-        description = "A Byzantine-fault-tolerant replicated state machine that identifies corrupt nodes and "
-                + "proves their faults.",
+        description = "A Byzantine-fault-tolerant replicated state machine that proves which nodes are corrupt.",
+        customSynopsis = "kingcobra COMMAND | help COMMAND | --version",
         subcommands = HelpCommand.class,
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
@@ -45,18 +45,9 @@ import picocli.CommandLine.TypeConversionException;
         })
 public final class CommandRunner {
     /** The commands that the server's archive lacks. */
-    private static final List<String> CHECKOUT_COMMANDS = List.of(
-            "demo",
-            "fuse",
-            "flow",
-            "export",
-            "merit",
-            "equilibrium",
-            "eventnet",
-            "import-queue",
-            "import-ledger",
-            "sim",
-            "bench");
+    private static final List<String> CHECKOUT_COMMANDS = List.of("demo", "analyse", "sim", "bench");
+
+    private static final int HELP_COLUMNS = 100;
 
     private final List<CommandGroup> groups;
 
@@ -139,6 +130,8 @@ public final class CommandRunner {
         needed(arguments).forEach(line::addSubcommand);
         line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
         line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, this::listCommands);
+        line.getHelpSectionMap().remove(SECTION_KEY_OPTION_LIST);
+        line.getCommandSpec().usageMessage().width(HELP_COLUMNS);
         failWithGroupFailed(line);
         return line.registerConverter(int.class, CommandRunner::smallNumber)
                 .registerConverter(Integer.class, CommandRunner::smallNumber)
@@ -159,15 +152,21 @@ public final class CommandRunner {
         return named.isEmpty() ? all : named;
     }
 
+    /** Gives each command one line, with the first sentence of its description. */
     private String listCommands(CommandLine.Help help) {
-        StringBuilder text = new StringBuilder();
+        StringBuilder text = new StringBuilder(System.lineSeparator());
         for (CommandGroup group : groups) {
-            List<String> names = Lists.transform(group.commands(), CommandGroup::nameOf);
-            text.append(help.createHeading("%n%s:%n", group.heading()))
-                    .append(help.commandList(Maps.toMap(
-                            names, name -> requireNonNull(help.subcommands().get(name)))));
+            text.append(help.createHeading("%s:%n", group.heading()));
+            for (Class<?> type : group.commands()) {
+                String name = CommandGroup.nameOf(type);
+                String[] description = requireNonNull(help.subcommands().get(name))
+                        .commandSpec()
+                        .usageMessage()
+                        .description();
+                text.append("  %-12s %s%n".formatted(name, description[0].replaceFirst("(?s)\\.( |%n).*", ".")));
+            }
         }
-        return text + help.createHeading("%n'kingcobra help COMMAND' explains one command.%n");
+        return text.toString();
     }
 
     private static int smallNumber(String text) {

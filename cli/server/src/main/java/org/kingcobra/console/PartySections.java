@@ -86,7 +86,7 @@ final class PartySections {
                 : Optional.of(new Section(
                         "proposals",
                         "Proposals",
-                        "Each runs at its last approval. A party approves with 'kingcobra reconfigure approve NUMBER'.",
+                        "Each runs at its last approval. A party approves with 'kingcobra govern approve NUMBER'.",
                         Html.folded(
                                 "proposals-more",
                                 sorted,
@@ -102,7 +102,7 @@ final class PartySections {
                 open.text(),
                 Html.when(
                         open.hidesValues(),
-                        "<small>Read its values with kingcobra reconfigure pending, or start the console with --proposal-values.</small>"));
+                        "<small>Read its values with kingcobra govern pending, or start the console with --proposal-values.</small>"));
         Html approvals = Html.of(
                 "{}<small>{}</small>",
                 Html.used(proposal.approvals().size(), state.authority().threshold(), Html::number),

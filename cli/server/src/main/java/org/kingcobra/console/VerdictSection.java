@@ -131,7 +131,7 @@ final class VerdictSection {
                         fact(
                                 "Evidence",
                                 Html.of(
-                                        "Its own signature. Each replica verified the accusation in batch {}. <code>kingcobra faults --json</code> prints the signed bytes.",
+                                        "Its own signature. Each replica verified the accusation in batch {}. <code>kingcobra convictions --json</code> prints the signed bytes.",
                                         Html.number(conviction.sequence()))),
                         fact("Accuser", names.of(conviction.accuser())),
                         fact("Error", "None, if at most f replicas are faulty and the services are deterministic."),

@@ -9,12 +9,12 @@ import org.kingcobra.cli.client.ClientCommand;
 import org.kingcobra.cli.client.GatewayCommand;
 import org.kingcobra.cli.client.VerifyCommand;
 import org.kingcobra.cli.console.ConsoleCommand;
-import org.kingcobra.cli.group.AuditCommand;
 import org.kingcobra.cli.group.BackupCommand;
 import org.kingcobra.cli.group.ConvictionsCommand;
+import org.kingcobra.cli.group.FindForkCommand;
+import org.kingcobra.cli.group.GovernCommand;
 import org.kingcobra.cli.group.InitCommand;
 import org.kingcobra.cli.group.PartyCommand;
-import org.kingcobra.cli.group.ReconfigureCommand;
 import org.kingcobra.cli.group.RecoverCommand;
 import org.kingcobra.cli.group.ReplicaCommand;
 import org.kingcobra.cli.group.SchemaCommand;
@@ -38,13 +38,13 @@ public final class KingCobra {
                     SchemaCommand.class,
                     VersionCommand.class),
             CommandGroup.of(
-                    "Change and recover a group", ReconfigureCommand.class, BackupCommand.class, RecoverCommand.class),
+                    "Change and recover a group", GovernCommand.class, BackupCommand.class, RecoverCommand.class),
             CommandGroup.of(
                     "Find corrupt nodes",
                     ConvictionsCommand.class,
                     VerifyCommand.class,
                     HistoryCommand.class,
-                    AuditCommand.class,
+                    FindForkCommand.class,
                     ArbiterCommand.class)));
 
     private KingCobra() {}

@@ -36,7 +36,7 @@ class ArchiveIT {
             arbiter-voting bft-core bft-http brooks-iyengar cli-server mac-state
             AmazonCorrettoCryptoProvider bcpkix-jdk18on bcprov-jdk18on bcutil-jdk18on
             asm asm-analysis asm-tree
-            failureaccess guava jackson-core jackson-jr-objects picocli protobuf-java snakeyaml-engine
+            apiguardian-api failureaccess guava jackson-core jackson-jr-objects picocli protobuf-java snakeyaml-engine
             logback-classic logback-core slf4j-api
             micrometer-commons micrometer-core micrometer-registry-prometheus
             prometheus-metrics-config prometheus-metrics-core prometheus-metrics-exposition-textformats

@@ -21,6 +21,8 @@ import org.kingcobra.court.MemberRecord;
 import org.kingcobra.court.Verdict;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketStatus;
 import org.kingcobra.request.MessageId;
 import org.kingcobra.request.PurchaseOrder;
@@ -78,7 +80,11 @@ final class MarketAct {
         TypeTerms terms = TypeTerms.NONE.withDisputeWindowMicros(TimeUnit.MICROSECONDS.convert(DISPUTE_WINDOW));
         participants.client(ParticipantKeys.AUTHORITY).call(new DefineType(TYPE, NAME, Optional.empty(), terms));
         ParticipantKeys.allDone(
-                selling, seller -> market(seller).offer(TYPE, NAME, PRICE, TimeUnit.MICROSECONDS.convert(TIME_FRAME)));
+                selling,
+                seller -> participants
+                        .client(seller)
+                        .submit(new RegisterOffer(
+                                TYPE, NAME, PRICE, TimeUnit.MICROSECONDS.convert(TIME_FRAME), Optional.empty())));
     }
 
     /** @param start of the round, since the start of the demo */
@@ -95,8 +101,12 @@ final class MarketAct {
         }
         ParticipantKeys.allDone(
                 served,
-                trade -> market(trade.order.seller)
-                        .reply(trade.request, PRICE, SquareNumberGoods.goods(trade.order.number, isPoor(trade.order))));
+                trade -> participants
+                        .client(trade.order.seller)
+                        .submit(new ReplyToRequest(
+                                trade.request,
+                                PRICE,
+                                SquareNumberGoods.goods(trade.order.number, isPoor(trade.order)))));
 
         host.advanceTo(start.plus(TIME_FRAME).plusMinutes(1));
         List<Trade> disputed = new ArrayList<>(unserved);

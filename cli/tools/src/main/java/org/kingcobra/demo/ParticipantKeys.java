@@ -13,6 +13,8 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.MacClient;
 
 /** The keys and clients of all participants, by name. One thread uses it. */
@@ -63,7 +65,9 @@ final class ParticipantKeys {
     /** The authority is also the mint. It answers with the first of the new coins. */
     CompletableFuture<Answer<CoinId>> mint(long denomination, int count, String receiver) {
         minted.merge(receiver, denomination * count, Long::sum);
-        return new MacClient(client(AUTHORITY)).mint(denomination, count, id(receiver));
+        return client(AUTHORITY)
+                .submit(new Mint(denomination, count, id(receiver)))
+                .thenApply(answer -> answer.map(LedgerCommands.Minted::first));
     }
 
     /** The value that was minted for a participant. */

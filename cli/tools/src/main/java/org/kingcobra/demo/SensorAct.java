@@ -4,14 +4,18 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.Client;
 import org.kingcobra.fusion.Estimator;
 import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
-import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.ShowReading;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
 
@@ -22,7 +26,7 @@ final class SensorAct {
     private final Population population;
     private final ParticipantKeys participants;
     private final SensorField field;
-    private final FusionClient owner;
+    private final Client owner;
     private final FusionConfig config;
     private String lastRound = "";
     private long honestObservations;
@@ -38,7 +42,7 @@ final class SensorAct {
                 .toList();
         ChannelRules rules = new ChannelRules(
                 field.unit(), sensors, field.tau(), field.limits(), Estimator.BI_MIDPOINT, CloseRule.BY_OWNER, 1);
-        config = owner.create(CHANNEL, rules).join().orThrow();
+        config = owner.call(new CreateChannel(CHANNEL, rules));
     }
 
     void play(int round) {
@@ -51,12 +55,12 @@ final class SensorAct {
         ParticipantKeys.allDone(
                 measuring,
                 sensor -> fusion(sensor)
-                        .submit(config, List.of(reading(sensor, round, population.conduct(sensor) == Conduct.BIASED))));
+                        .submit(new SubmitReadings(
+                                config,
+                                List.of(reading(sensor, round, population.conduct(sensor) == Conduct.BIASED)))));
         honestObservations +=
                 measuring.size() - population.with(Conduct.BIASED, measuring).size();
-        owner.close(CHANNEL, List.of((long) round))
-                .join()
-                .orThrow()
+        owner.call(new CloseRounds(CHANNEL, List.of((long) round)))
                 .forEach(answer -> answer.round().ifPresent(closed -> lastRound = describe(round, closed.result())));
         if (round == 1) {
             population.with(Conduct.EQUIVOCATOR).forEach(this::equivocate);
@@ -72,7 +76,7 @@ final class SensorAct {
                 participants.id(buyer),
                 config,
                 reading(sensor, 1, /* isTooHigh= */ true));
-        fusion(buyer).show(told).join().orThrow();
+        fusion(buyer).call(new ShowReading(told));
     }
 
     private Optional<Interval> truth(String sensor, int round) {
@@ -85,8 +89,8 @@ final class SensorAct {
         return new Reading(round, truth.lo() + bias, truth.hi() + bias);
     }
 
-    private FusionClient fusion(String name) {
-        return new FusionClient(participants.client(name));
+    private Client fusion(String name) {
+        return participants.client(name);
     }
 
     private String describe(int round, FusionResult result) {

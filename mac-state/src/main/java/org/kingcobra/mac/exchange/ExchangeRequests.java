@@ -11,11 +11,11 @@ import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.LimitOrder.TimeInForce;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
 
-/** The commands, queries and events of the {@link StockExchange}; {@link ExchangeClient} sends them for you. Prices are in ticks. */
+/** The commands, queries and events of the {@link StockExchange}. Prices are in ticks. */
 public final class ExchangeRequests {
     private ExchangeRequests() {}
 
-    /** Lists a stock. Only the authority may. */
+    /** Lists a stock, and gives all its shares to its issuer. Only the authority may. */
     public record ListStock(Stock stock) implements Command<Done> {}
 
     /**
@@ -38,7 +38,7 @@ public final class ExchangeRequests {
         }
     }
 
-    /** Cancels an order of the client. */
+    /** Cancels a resting order of the client, and frees its coins or shares. */
     public record CancelOrder(long id) implements Command<Done> {}
 
     /** Asks for a stock with its last price. */

@@ -21,7 +21,7 @@ import org.kingcobra.mac.exchange.OrderBook.Placement;
 
 /**
  * An {@link OrderBook} as a replicated service above the {@link Ledger}. Time priority is the order of the log.
- * Shares and coins change hands in the same command. Use it through {@link ExchangeClient}.
+ * Shares and coins change hands in the same command. Use it through {@link ExchangeRequests}.
  */
 public final class StockExchange {
     public static final int TAG = 6;

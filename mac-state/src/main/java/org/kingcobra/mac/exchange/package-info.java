@@ -1,7 +1,5 @@
 /** A stock exchange on the ordered log, mounted above the ledger. Open {@link org.kingcobra.mac.exchange.OrderBook}
  * first. See docs/reference/exchange.md.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 @Namespace("exchange")

@@ -43,14 +43,18 @@ import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerStatus;
-import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.exchange.ExchangeRequests.CancelOrder;
 import org.kingcobra.mac.exchange.ExchangeRequests.Cancellation;
 import org.kingcobra.mac.exchange.ExchangeRequests.ListStock;
+import org.kingcobra.mac.exchange.ExchangeRequests.OrdersOf;
 import org.kingcobra.mac.exchange.ExchangeRequests.PlaceOrder;
+import org.kingcobra.mac.exchange.ExchangeRequests.SharesOf;
+import org.kingcobra.mac.exchange.ExchangeRequests.StockOf;
 import org.kingcobra.mac.exchange.LimitOrder.Side;
 import org.kingcobra.mac.exchange.OrderBook.Placement;
 
@@ -68,11 +72,11 @@ class StockExchangeTest {
         replica = ServiceHarness.with(
                 LEDGER, StockExchange.mount(ISSUER.id(), new Leases.Terms(places, placesPerOwner, 1_000, 1_000)));
         replica.advanceTo(START_MICROS);
-        done(as(ISSUER).list(STOCK));
+        done(as(ISSUER).submit(new ListStock(STOCK)));
     }
 
-    private ExchangeClient as(Identity sender) {
-        return new ExchangeClient(replica.client(sender));
+    private Client as(Identity sender) {
+        return replica.client(sender);
     }
 
     private static <T> T done(CompletableFuture<Answer<T>> answer) {
@@ -84,18 +88,19 @@ class StockExchangeTest {
     }
 
     private List<CoinId> mint(Identity sender, long denomination, int count) {
-        long first = done(new MacClient(replica.client(ISSUER)).mint(denomination, count, sender.id()))
+        long first = done(replica.client(ISSUER).submit(new Mint(denomination, count, sender.id())))
+                .first()
                 .serial();
         return LongStream.range(first, first + count).mapToObj(CoinId::new).toList();
     }
 
     private CompletableFuture<Answer<Placement>> buy(Identity sender, int price, int quantity) {
         mint(sender, 5, price * quantity);
-        return as(sender).buy("KC", price, quantity, GOOD_TILL_CANCELLED);
+        return as(sender).submit(new PlaceOrder("KC", Side.BUY, price, quantity, GOOD_TILL_CANCELLED));
     }
 
     private CompletableFuture<Answer<Placement>> sell(Identity sender, int price, int quantity) {
-        return as(sender).sell("KC", price, quantity, GOOD_TILL_CANCELLED);
+        return as(sender).submit(new PlaceOrder("KC", Side.SELL, price, quantity, GOOD_TILL_CANCELLED));
     }
 
     private Ledger ledger() {
@@ -118,8 +123,10 @@ class StockExchangeTest {
     void anOrderMayBeWorthTheWholeSupplyAndNoMore() {
         open(9, 9);
         replica.client(ISSUER).call(new LedgerCommands.MintAmount(1_000_000, ANN.id()));
-        refused(ExchangeStatus.ORDER_EXCEEDS_SUPPLY, as(ISSUER).sell("KC", 201, 1_000, GOOD_TILL_CANCELLED));
-        done(as(ANN).buy("KC", 200, 1_000, GOOD_TILL_CANCELLED));
+        refused(
+                ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
+                as(ISSUER).submit(new PlaceOrder("KC", Side.SELL, 201, 1_000, GOOD_TILL_CANCELLED)));
+        done(as(ANN).submit(new PlaceOrder("KC", Side.BUY, 200, 1_000, GOOD_TILL_CANCELLED)));
         done(sell(ISSUER, 200, 333));
         done(sell(ISSUER, 200, 667));
         assertEquals(1_000_000, ledger().balance(ISSUER.id()));
@@ -145,7 +152,8 @@ class StockExchangeTest {
 
         assertTrue(replica.execute(ANN, Ledger.TAG, LedgerCommands.transferBatch(spends))
                 .is(CoreStatus.TOO_MUCH_WORK));
-        assertTrue(done(as(BOB).buy("KC", 1, 1, GOOD_TILL_CANCELLED)).rests());
+        assertTrue(done(as(BOB).submit(new PlaceOrder("KC", Side.BUY, 1, 1, GOOD_TILL_CANCELLED)))
+                .rests());
     }
 
     @Test
@@ -182,10 +190,12 @@ class StockExchangeTest {
                             .sum(),
                     ledger().supply().escrowed());
         }
-        assertEquals(ImmutableList.copyOf(model.orders("KC", Side.SELL)), done(as(ANN).orders("KC", Side.SELL, 0)));
+        assertEquals(
+                ImmutableList.copyOf(model.orders("KC", Side.SELL)),
+                done(as(ANN).submit(new OrdersOf("KC", Side.SELL, 0))));
         IntStream.range(0, 5).forEach(advance -> replica.advanceTo(START_MICROS + 1_000 + advance));
         for (Identity sender : traders) {
-            assertEquals(shares.get(sender.id()), done(as(sender).shares("KC", sender.id())));
+            assertEquals(shares.get(sender.id()), done(as(sender).submit(new SharesOf("KC", sender.id()))));
             assertEquals(money.get(sender.id()), ledger().balance(sender.id()));
         }
     }
@@ -196,7 +206,7 @@ class StockExchangeTest {
                 ISSUER.id(), 1_000_000, List.of(5L, 5_000L), new LedgerConfiguration.Budget(250, 1_000, 2, 9_000));
         replica = ServiceHarness.with(Ledger.mount(twoPlaces), StockExchange.mount(ISSUER.id()));
         replica.advanceTo(START_MICROS);
-        done(as(ISSUER).list(STOCK));
+        done(as(ISSUER).submit(new ListStock(STOCK)));
         done(buy(ANN, 2, 10));
         mint(ISSUER, 5_000, 1);
         done(sell(ISSUER, 4, 10));
@@ -204,24 +214,27 @@ class StockExchangeTest {
 
         assertEquals(1, done(buy(BOB, 4, 1)).fills().size());
         assertEquals(1, done(sell(ISSUER, 2, 3)).fills().size());
-        assertEquals(7, done(as(ANN).orders("KC", Side.BUY, 0)).get(0).quantity());
+        assertEquals(
+                7, done(as(ANN).submit(new OrdersOf("KC", Side.BUY, 0))).get(0).quantity());
         assertEquals(7 * 2 * 5, ledger().supply().escrowed());
         assertEquals(5_000 + 4 * 5 + 3 * 2 * 5, ledger().balance(ISSUER.id()));
     }
 
     @Test
     void onlyValidListingsOfTheAuthorityCount() {
-        refused(ExchangeStatus.ONLY_THE_AUTHORITY_LISTS, as(ANN).list(STOCK));
+        refused(ExchangeStatus.ONLY_THE_AUTHORITY_LISTS, as(ANN).submit(new ListStock(STOCK)));
         refused(ExchangeStatus.STOCK_UNKNOWN, sell(ISSUER, 1, 1));
-        refused(ExchangeStatus.TICK_IS_NO_DENOMINATION, as(ISSUER).list(new Stock("X", ANN.id(), 1, 3, 1)));
-        done(as(ISSUER).list(STOCK));
-        refused(ExchangeStatus.STOCK_ALREADY_LISTED, as(ISSUER).list(STOCK));
+        refused(
+                ExchangeStatus.TICK_IS_NO_DENOMINATION,
+                as(ISSUER).submit(new ListStock(new Stock("X", ANN.id(), 1, 3, 1))));
+        done(as(ISSUER).submit(new ListStock(STOCK)));
+        refused(ExchangeStatus.STOCK_ALREADY_LISTED, as(ISSUER).submit(new ListStock(STOCK)));
         refused(ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET, sell(ISSUER, 1, 1));
         List<ByteString> listings = IntStream.range(1, StockExchange.STOCKS_MAX)
                 .mapToObj(i -> NamedRequest.payloadOf(new ListStock(new Stock("S" + i, ANN.id(), 1, 1, 1))))
                 .toList();
         replica.executeTogether(ISSUER, NamedRequest.TAG, listings).forEach(Reply::orThrow);
-        refused(ExchangeStatus.TOO_MANY_STOCKS, as(ISSUER).list(new Stock("X", ANN.id(), 1, 1, 1)));
+        refused(ExchangeStatus.TOO_MANY_STOCKS, as(ISSUER).submit(new ListStock(new Stock("X", ANN.id(), 1, 1, 1))));
     }
 
     @Test
@@ -230,12 +243,18 @@ class StockExchangeTest {
         askOneShareOften(2);
         mint(ANN, 5, 1);
         Digest before = replica.stateRoots().get(StockExchange.NAME);
-        refused(LedgerStatus.INSUFFICIENT_FUNDS, as(BOB).buy("KC", 1, 1, GOOD_TILL_CANCELLED));
-        refused(LedgerStatus.INSUFFICIENT_FUNDS, as(ANN).buy("KC", 1, 2, IMMEDIATE_OR_CANCEL));
+        refused(
+                LedgerStatus.INSUFFICIENT_FUNDS,
+                as(BOB).submit(new PlaceOrder("KC", Side.BUY, 1, 1, GOOD_TILL_CANCELLED)));
+        refused(
+                LedgerStatus.INSUFFICIENT_FUNDS,
+                as(ANN).submit(new PlaceOrder("KC", Side.BUY, 1, 2, IMMEDIATE_OR_CANCEL)));
         refused(ExchangeStatus.TOO_FEW_SHARES, sell(ISSUER, 1, 999));
-        refused(ExchangeStatus.ORDER_EXCEEDS_SUPPLY, as(ISSUER).sell("KC", Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED));
+        refused(
+                ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
+                as(ISSUER).submit(new PlaceOrder("KC", Side.SELL, Long.MAX_VALUE, 2, GOOD_TILL_CANCELLED)));
         assertThrows(IllegalArgumentException.class, () -> sell(ISSUER, 1, -1));
-        assertThrows(IllegalArgumentException.class, () -> as(ANN).orders("KC", Side.BUY, -1));
+        assertThrows(IllegalArgumentException.class, () -> as(ANN).submit(new OrdersOf("KC", Side.BUY, -1)));
         assertEquals(before, replica.stateRoots().get(StockExchange.NAME));
         assertEquals(5, ledger().balance(ANN.id()));
     }
@@ -246,9 +265,9 @@ class StockExchangeTest {
         long id = done(buy(ANN, 2, 3)).order().id();
         Money.Release release = new Money.Release(new EscrowId(StockExchange.TAG, Codec.LONG.encode(id)));
         assertTrue(replica.execute(ANN, release).is(LedgerStatus.HELD_BY_A_SERVICE));
-        refused(ExchangeStatus.ORDER_UNKNOWN, as(BOB).cancel(id));
+        refused(ExchangeStatus.ORDER_UNKNOWN, as(BOB).submit(new CancelOrder(id)));
         assertEquals(0, ledger().balance(ANN.id()));
-        done(as(ANN).cancel(id));
+        done(as(ANN).submit(new CancelOrder(id)));
         assertEquals(30, ledger().balance(ANN.id()));
     }
 
@@ -271,13 +290,13 @@ class StockExchangeTest {
         assertEquals(StockExchange.MATCHES_MAX, sweep.fills().size());
         assertFalse(sweep.rests());
         replica.advanceTo(START_MICROS + 1_000);
-        assertEquals(STOCK.shares() - StockExchange.MATCHES_MAX, done(as(ANN).shares("KC", ISSUER.id())));
+        assertEquals(STOCK.shares() - StockExchange.MATCHES_MAX, done(as(ANN).submit(new SharesOf("KC", ISSUER.id()))));
     }
 
     @Test
     void expiredOrdersNeverTradeWhileTheyWaitForTheirTimers() {
         open(4_096, 4_096);
-        done(as(ISSUER).list(new Stock("MANY", ISSUER.id(), 4_096, 5, 1)));
+        done(as(ISSUER).submit(new ListStock(new Stock("MANY", ISSUER.id(), 4_096, 5, 1))));
         ByteString ask = NamedRequest.payloadOf(new PlaceOrder("MANY", Side.SELL, 1, 1, GOOD_TILL_CANCELLED));
         for (int i = 0; i < 16; i++) {
             replica.executeTogether(ISSUER, NamedRequest.TAG, Collections.nCopies(256, ask))
@@ -285,9 +304,11 @@ class StockExchangeTest {
         }
         replica.advanceTo(START_MICROS + 1_000);
         mint(ANN, 5, 1);
-        assertFalse(done(as(ANN).orders("MANY", Side.SELL, 0)).isEmpty());
+        assertFalse(done(as(ANN).submit(new OrdersOf("MANY", Side.SELL, 0))).isEmpty());
         assertEquals(
-                List.of(), done(as(ANN).buy("MANY", 1, 1, IMMEDIATE_OR_CANCEL)).fills());
+                List.of(),
+                done(as(ANN).submit(new PlaceOrder("MANY", Side.BUY, 1, 1, IMMEDIATE_OR_CANCEL)))
+                        .fills());
     }
 
     @Test
@@ -303,19 +324,21 @@ class StockExchangeTest {
     void aTradeOnAGroupOfFourMovesTheIndex() throws InterruptedException, ExecutionException {
         try (ReplicaGroup group = Replicas.embedded(4, LEDGER, StockExchange.mount(ISSUER.id()))) {
             Client issuer = group.client(ISSUER);
-            ExchangeClient seller = new ExchangeClient(issuer);
+            Client seller = issuer;
             CompletableFuture<Placement> traded = new CompletableFuture<>();
             CompletableFuture<Cancellation> cancelled = new CompletableFuture<>();
-            seller.onTrades("KC", traded::complete);
-            seller.onCancellations(cancelled::complete);
-            done(seller.list(STOCK));
-            done(new MacClient(issuer).mint(5, 1, ANN.id()));
-            LimitOrder ask = done(seller.sell("KC", 1, 10, GOOD_TILL_CANCELLED)).order();
+            seller.on(Placement.class, "KC", traded::complete);
+            seller.on(Cancellation.class, cancelled::complete);
+            done(seller.submit(new ListStock(STOCK)));
+            done(issuer.submit(new Mint(5, 1, ANN.id())));
+            LimitOrder ask = done(seller.submit(new PlaceOrder("KC", Side.SELL, 1, 10, GOOD_TILL_CANCELLED)))
+                    .order();
             assertEquals(
-                    done(new ExchangeClient(group.client(ANN)).buy("KC", 1, 1, IMMEDIATE_OR_CANCEL)), traded.get());
-            done(seller.cancel(ask.id()));
+                    done(group.client(ANN).submit(new PlaceOrder("KC", Side.BUY, 1, 1, IMMEDIATE_OR_CANCEL))),
+                    traded.get());
+            done(seller.submit(new CancelOrder(ask.id())));
             assertEquals(new Cancellation(ask.withQuantity(9), "cancelled"), cancelled.get());
-            Stock now = done(seller.stock("KC"));
+            Stock now = done(seller.submit(new StockOf("KC")));
             CapitalisationIndex index =
                     CapitalisationIndex.startingAt(Rational.of(100), Map.of("KC", STOCK.constituent()));
             assertEquals(
@@ -328,7 +351,7 @@ class StockExchangeTest {
     void oneLargeCoinBacksABidAndItsTradesAreRetained() throws InterruptedException {
         open(9, 9);
         mint(ANN, 500, 1);
-        done(as(ANN).buy("KC", 2, 10, GOOD_TILL_CANCELLED));
+        done(as(ANN).submit(new PlaceOrder("KC", Side.BUY, 2, 10, GOOD_TILL_CANCELLED)));
         Placement trade = done(sell(ISSUER, 2, 3));
         assertEquals(
                 List.of(400L, 70L, 30L),

@@ -179,9 +179,9 @@ public sealed interface SimEvent {
      * One replica at the end of a run.
      *
      * @param executor its executor; empty if the replica is down
-     * @param hasArchive whether its old blocks can be read; a replica fetches them after a state transfer
+     * @param hasTiles whether its old blocks can be read; a replica fetches them after a state transfer
      */
-    record ReplicaState(int replicaId, Optional<BatchExecutor> executor, boolean hasArchive) {}
+    record ReplicaState(int replicaId, Optional<BatchExecutor> executor, boolean hasTiles) {}
 
     /** An operation that a client has awaited since {@code sinceMicros}. */
     record Unanswered(int node, long operation, long sinceMicros) {}

@@ -1,8 +1,6 @@
 /**
  * The events of a run, and the types with which a workload checks its own invariants. Start with
  * {@link org.kingcobra.sim.check.SimEvent}.
- *
- * <p>Stability: <b>low-level</b>. Any minor release may change it.
  */
 @NullMarked
 package org.kingcobra.sim.check;

@@ -1,8 +1,6 @@
 /**
  * The faults of a run, as values with a text form. They are drawn at random or written by hand. Start with
  * {@link org.kingcobra.sim.fault.Fault}.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.sim.fault;

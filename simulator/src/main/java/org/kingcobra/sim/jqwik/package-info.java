@@ -1,8 +1,6 @@
 /**
  * Fault plans for jqwik properties, which shrink towards the plan without faults. The only package outside tests that imports jqwik;
  * open {@link org.kingcobra.sim.jqwik.FaultPlans} first.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.sim.jqwik;

@@ -108,7 +108,7 @@ final class ColdStarts implements Check {
 
     private BatchExecutor restartFrom(BatchExecutor running) {
         BatchExecutor restarted = start();
-        restarted.archive().keepIn(running.archive().store());
+        restarted.tiles().keepIn(running.tiles().store());
         try {
             restarted.restore(running.snapshot().copy());
         } catch (MalformedStateException e) {

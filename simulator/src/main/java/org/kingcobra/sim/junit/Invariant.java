@@ -1,5 +1,6 @@
 package org.kingcobra.sim.junit;
 
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 
@@ -10,6 +11,7 @@ import org.kingcobra.bft.Reply;
  * @param <M> the state machine of the test
  */
 @FunctionalInterface
+@API(status = API.Status.STABLE)
 public interface Invariant<M> {
     /**
      * Throws an {@link AssertionError} if the condition does not hold. It must change nothing.

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.service.Definition;
@@ -39,6 +40,7 @@ import org.kingcobra.sim.workload.Workload;
  * answered once the faults end. Any exception in a service fails the test, unless it is {@link #expectingException
  * expected}. Only the test's own invariants can check that the service's logic is right.
  */
+@API(status = API.Status.STABLE)
 public final class Sim {
     private static final String NAME = "test";
 

@@ -55,7 +55,7 @@ final class FaultyLinks implements AutoCloseable {
     private final List<Identity> identities;
     private final OrderSettings settings;
     private final Supplier<Genesis> genesis;
-    private final Supplier<Digest> history;
+    private final Supplier<Digest> historyId;
     private final IntFunction<StateImage> states;
     private final Map<Integer, FaultyEndpoint> endpoints = new ConcurrentHashMap<>();
     private final Map<Behaviour, Long> acted = new TreeMap<>();
@@ -73,11 +73,11 @@ final class FaultyLinks implements AutoCloseable {
             List<Identity> identities,
             EngineSettings engine,
             Supplier<Genesis> genesis,
-            Supplier<Digest> history,
+            Supplier<Digest> historyId,
             IntFunction<StateImage> states) {
         this.identities = identities;
         this.genesis = genesis;
-        this.history = history;
+        this.historyId = historyId;
         this.states = states;
         long seed = System.nanoTime();
         random = RandomStream.named(seed, "faulty replicas");
@@ -269,7 +269,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public Membership membership() {
-            return new Membership(group(), 0, genesis.get().replicas(), Ed25519.fastest()).inHistory(history.get());
+            return new Membership(group(), 0, genesis.get().replicas(), Ed25519.fastest()).inHistory(historyId.get());
         }
 
         @Override

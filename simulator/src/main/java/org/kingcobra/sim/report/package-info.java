@@ -1,7 +1,5 @@
 /**
  * The outcome of a run: its violations, its trace hash and the protocol paths that it covered.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.sim.report;

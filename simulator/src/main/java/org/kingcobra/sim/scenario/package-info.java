@@ -1,8 +1,6 @@
 /**
  * The input of a run: its group, load and faults, with a replay string as its text form. Start with
  * {@link org.kingcobra.sim.scenario.Scenario}.
- *
- * <p>Stability: <b>low-level</b>. Any minor release may change it.
  */
 @NullMarked
 package org.kingcobra.sim.scenario;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -16,6 +17,7 @@ import org.kingcobra.sim.random.RandomStream;
  * A generator draws one client's next request from this. A generator must use no other source of chance and keep no state,
  * so that a schedule can be replayed.
  */
+@API(status = API.Status.STABLE)
 public final class Draw {
     /** Drawn values take parts from this many of the client's own last answers, and from as many of anybody's. */
     private static final int RECENT_ANSWERS = 8;

@@ -172,7 +172,7 @@ final class ServiceOracle implements Check {
         } catch (MalformedStateException e) {
             throw new IllegalStateException("the services cannot restore their own state: " + e.getMessage(), e);
         }
-        earlier.archive().keepIn(executor().archive().store());
+        earlier.tiles().keepIn(executor().tiles().store());
         return earlier;
     }
 

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Request;
@@ -42,6 +43,7 @@ import org.kingcobra.sim.workload.Workload;
  *
  * @param <S> the class of the service
  */
+@API(status = API.Status.STABLE)
 public final class ServiceSim<S> {
     private static final List<String> USUAL_PARTIES = List.of("a", "b", "c", "d");
 

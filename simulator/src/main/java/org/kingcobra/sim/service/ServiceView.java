@@ -2,11 +2,13 @@ package org.kingcobra.sim.service;
 
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 
 /** All services of a test, between two commands. A check looks at them and must change nothing. */
+@API(status = API.Status.STABLE)
 public interface ServiceView {
     /**
      * The mounted service of this class.

@@ -1,7 +1,5 @@
 /**
  * Simulation of typed services: drawn records as requests, and the service alone as the oracle.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.sim.service;

@@ -1,8 +1,6 @@
 /**
  * The services of a run, the operations that its clients send, and the model of the expected replies. Start with
  * {@link org.kingcobra.sim.workload.Workload}.
- *
- * <p>Stability: <b>low-level</b>. Any minor release may change it.
  */
 @NullMarked
 package org.kingcobra.sim.workload;

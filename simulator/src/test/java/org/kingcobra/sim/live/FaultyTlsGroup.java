@@ -44,8 +44,9 @@ final class FaultyTlsGroup extends LoopbackGroup {
                 keys,
                 EngineSettings.DEFAULT,
                 config::genesis,
-                Suppliers.memoize(() ->
-                        Clients.status(config, Duration.ofMinutes(1)).history().orElseThrow()),
+                Suppliers.memoize(() -> Clients.status(config, Duration.ofMinutes(1))
+                        .historyId()
+                        .orElseThrow()),
                 replicaId -> server(replicaId).snapshot());
         tapped = faults.around(new BySender());
     }

@@ -17,7 +17,7 @@ import org.kingcobra.bft.schema.ApiSchema;
 public final class TrustFile {
     private TrustFile() {}
 
-    public static String of(Digest group, Digest history, Configuration configuration, ApiSchema schema) {
+    public static String of(Digest group, Digest historyId, Configuration configuration, ApiSchema schema) {
         Map<Integer, String> voters = Maps.toMap(
                 configuration.voters(),
                 voter -> hex(configuration.key(voter).orElseThrow().key()));
@@ -26,7 +26,7 @@ public final class TrustFile {
         return JsonText.of(ImmutableMap.of(
                         "format", "kingcobra trust 1",
                         "group", hex(group.bytes()),
-                        "history", hex(history.bytes()),
+                        "history", hex(historyId.bytes()),
                         "configuration", ImmutableMap.of("number", configuration.number(), "voters", voters),
                         "statuses", statuses,
                         "entries", Lists.transform(schema.entries(), TrustFile::entry),

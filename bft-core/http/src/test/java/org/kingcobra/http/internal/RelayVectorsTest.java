@@ -36,8 +36,8 @@ import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.membership.Authority;
@@ -258,7 +258,7 @@ class RelayVectorsTest {
             boolean isValid = ProofFile.verify(file, FIRST)
                     .toOptional()
                     .filter(proven -> proven instanceof Proven.Answered answered
-                            && answered.history().equals(FIRST.groupId())
+                            && answered.historyId().equals(FIRST.groupId())
                             && hex(file).contains(hex(envelope)))
                     .isPresent();
             assertEquals(name.startsWith("a quorum"), isValid, name);
@@ -271,7 +271,7 @@ class RelayVectorsTest {
     }
 
     /** The last of three entries of a batch. */
-    private record Answered(ByteString envelope, CoreStatus status, ByteString history) {
+    private record Answered(ByteString envelope, CoreStatus status, ByteString historyId) {
         ByteString file(ConfigurationChain chain, int... signers) {
             boolean isDone = status == CoreStatus.DONE;
             EnvelopeReply.Builder reply = EnvelopeReply.newBuilder()
@@ -291,7 +291,7 @@ class RelayVectorsTest {
                     .setSequence(BATCH)
                     .setChainHead(SEED)
                     .setRoot(tree.root().bytes())
-                    .setHistory(history)
+                    .setHistory(historyId)
                     .setLeafCount(3)
                     .build();
             List<ByteString> path = Lists.transform(tree.path(2), Digest::bytes);

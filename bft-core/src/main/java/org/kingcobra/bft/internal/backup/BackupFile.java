@@ -66,8 +66,8 @@ public final class BackupFile {
     private static final byte SUMMARY = 4;
     private static final byte PAGE = 5;
 
-    /** The root of an archive file, and its content. */
-    private static final byte ARCHIVED = 6;
+    /** The root of a tile file, and its content. */
+    private static final byte TILE = 6;
 
     private BackupFile() {}
 
@@ -79,7 +79,7 @@ public final class BackupFile {
         private final MessageDigest sha256 = Digest.newSha256();
         private final DataOutputStream out;
 
-        Writer(Path file, GroupRecord group, Digest history, List<HeadProto> heads) throws IOException {
+        Writer(Path file, GroupRecord group, Digest historyId, List<HeadProto> heads) throws IOException {
             this.file = file.toAbsolutePath();
             this.draft =
                     Files.createTempFile(requireNonNull(this.file.getParent()), file.getFileName() + ".", ".partial");
@@ -91,7 +91,7 @@ public final class BackupFile {
                     HEADER,
                     BackupHeaderProto.newBuilder()
                             .setGroup(group.encode())
-                            .setHistory(history.bytes())
+                            .setHistory(historyId.bytes())
                             .addAllHeads(heads)
                             .build()
                             .toByteString());
@@ -110,8 +110,8 @@ public final class BackupFile {
             write(PAGE, page);
         }
 
-        void archived(Digest root, ByteString content) throws IOException {
-            write(ARCHIVED, root.bytes().concat(content));
+        void tile(Digest root, ByteString content) throws IOException {
+            write(TILE, root.bytes().concat(content));
         }
 
         private void write(byte kind, ByteString payload) throws IOException {
@@ -150,7 +150,7 @@ public final class BackupFile {
         }
     }
 
-    /** Reads a backup. Its pages and archive files stay in the file. */
+    /** Reads a backup. Its pages and tile files stay in the file. */
     static StoredHistory read(Path file) throws IOException {
         verify(file);
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
@@ -195,7 +195,7 @@ public final class BackupFile {
         private final FileChannel channel;
         private final List<Message.Decided> decisions = new ArrayList<>();
         private final List<Page> pages = new ArrayList<>();
-        private final Map<Digest, Range<Long>> archived = new TreeMap<>();
+        private final Map<Digest, Range<Long>> tiles = new TreeMap<>();
         private BackupHeaderProto header = BackupHeaderProto.getDefaultInstance();
         private Optional<Certificate> checkpoint = Optional.empty();
         private ByteString summary = ByteString.EMPTY;
@@ -207,7 +207,7 @@ public final class BackupFile {
 
         void entry(byte kind, int length, RandomAccessFile in) throws IOException {
             long end = in.getFilePointer() + length;
-            ByteString payload = read(in, kind == ARCHIVED ? Math.min(length, Digest.BYTES) : length);
+            ByteString payload = read(in, kind == TILE ? Math.min(length, Digest.BYTES) : length);
             switch (kind) {
                 case HEADER -> header = BackupHeaderProto.parseFrom(payload);
                 case DECISION ->
@@ -219,7 +219,7 @@ public final class BackupFile {
                 case SUMMARY -> summary = payload;
                 case PAGE ->
                     pages.add(Page.from(new FilePage(file, channel, end - length, length, Digest.of(payload))));
-                case ARCHIVED -> archived.put(new Digest(payload), Range.closedOpen(in.getFilePointer(), end));
+                case TILE -> tiles.put(new Digest(payload), Range.closedOpen(in.getFilePointer(), end));
                 default -> throw new IllegalArgumentException("it has an entry of kind " + kind);
             }
             in.seek(end);
@@ -242,11 +242,11 @@ public final class BackupFile {
                     new StoredHistory.Extent(
                             checkpoint.map(Certificate::sequence).orElse(0L), sequence, sequence, List.of()),
                     () -> contents,
-                    this::archiveFile);
+                    this::tileFile);
         }
 
-        private ByteString archiveFile(Digest root) {
-            Range<Long> range = archived.get(root);
+        private ByteString tileFile(Digest root) {
+            Range<Long> range = tiles.get(root);
             if (range == null) {
                 return ByteString.EMPTY;
             }

@@ -47,11 +47,11 @@ import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Journal;
+import org.kingcobra.bft.state.StoredTiles;
 
 /**
- * Copies a running group's state into a file: the newest stable checkpoint, its archive files, and the decisions after it.
+ * Copies a running group's state into a file: the newest stable checkpoint, its tile files, and the decisions after it.
  * It verifies each piece against a quorum's certificate as it arrives, so any replica may give any piece. It holds one
  * response in memory at a time.
  */
@@ -98,15 +98,15 @@ public final class BackupTaker {
     private final Map<Integer, Long> waitedNanos = new TreeMap<>();
 
     private GroupRecord group;
-    private Optional<Digest> history;
+    private Optional<Digest> historyId;
 
     /** No operation that was acknowledged before the call is in a later batch (rule 15). */
     private long target = Long.MAX_VALUE;
 
     /** The history is the only one to accept, if the caller knows it. */
-    public BackupTaker(GroupRecord group, Optional<Digest> history, Donors donors, long bytesPerSecond) {
+    public BackupTaker(GroupRecord group, Optional<Digest> historyId, Donors donors, long bytesPerSecond) {
         this.group = group;
-        this.history = history;
+        this.historyId = historyId;
         this.donors = donors;
         this.bytes = RateLimiter.create((double) bytesPerSecond);
     }
@@ -143,11 +143,11 @@ public final class BackupTaker {
                 .map(BackupResponse::getHead)
                 .filter(head -> head.getChainHead().size() == Digest.BYTES)
                 .toList();
-        Digest certified = history.orElseThrow();
+        Digest certified = historyId.orElseThrow();
         try (BackupFile.Writer out = new BackupFile.Writer(file, group, certified, heads)) {
             long sequence = copyDecisions(checkpoint.map(Certificate::sequence).orElse(0L), out);
             if (checkpoint.isPresent()) {
-                copyArchive(copyState(checkpoint.get(), out), out);
+                copyTiles(copyState(checkpoint.get(), out), out);
             }
             return new Backups.Backup(group.genesis().groupId(), certified, sequence, out.finish());
         }
@@ -175,12 +175,14 @@ public final class BackupTaker {
                 .values()
                 .removeIf(response -> !response.hasMark()
                         || Membership.configurationOf(response.getMark().getMembership()) != configuration);
-        history = history.or(() -> agreed(
+        historyId = historyId.or(() -> agreed(
                         responses.values(),
                         BackupResponse::getHistory,
                         asked.size().quorum())
                 .map(Digest::new));
-        responses.values().removeIf(response -> !history.map(Digest::bytes).equals(Optional.of(response.getHistory())));
+        responses
+                .values()
+                .removeIf(response -> !historyId.map(Digest::bytes).equals(Optional.of(response.getHistory())));
         List<ServiceRecordProto> services = agreed(
                         responses.values(),
                         BackupResponse::getServicesList,
@@ -257,7 +259,7 @@ public final class BackupTaker {
         return Membership.configurationOf(membership) == group.chain().newest().number()
                 && certificate.isValid(
                         Membership.first(group.chain(), Ed25519.fastest())
-                                .inHistory(history.orElseThrow())
+                                .inHistory(historyId.orElseThrow())
                                 .numbered(membership),
                         kind);
     }
@@ -296,7 +298,7 @@ public final class BackupTaker {
         return valid;
     }
 
-    /** Returns the top files of the state's archive. */
+    /** Returns the top files of the state's tile store. */
     private List<StoredTiles.FileId> copyState(Certificate checkpoint, BackupFile.Writer out)
             throws IOException, InterruptedException, Unavailable {
         long sequence = checkpoint.sequence();
@@ -368,24 +370,24 @@ public final class BackupTaker {
                 });
     }
 
-    private void copyArchive(List<StoredTiles.FileId> top, BackupFile.Writer out)
+    private void copyTiles(List<StoredTiles.FileId> top, BackupFile.Writer out)
             throws IOException, InterruptedException, Unavailable {
-        StoredTiles archive = new Journal(group.rules().pageBytes()).archive();
+        StoredTiles tiles = new Journal(group.rules().pageBytes()).tiles();
         ArrayDeque<StoredTiles.FileId> missing = new ArrayDeque<>(top);
         while (!missing.isEmpty()) {
             StoredTiles.FileId id = missing.removeLast();
             Map.Entry<ByteString, List<StoredTiles.FileId>> file = fetch(
-                            "archive file " + id.root(),
+                            "tile file " + id.root(),
                             questions(Stream.of(new TransferMessage.AskFile(id.root()))),
                             response -> answers(response, TransferMessage.FoundFile.class)
                                     .limit(1)
-                                    .flatMap(found -> archive
+                                    .flatMap(found -> tiles
                                             .children(id, found.bytes())
                                             .map(children -> Map.entry(found.bytes(), children))
                                             .stream())
                                     .toList())
                     .get(0);
-            out.archived(id.root(), file.getKey());
+            out.tile(id.root(), file.getKey());
             missing.addAll(file.getValue());
         }
     }

@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.TileException;
-import org.kingcobra.bft.state.TileStore;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
+import org.kingcobra.bft.state.TileException;
+import org.kingcobra.bft.state.TileStore;
 
 /** A page in a backup or in a temporary file. The file stays open until no page refers to it. */
 record FilePage(Path path, FileChannel file, long position, int size, Digest digest) implements Page.Source {
@@ -77,7 +77,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
         }
     }
 
-    /** Keeps each archive file that a reader's replay writes as one page. */
+    /** Keeps each tile file that a reader's replay writes as one page. */
     static final class ScratchFiles implements TileStore {
         private final PageStore pages;
         private final Map<Digest, Page> files = new TreeMap<>();

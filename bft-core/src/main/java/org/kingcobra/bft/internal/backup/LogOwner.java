@@ -7,13 +7,13 @@ import org.kingcobra.bft.model.Digest;
 /**
  * The owner of a log's files. Each segment and snapshot begins with it.
  *
- * @param history it is left out of the bytes if it has the id of the group
+ * @param historyId it is left out of the bytes if it has the id of the group
  */
-public record LogOwner(Digest group, int replica, Digest history) {
+public record LogOwner(Digest group, int replica, Digest historyId) {
     public ByteString encode() {
         return group.bytes()
                 .concat(ByteString.copyFrom(new byte[] {(byte) replica}))
-                .concat(history.equals(group) ? ByteString.EMPTY : history.bytes());
+                .concat(historyId.equals(group) ? ByteString.EMPTY : historyId.bytes());
     }
 
     /** Empty if the bytes are not an encoded owner. */
@@ -22,10 +22,10 @@ public record LogOwner(Digest group, int replica, Digest history) {
             return Optional.empty();
         }
         Digest group = new Digest(bytes.substring(0, Digest.BYTES));
-        ByteString history = bytes.substring(Digest.BYTES + 1);
+        ByteString historyId = bytes.substring(Digest.BYTES + 1);
         return Optional.of(new LogOwner(
                 group,
                 Byte.toUnsignedInt(bytes.byteAt(Digest.BYTES)),
-                history.isEmpty() ? group : new Digest(history)));
+                historyId.isEmpty() ? group : new Digest(historyId)));
     }
 }

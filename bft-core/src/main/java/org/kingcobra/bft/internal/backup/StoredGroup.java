@@ -43,11 +43,11 @@ import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.TileStore;
-import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.bft.state.Page;
 
 /**
  * Reads a group's state from a backup, from a replica's folder, or from a folder that holds several. It takes only what a
@@ -55,7 +55,7 @@ import org.kingcobra.bft.state.Page;
  * changes no file.
  */
 public final class StoredGroup {
-    /** Reading in order needs one archive file of each tier at a time. */
+    /** Reading in order needs one tile file of each tier at a time. */
     private static final int CACHED_FILES = 4;
 
     /**
@@ -97,10 +97,10 @@ public final class StoredGroup {
      * Finds the logs and snapshots.
      *
      * @param known the only group to accept
-     * @param history the only history to accept
+     * @param historyId the only history to accept
      * @throws IOException if nothing is there, or the files contradict each other. The message says what to do
      */
-    public StoredGroup(Path path, Optional<GroupRecord> known, Optional<Digest> history) throws IOException {
+    public StoredGroup(Path path, Optional<GroupRecord> known, Optional<Digest> historyId) throws IOException {
         this.path = path;
         List<StoredHistory> found;
         try {
@@ -111,7 +111,7 @@ public final class StoredGroup {
         candidates = found.stream()
                 .filter(candidate -> known.isEmpty()
                         || known.get().genesis().equals(candidate.group().genesis()))
-                .filter(candidate -> history.isEmpty() || history.get().equals(candidate.history()))
+                .filter(candidate -> historyId.isEmpty() || historyId.get().equals(candidate.historyId()))
                 .sorted(Comparator.<StoredHistory>comparingLong(
                                 candidate -> candidate.extent().decided())
                         .thenComparingLong(candidate -> candidate.extent().checkpoint())
@@ -183,7 +183,7 @@ public final class StoredGroup {
                                 .anyMatch(certificate -> isValid(certificate, candidate)))
                 .toList();
         if (used.stream()
-                        .map(candidate -> List.of(candidate.group().genesis(), candidate.history()))
+                        .map(candidate -> List.of(candidate.group().genesis(), candidate.historyId()))
                         .distinct()
                         .count()
                 > 1) {
@@ -214,7 +214,7 @@ public final class StoredGroup {
     private static boolean isValid(Certificate certificate, StoredHistory candidate) {
         return certificate.isValid(
                 Membership.first(candidate.group().chain(), Ed25519.fastest())
-                        .inHistory(candidate.history())
+                        .inHistory(candidate.historyId())
                         .numbered(certificate.slot().membership()),
                 certificate.kind());
     }
@@ -222,7 +222,7 @@ public final class StoredGroup {
     private static String describe(List<StoredHistory> candidates) {
         Map<String, Long> reach = new TreeMap<>();
         candidates.forEach(candidate -> reach.merge(
-                candidate.source() + ": history " + candidate.history(),
+                candidate.source() + ": history " + candidate.historyId(),
                 candidate.extent().decided(),
                 Math::max));
         return Joiner.on("; ").withKeyValueSeparator(" up to batch ").join(reach);
@@ -232,8 +232,8 @@ public final class StoredGroup {
         return group;
     }
 
-    public Digest history() {
-        return candidates.get(0).history();
+    public Digest historyId() {
+        return candidates.get(0).historyId();
     }
 
     /** The last decided batch that the files claim to lead to. */
@@ -308,16 +308,16 @@ public final class StoredGroup {
     private Restored restoreFrom(StoredHistory candidate, List<Mount> mounts, Scope scope, Witness witness)
             throws MalformedStateException {
         Genesis genesis = group.genesis();
-        Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(candidate.history());
+        Membership signers = Membership.first(group.chain(), Ed25519.fastest()).inHistory(candidate.historyId());
         // Unlike a replica, this reader verifies each envelope. A command that a whole quorum has forged shows as a
         // difference.
         BatchExecutor executor = newExecutor(
                 group,
-                candidate.history(),
+                candidate.historyId(),
                 new EnvelopeCheck(
                         genesis.groupId(), Ed25519.fastest(), group.rules().envelopeBytesMax()),
                 mounts);
-        executor.archive().keepIn(new FoundFiles(executor.archive()));
+        executor.tiles().keepIn(new FoundFiles(executor.tiles()));
         StoredHistory.Contents contents = candidate.contents().get();
         long membership = 0;
         if (candidate.extent().checkpoint() > 0) {
@@ -357,15 +357,19 @@ public final class StoredGroup {
         return new Restored(executor, candidate.source(), Membership.configurationOf(membership));
     }
 
-    /** An executor at a group's genesis, for a reader. Its pages and archive files go to a temporary file. */
+    /** An executor at a group's genesis, for a reader. Its pages and tile files go to a temporary file. */
     public static BatchExecutor newExecutor(
-            GroupRecord group, Digest history, Envelope.EnvelopeReader envelopes, List<Mount> mounts) {
+            GroupRecord group, Digest historyId, Envelope.EnvelopeReader envelopes, List<Mount> mounts) {
         BatchExecutor executor = BatchExecutor.upgradable(
-                        group.genesis(), envelopes, mounts, GroupRecord.executionLimits(group.rules()), Ed25519.fastest())
-                .inHistory(history);
+                        group.genesis(),
+                        envelopes,
+                        mounts,
+                        GroupRecord.executionLimits(group.rules()),
+                        Ed25519.fastest())
+                .inHistory(historyId);
         FilePage.Scratch scratch = new FilePage.Scratch();
-        executor.archive().keepPagesIn(scratch);
-        executor.archive().keepIn(new FilePage.ScratchFiles(scratch));
+        executor.tiles().keepPagesIn(scratch);
+        executor.tiles().keepIn(new FilePage.ScratchFiles(scratch));
         return executor;
     }
 
@@ -395,19 +399,19 @@ public final class StoredGroup {
         return snapshot;
     }
 
-    /** The first intact copy of each archive file. The files that a replay creates go to the archive's previous store. */
+    /** The first intact copy of each tile file. The files that a replay creates go to the tile store's previous store. */
     private final class FoundFiles implements TileStore {
         private final TileStore made;
         private final LoadingCache<Digest, ByteString> found;
 
-        FoundFiles(StoredTiles archive) {
-            made = archive.store();
+        FoundFiles(StoredTiles tiles) {
+            made = tiles.store();
             found = CacheBuilder.newBuilder()
                     .concurrencyLevel(1)
                     .maximumSize(CACHED_FILES)
                     .build(CacheLoader.from(root -> candidates.stream()
-                            .map(candidate -> candidate.archive().apply(root))
-                            .filter(file -> archive.isFile(root, file))
+                            .map(candidate -> candidate.tiles().apply(root))
+                            .filter(file -> tiles.isFile(root, file))
                             .findFirst()
                             .orElse(ByteString.EMPTY)));
         }

@@ -33,15 +33,15 @@ import org.kingcobra.bft.model.Digest;
  *
  * @param source the backup, or the folder with the log
  * @param contents verifies the pages of the snapshot, and reads the batches
- * @param archive gives an archive file by its root, or no bytes
+ * @param tiles gives a tile file by its root, or no bytes
  */
 record StoredHistory(
         Path source,
         GroupRecord group,
-        Digest history,
+        Digest historyId,
         Extent extent,
         Supplier<Contents> contents,
-        Function<Digest, ByteString> archive) {
+        Function<Digest, ByteString> tiles) {
     /**
      * How far the files claim to reach.
      *
@@ -64,7 +64,7 @@ record StoredHistory(
     /** The candidates that a folder with a log offers: one for each snapshot, and one from the genesis. */
     static List<StoredHistory> inFolder(Path folder, Path replica, Map<Digest, GroupRecord> groups) {
         LogSalvage log = new LogSalvage(new ReadOnlyStorage(folder));
-        ReadOnlyStorage archive = new ReadOnlyStorage(replica);
+        ReadOnlyStorage tiles = new ReadOnlyStorage(replica);
         List<StoredHistory> found = new ArrayList<>();
         for (ByteString bytes : log.owners()) {
             Optional<LogOwner> owner = LogOwner.decode(bytes).filter(known -> groups.containsKey(known.group()));
@@ -74,10 +74,10 @@ record StoredHistory(
                     found.add(new StoredHistory(
                             folder,
                             group,
-                            owner.get().history(),
+                            owner.get().historyId(),
                             extent,
                             () -> read(log, bytes, extent),
-                            root -> archive.readArchived(root.toString(), 0, Integer.MAX_VALUE)));
+                            root -> tiles.readTile(root.toString(), 0, Integer.MAX_VALUE)));
                 }
             }
         }

@@ -22,8 +22,8 @@ import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.StoredTiles;
 
 /**
  * A new group that continues an old one's state. Its first checkpoint holds the old services' state, and the new
@@ -85,21 +85,20 @@ public final class Successor {
     /**
      * Writes a replica's files into an empty storage, which the caller must sync afterwards.
      *
-     * @throws IOException if an archive file is lost, or the storage has no space
+     * @throws IOException if a tile file is lost, or the storage has no space
      */
     public void seed(int replica, SortedMap<Integer, ByteString> votes, Storage storage) throws IOException {
-        StoredTiles archive = old.archive();
-        ArrayDeque<StoredTiles.FileId> missing = new ArrayDeque<>(archive.topFiles());
+        StoredTiles tiles = old.tiles();
+        ArrayDeque<StoredTiles.FileId> missing = new ArrayDeque<>(tiles.topFiles());
         while (!missing.isEmpty()) {
             StoredTiles.FileId id = missing.removeLast();
-            ByteString file = archive.file(id.root())
+            ByteString file = tiles.file(id.root())
                     .orElseThrow(
                             () -> new IOException(
-                                    "the archive file " + id.root()
-                                            + " is lost or damaged: copy it from the folder 'archive' of any other replica, or recover from a backup"));
-            require(storage.archive(id.root().toString(), file));
-            missing.addAll(
-                    id.tier() == 0 ? List.of() : archive.children(id, file).orElseThrow());
+                                    "the tile file " + id.root()
+                                            + " is lost or damaged: copy it from the folder 'tiles' of any other replica, or recover from a backup"));
+            require(storage.writeTile(id.root().toString(), file));
+            missing.addAll(id.tier() == 0 ? List.of() : tiles.children(id, file).orElseThrow());
         }
         Digest id = group.genesis().groupId();
         require(ReplicaLog.seed(

@@ -87,7 +87,7 @@ public final class ClientCore<C> {
         Genesis genesis();
 
         /** The history whose answers count; empty until the client has learned it. */
-        Optional<Digest> history();
+        Optional<Digest> historyId();
 
         /**
          * An operation number at which a client with nothing in flight can continue, even if the group has forgotten
@@ -454,11 +454,11 @@ public final class ClientCore<C> {
      * group would judge: it names the client's history, and a batch that is neither before the request nor long past.
      */
     public void receive(int replica, SignedReply reply, long nowMicros) {
-        Optional<Digest> history = io.history();
-        if (history.isEmpty()) {
+        Optional<Digest> historyId = io.historyId();
+        if (historyId.isEmpty()) {
             return; // It has sent nothing yet.
         }
-        long batch = SignedReplies.batchIn(group, history.get(), reply).orElse(0);
+        long batch = SignedReplies.batchIn(group, historyId.get(), reply).orElse(0);
         Optional<EnvelopeAnswer> answer = Optional.of(reply)
                 .filter(any -> any.getSerializedSize() <= ReceivedAnswers.ANSWER_BYTES_MAX)
                 .flatMap(any -> sent.parse(any.getLeaf()))

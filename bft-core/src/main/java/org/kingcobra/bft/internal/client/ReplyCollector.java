@@ -279,7 +279,7 @@ public final class ReplyCollector {
     }
 
     /** A replica's claim about the outcome of a batch. All correct replicas make the same claim at one sequence. */
-    public record Position(long sequence, ByteString chainHead, ByteString root, ByteString history) {}
+    public record Position(long sequence, ByteString chainHead, ByteString root, ByteString historyId) {}
 
     /**
      * Signed answers that differ. Only the group can say which side is right, because the larger one may be faulty.
@@ -383,7 +383,7 @@ public final class ReplyCollector {
         }
 
         private boolean isRefuted(Kind kind, ReplicaAnswer answer, Position truth, ByteString accepted) {
-            if (!answer.position().history().equals(truth.history())) {
+            if (!answer.position().historyId().equals(truth.historyId())) {
                 return false; // Two histories may differ.
             }
             return kind != Kind.LEFT_OUT_A_BATCH

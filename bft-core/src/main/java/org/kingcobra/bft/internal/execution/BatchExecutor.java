@@ -56,7 +56,6 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Limits;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.FrozenState;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -64,6 +63,7 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;
+import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
@@ -142,8 +142,8 @@ public final class BatchExecutor {
     }
 
     /** Sets the history, before the first batch. The default is the group's id. */
-    public BatchExecutor inHistory(Digest history) {
-        env.state.convictions.enter(history);
+    public BatchExecutor inHistory(Digest historyId) {
+        env.state.convictions.enter(historyId);
         return this;
     }
 
@@ -241,7 +241,7 @@ public final class BatchExecutor {
     /** What each party uses, for reading between two batches. */
     public List<PartyUsage> partyUsage() {
         env.journal.work().start(Long.MAX_VALUE);
-        return archive().guard(env.state::partyUsage);
+        return tiles().guard(env.state::partyUsage);
     }
 
     /** The proposed configuration, if it still lacks the endorsement of this voter. */
@@ -369,8 +369,8 @@ public final class BatchExecutor {
     }
 
     /** The old blocks of its services' logs. A {@link #snapshot} holds only their roots. */
-    public StoredTiles archive() {
-        return env.journal.archive();
+    public StoredTiles tiles() {
+        return env.journal.tiles();
     }
 
     /**
@@ -386,7 +386,7 @@ public final class BatchExecutor {
 
     /** As {@link #apply(DecidedBatch)}. The listener may read the state after each operation. */
     public Execution apply(DecidedBatch batch, OperationListener listener) {
-        return archive().guard(() -> execute(batch, listener));
+        return tiles().guard(() -> execute(batch, listener));
     }
 
     /** Is called for each operation that a batch executes, after its changes are committed or undone. */
@@ -455,7 +455,7 @@ public final class BatchExecutor {
      */
     public Reply read(ClientId reader, int tag, ByteString query) {
         env.journal.work().start(EnvelopeWork.CLIENT_STEPS_MAX);
-        Reply reply = archive().guard(() -> query(reader, new RequestedOperation(tag, query)));
+        Reply reply = tiles().guard(() -> query(reader, new RequestedOperation(tag, query)));
         if (reply.is(
                 CoreStatus.UNKNOWN_REQUEST)) { // An ordered read does not come here, so no schema enters the state.
             Optional<Reply> page = env.services.describe(query);
@@ -484,8 +484,8 @@ public final class BatchExecutor {
         int mark = env.journal.mark();
         env.journal.work().start(GUARD_STEPS_MAX);
         try {
-            return archive()
-                    .guard(() -> env.services.mayRead(env.state.parties.requester(reader), topic) && permits(reader));
+            return tiles().guard(
+                            () -> env.services.mayRead(env.state.parties.requester(reader), topic) && permits(reader));
         } catch (RefusedException e) {
             return false;
         } catch (Throwable thrown) {

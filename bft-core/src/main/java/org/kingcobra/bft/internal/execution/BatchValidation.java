@@ -197,7 +197,7 @@ public final class BatchValidation implements Validation {
     /** The key that encoded evidence convicts: the one that had the replica id when it signed. */
     public static Optional<ClientId> convicted(ByteString bytes, ConfigurationChain chain, SignatureCheck signatures) {
         Optional<Membership> signers =
-                MessageCodec.historyOf(bytes, chain.groupId()).map(Membership.first(chain, signatures)::inHistory);
+                MessageCodec.historyIdOf(bytes, chain.groupId()).map(Membership.first(chain, signatures)::inHistory);
         return MessageCodec.decodeEvidence(bytes)
                 .filter(evidence -> signers.isPresent()
                         && proves(evidence, signers.get(), new EnvelopeCheck(chain.groupId(), signatures)))

@@ -14,7 +14,6 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
@@ -32,7 +31,7 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * One command on its way through the services. Emitted events go to the services above, and publications wait until the
+ * One command on its way through the services. Broadcast events go to all typed services, and publications wait until the
  * command ends.
  */
 final class CommandContext {
@@ -51,18 +50,11 @@ final class CommandContext {
         }
     }
 
-    /** @param emitter a position, or {@link #BROADCAST} */
-    private record Emitted(int emitter, Object event) {
-        Emitted {
-            requireNonNull(event, "expected an event");
-        }
-    }
-
     /**
      * The steps to pass an event to one service, and to publish one. A published event costs a further step for each 32
      * bytes.
      */
-    private static final int EMIT_STEPS = 4;
+    private static final int BROADCAST_STEPS = 4;
 
     private static final int PUBLISH_STEPS = 64;
     private static final int PUBLISHED_BYTES_PER_STEP = 32;
@@ -70,7 +62,6 @@ final class CommandContext {
     /** The service that has forwarded a command needs the rest of the limit for its own answer. */
     private static final int FORWARDED_RESULT_BYTES_MAX = Limits.RESULT_BYTES_MAX - 256;
 
-    private static final int BROADCAST = -1;
     /** Calls between typed services may form a cycle. This limit ends it before any replica's stack does. */
     private static final int CALL_DEPTH_MAX = 16;
 
@@ -79,7 +70,7 @@ final class CommandContext {
     private final WorkMeter work;
     private final Configurations configurations;
     private final Ordered command;
-    private final List<Emitted> emitted = new ArrayList<>();
+    private final List<Object> events = new ArrayList<>();
     private final List<Publication> publications = new ArrayList<>();
     /** The positions of the services that have taken part. */
     private final BitSet entered = new BitSet();
@@ -117,7 +108,10 @@ final class CommandContext {
     /** Executes the command in its service, and passes on the events that follow from it. */
     Reply apply(Route route) {
         Reply reply = execute(route, command, OptionalInt.empty());
-        return reply.effective() ? deliverEmitted(reply) : reply;
+        if (reply.effective()) {
+            deliverEvents();
+        }
+        return reply;
     }
 
     /** Counts the client's approval of a service's command. At the last one, the command runs as the authority. */
@@ -208,7 +202,8 @@ final class CommandContext {
     Reply notifyTimeAdvanced(int position) {
         try {
             enter(position).onTime(command, new View(position));
-            return deliverEmitted(Reply.DONE);
+            deliverEvents();
+            return Reply.DONE;
         } catch (RefusedException e) {
             return e.reply();
         }
@@ -217,7 +212,7 @@ final class CommandContext {
     /** Runs a part of the command. Unless it takes effect, its changes and events are undone. */
     private Reply undoneUnlessEffective(Supplier<Reply> part) {
         int mark = env.journal().mark();
-        int emittedBefore = emitted.size();
+        int eventsBefore = events.size();
         int publishedBefore = publications.size();
         Reply reply = null;
         try {
@@ -227,7 +222,7 @@ final class CommandContext {
         } finally {
             if (reply == null || !reply.effective()) {
                 env.journal().undoTo(mark);
-                emitted.subList(emittedBefore, emitted.size()).clear();
+                events.subList(eventsBefore, events.size()).clear();
                 publications.subList(publishedBefore, publications.size()).clear();
             }
         }
@@ -244,7 +239,10 @@ final class CommandContext {
             return undoneUnlessEffective(() -> {
                 Reply reply = step.apply(new View(position));
                 if (reply.effective()) {
-                    Reply heard = undoneUnlessEffective(() -> deliverEmitted(Reply.DONE));
+                    Reply heard = undoneUnlessEffective(() -> {
+                        deliverEvents();
+                        return Reply.DONE;
+                    });
                     checkState(heard.effective(), "a listener has refused what falls due: %s", heard);
                 }
                 checkState(!work.isExhausted(), "expected no more work than one command may cost");
@@ -268,27 +266,15 @@ final class CommandContext {
         return publications;
     }
 
-    private Reply deliverEmitted(Reply reply) {
-        for (int heard = 0; heard < emitted.size(); heard++) { // A listener may emit further events.
-            Emitted next = emitted.get(heard);
-            for (int position = next.emitter + 1; position < services.count(); position++) {
-                Reply answer = deliver(next, position);
-                if (!answer.effective()) {
-                    return answer;
+    /** A listener refuses by a {@link RefusedException}. */
+    private void deliverEvents() {
+        for (int heard = 0; heard < events.size(); heard++) { // A listener may broadcast further events.
+            for (int position = 0; position < services.count(); position++) {
+                if (services.at(position) instanceof Dispatcher) {
+                    ((Dispatcher) enter(position)).hear(events.get(heard), command, new View(position));
                 }
             }
         }
-        return reply;
-    }
-
-    private Reply deliver(Emitted next, int position) {
-        if (next.emitter != BROADCAST) {
-            return enter(position).on((DomainEvent) next.event, command, new View(position));
-        }
-        if (services.at(position) instanceof Dispatcher) {
-            ((Dispatcher) enter(position)).hear(next.event, command, new View(position));
-        }
-        return Reply.DONE;
     }
 
     /** The context as one service sees it. */
@@ -434,22 +420,14 @@ final class CommandContext {
         }
 
         @Override
-        public void emit(DomainEvent event) {
-            add(new Emitted(position, event));
-        }
-
-        @Override
         public void broadcast(Object event) {
-            add(new Emitted(BROADCAST, event));
-        }
-
-        private void add(Emitted event) {
+            requireNonNull(event, "expected an event");
             checkState(
-                    emitted.size() < Limits.EVENTS_PER_COMMAND_MAX,
+                    events.size() < Limits.EVENTS_PER_COMMAND_MAX,
                     "expected at most %s events in one command",
                     Limits.EVENTS_PER_COMMAND_MAX);
-            work.spend((long) EMIT_STEPS * (services.count() - event.emitter));
-            emitted.add(event);
+            work.spend((long) BROADCAST_STEPS * (services.count() + 1));
+            events.add(event);
         }
 
         @Override

@@ -51,7 +51,7 @@ final class Convictions {
     private final ReplicatedMap<Long, ByteString> evidence;
 
     /** It is equal at all replicas that order together, so the state need not hold it. */
-    private Digest history;
+    private Digest historyId;
 
     Convictions(StateSpace space, Configurations configurations) {
         this.configurations = configurations;
@@ -59,7 +59,7 @@ final class Convictions {
         this.batches = new BatchFingerprints(space);
         this.byNumber = space.map("convictions", Codec.LONG, RecordCodec.of(Conviction.class));
         this.evidence = space.map("conviction-evidence", Codec.LONG, Codec.BYTES);
-        this.history = configurations.chain().groupId();
+        this.historyId = configurations.chain().groupId();
     }
 
     /**
@@ -79,7 +79,7 @@ final class Convictions {
     }
 
     void enter(Digest known) {
-        history = known;
+        historyId = known;
     }
 
     /** On ACCUSE, if the evidence proves a new offence of a member: record the conviction. A refusal has no consequence. */
@@ -108,7 +108,7 @@ final class Convictions {
 
     private Decoded<Charge> judgeVotes(ByteString bytes, SignatureCheck signatures) {
         ConfigurationChain chain = configurations.chain();
-        if (!MessageCodec.historyOf(bytes, chain.groupId()).equals(Optional.of(history))) {
+        if (!MessageCodec.historyIdOf(bytes, chain.groupId()).equals(Optional.of(historyId))) {
             return Decoded.invalid("expected votes of this history");
         }
         Optional<ClientId> key = BatchValidation.convicted(bytes, chain, signatures);
@@ -144,7 +144,7 @@ final class Convictions {
         if (SignedReplies.signerOfNonsense(reply, chain.groupId(), chain.newest(), signatures)
                 .isPresent()) {
             offence = Kind.SIGNED_NONSENSE;
-        } else if (!named.equals(history.bytes())) {
+        } else if (!named.equals(historyId.bytes())) {
             return Decoded.invalid("expected a reply of this history");
         } else if (batch.getSequence() > executed) {
             // That batch's chain head covers this accusation, so no replica can have computed it before signing.

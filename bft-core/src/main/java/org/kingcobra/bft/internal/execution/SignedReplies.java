@@ -38,9 +38,9 @@ public final class SignedReplies {
     }
 
     /** The same statement for any history of the group. */
-    public static ByteString attestation(Genesis genesis, Digest history, int replica, Execution execution) {
+    public static ByteString attestation(Genesis genesis, Digest historyId, int replica, Execution execution) {
         return Attestation.newBuilder()
-                .setHistory(encode(genesis.groupId(), history))
+                .setHistory(encode(genesis.groupId(), historyId))
                 .setGroup(genesis.groupId().bytes())
                 .setReplica(replica)
                 .setSequence(execution.sequence())
@@ -162,10 +162,10 @@ public final class SignedReplies {
     /**
      * The batch that an answer names, unless that is impossible or of another history. The signature is not checked.
      */
-    public static OptionalLong batchIn(Digest group, Digest history, SignedReply reply) {
+    public static OptionalLong batchIn(Digest group, Digest historyId, SignedReply reply) {
         try {
             Attestation batch = attestationOf(reply);
-            return isPossible(batch) && batch.getHistory().equals(encode(group, history))
+            return isPossible(batch) && batch.getHistory().equals(encode(group, historyId))
                     ? OptionalLong.of(batch.getSequence())
                     : OptionalLong.empty();
         } catch (InvalidProtocolBufferException e) {
@@ -173,8 +173,8 @@ public final class SignedReplies {
         }
     }
 
-    private static ByteString encode(Digest group, Digest history) {
-        return history.equals(group) ? ByteString.EMPTY : history.bytes();
+    private static ByteString encode(Digest group, Digest historyId) {
+        return historyId.equals(group) ? ByteString.EMPTY : historyId.bytes();
     }
 
     private static boolean isPossible(Attestation attestation) {

@@ -9,14 +9,14 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.wire.CollectionSummary;
 import org.kingcobra.bft.internal.wire.StateSummary;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCollection;
+import org.kingcobra.bft.state.StoredTiles;
 
 /**
  * The roots of the {@link StoredTiles}'s top files, as pages of the state. A checkpoint certifies them in this way, so a backup
- * finds every archive file without the code of any service. Services do not use this class.
+ * finds every tile file without the code of any service. Services do not use this class.
  */
 public final class TileListing implements ReplicatedCollection {
     /** Its name in the first space of a state. */
@@ -33,8 +33,8 @@ public final class TileListing implements ReplicatedCollection {
 
     @Override
     public List<Page> pages() {
-        journal.archive().commit();
-        return Lists.partition(journal.archive().topFiles(), journal.pageBytes() / ENTRY_BYTES).stream()
+        journal.tiles().commit();
+        return Lists.partition(journal.tiles().topFiles(), journal.pageBytes() / ENTRY_BYTES).stream()
                 .map(files -> {
                     ByteBuffer page = ByteBuffer.allocate(files.size() * ENTRY_BYTES);
                     files.forEach(file ->
@@ -49,7 +49,7 @@ public final class TileListing implements ReplicatedCollection {
         // The listing follows from the logs, which restore themselves.
     }
 
-    /** Which pages of a state hold its listing. The range is empty if the state has no archive files. */
+    /** Which pages of a state hold its listing. The range is empty if the state has no tile files. */
     public static Range<Integer> pagesIn(StateSummary summary) {
         int from = 0;
         for (CollectionSummary collection : summary.getSpaces(0).getCollectionsList()) {

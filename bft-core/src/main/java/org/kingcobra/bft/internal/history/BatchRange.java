@@ -36,10 +36,10 @@ record BatchRange(ChainPoint start, List<Step> steps, Optional<HistoryCheckpoint
         }
 
         /** The fields that each signer of a receipt signs. */
-        Attestation attestation(Digest group, Digest history) {
+        Attestation attestation(Digest group, Digest historyId) {
             return Attestation.newBuilder()
                     .setGroup(group.bytes())
-                    .setHistory(history.equals(group) ? ByteString.EMPTY : history.bytes())
+                    .setHistory(historyId.equals(group) ? ByteString.EMPTY : historyId.bytes())
                     .setSequence(after.sequence())
                     .setChainHead(after.head().bytes())
                     .setRoot(root.bytes())

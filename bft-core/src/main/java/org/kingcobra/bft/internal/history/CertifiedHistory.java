@@ -79,7 +79,7 @@ public final class CertifiedHistory {
         for (Piece<Path> piece : history.piecesOf(span)) {
             isEqual |= history.read(piece)
                     .step(batch)
-                    .attestation(span.group().genesis().groupId(), span.history())
+                    .attestation(span.group().genesis().groupId(), span.historyId())
                     .equals(receipt.batch());
         }
         if (history.hasSignedAnswers(batch)) {
@@ -162,10 +162,10 @@ public final class CertifiedHistory {
     /** Sentences about each recovery on the way, or about a history that only the folder names. */
     public List<String> notes() {
         List<String> notes = new ArrayList<>();
-        if (newest().group().history().isEmpty()) {
+        if (newest().group().historyId().isEmpty()) {
             notes.add(
                     "The group.yaml names no history, so these files may be of another first start with the same keys: check that kingcobra status prints 'history: "
-                            + newest().history() + "', and add that line.");
+                            + newest().historyId() + "', and add that line.");
         }
         for (int i = 1; i < spans.size(); i++) {
             HistoryProof.Span lost = spans.get(i - 1);

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
 
 /** The files of one history of one group, in a subfolder of their own. Files may overlap, and none is ever deleted. */
-record HistoryFolder(Path path, Digest history) {
+record HistoryFolder(Path path, Digest historyId) {
     private static final Pattern FILE = Pattern.compile("\\d{18}-[0-9a-f]{8}\\.batches");
     private static final int SEQUENCE_DIGITS = 18;
     private static final int GROUP_DIGITS = 16;
 
-    static HistoryFolder in(Path parent, Digest group, Digest history) {
-        return new HistoryFolder(parent.resolve(prefix(group) + history), history);
+    static HistoryFolder in(Path parent, Digest group, Digest historyId) {
+        return new HistoryFolder(parent.resolve(prefix(group) + historyId), historyId);
     }
 
     private static String prefix(Digest group) {
@@ -80,7 +80,8 @@ record HistoryFolder(Path path, Digest history) {
     private static BatchRange readOnce(Path file) {
         long after = Long.parseLong(name(file).substring(0, SEQUENCE_DIGITS)) - 1;
         try (InputStream in = Files.newInputStream(file)) {
-            return BatchRangeCodec.decode(UnsafeByteOperations.unsafeWrap(in.readNBytes(BatchRangeCodec.BYTES_MAX)), after);
+            return BatchRangeCodec.decode(
+                    UnsafeByteOperations.unsafeWrap(in.readNBytes(BatchRangeCodec.BYTES_MAX)), after);
         } catch (IOException e) {
             return BatchRange.unreadable(after);
         }
@@ -103,7 +104,7 @@ record HistoryFolder(Path path, Digest history) {
 
     /** Moves a file into the same subfolder under {@code cold}, which no replica reads. */
     void moveToCold(Path file) throws IOException {
-        new HistoryFolder(path.resolveSibling("cold").resolve(name(path)), history).take(file);
+        new HistoryFolder(path.resolveSibling("cold").resolve(name(path)), historyId).take(file);
     }
 
     /** Moves a file here. It may come from another disk, so the copy is synced first. */

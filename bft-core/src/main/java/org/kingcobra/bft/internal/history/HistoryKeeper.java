@@ -35,8 +35,8 @@ public final class HistoryKeeper implements AutoCloseable {
      *
      * @throws IOException if the folder cannot be made, or another replica uses it
      */
-    public HistoryKeeper(Path parent, GroupConfig group, Digest history, HistoryUpkeep.Host host) throws IOException {
-        upkeep = new HistoryUpkeep(parent, group, history, host, Ticker.systemTicker());
+    public HistoryKeeper(Path parent, GroupConfig group, Digest historyId, HistoryUpkeep.Host host) throws IOException {
+        upkeep = new HistoryUpkeep(parent, group, historyId, host, Ticker.systemTicker());
         ThreadFactory threads = new ThreadFactoryBuilder()
                 .setDaemon(true)
                 .setNameFormat("kingcobra-history-%d")

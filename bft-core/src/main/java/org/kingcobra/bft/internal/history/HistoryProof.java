@@ -47,7 +47,7 @@ final class HistoryProof {
      */
     record Span(
             GroupConfig group,
-            Digest history,
+            Digest historyId,
             List<Piece<Path>> pieces,
             Optional<SignedHead> checkpoint,
             long stored,
@@ -70,15 +70,14 @@ final class HistoryProof {
     private record Scanned(Piece<Path> piece, Optional<HistoryCheckpointProto> checkpoint, boolean isDamaged) {
         static Scanned of(Path file) {
             BatchRange range = HistoryFolder.read(file);
-            return new Scanned(
-                    new Piece<>(file, range.start(), range.end()), range.checkpoint(), range.isDamaged());
+            return new Scanned(new Piece<>(file, range.start(), range.end()), range.checkpoint(), range.isDamaged());
         }
     }
 
     private final GroupConfig group;
     private final ChainPoint start;
     private final long after;
-    private final Digest history;
+    private final Digest historyId;
     private final BatchRangeIndex<Path> index = new BatchRangeIndex<>(HistoryFolder::read);
     private final List<SignedHead> checkpoints = new ArrayList<>();
 
@@ -95,7 +94,7 @@ final class HistoryProof {
         after = Math.max(start.sequence(), first - 1);
         chain = group.chain();
         List<HistoryFolder> folders = foldersOf(parents, group);
-        history = group.history().orElseGet(() -> folders.get(0).history());
+        historyId = group.historyId().orElseGet(() -> folders.get(0).historyId());
         List<Path> files = new ArrayList<>();
         for (HistoryFolder folder : folders) {
             files.addAll(folder.files());
@@ -115,11 +114,12 @@ final class HistoryProof {
             folders.addAll(HistoryFolder.allIn(parent, id));
         }
         folders.removeIf(
-                folder -> folder.history().equals(Membership.FOUNDING)); // Its decision is about no real batch.
-        group.history()
-                .ifPresent(only -> folders.removeIf(folder -> !folder.history().equals(only)));
+                folder -> folder.historyId().equals(Membership.FOUNDING)); // Its decision is about no real batch.
+        group.historyId()
+                .ifPresent(
+                        only -> folders.removeIf(folder -> !folder.historyId().equals(only)));
         List<Digest> histories =
-                folders.stream().map(HistoryFolder::history).distinct().toList();
+                folders.stream().map(HistoryFolder::historyId).distinct().toList();
         if (histories.isEmpty() && group.succession().isEmpty()) {
             throw new HistoryException(
                     "the history of group " + id.abbreviated()
@@ -146,7 +146,7 @@ final class HistoryProof {
     Span upTo(Succession succession) throws HistoryException {
         return new Span(
                 group,
-                history,
+                historyId,
                 route(new ChainPoint(succession.sequence(), succession.chainHead())),
                 Optional.empty(),
                 index.last(),
@@ -184,13 +184,12 @@ final class HistoryProof {
                 checkpoint.map(SignedHead::certificate).stream(),
                 Streams.findLast(pieces.stream())
                         .flatMap(HistoryFolder::reread)
-                        .flatMap(range ->
-                                range.step(range.end().sequence()).decision())
+                        .flatMap(range -> range.step(range.end().sequence()).decision())
                         .filter(decision -> counts(decision, SignedKind.ACCEPT))
                         .stream());
         return new Span(
                 group,
-                history,
+                historyId,
                 pieces,
                 checkpoint,
                 index.last(),
@@ -292,7 +291,7 @@ final class HistoryProof {
 
     private Membership signers(Certificate certificate) {
         return Membership.first(chain, Ed25519.fastest())
-                .inHistory(history)
+                .inHistory(historyId)
                 .numbered(certificate.slot().membership());
     }
 

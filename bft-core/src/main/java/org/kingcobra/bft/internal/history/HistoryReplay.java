@@ -166,7 +166,7 @@ public final class HistoryReplay {
     public static BatchExecutor executorOf(GroupConfig group, List<Mount> mounts) {
         return StoredGroup.newExecutor(
                 GroupRecord.of(group),
-                group.history().orElseThrow(),
+                group.historyId().orElseThrow(),
                 new CheckedEnvelopes(envelopeCheck(group)).decided(),
                 mounts);
     }
@@ -188,14 +188,14 @@ public final class HistoryReplay {
     private Result executeAll(Optional<BatchExecutor> start) throws HistoryException, MalformedStateException {
         HistoryProof.Span oldest = history.spans.get(0);
         BatchExecutor executor =
-                start.orElseGet(() -> executorOf(oldest.group().withHistory(oldest.history()), mounts));
+                start.orElseGet(() -> executorOf(oldest.group().withHistory(oldest.historyId()), mounts));
         executeSpan(oldest, executor);
         for (HistoryProof.Span next : Iterables.skip(history.spans, 1)) {
             executor = recovered(executor, next.group());
             executeSpan(next, executor);
         }
         return new Result(
-                executor, history.newest().group().withHistory(history.newest().history()));
+                executor, history.newest().group().withHistory(history.newest().historyId()));
     }
 
     private BatchExecutor recovered(BatchExecutor old, GroupConfig group)
@@ -206,7 +206,7 @@ public final class HistoryReplay {
                     + " the given services hold another state than the recovery began with" + USE_THE_RELEASE);
         }
         BatchExecutor next = executorOf(group, mounts);
-        next.archive().keepIn(old.archive().store());
+        next.tiles().keepIn(old.tiles().store());
         next.restore(new Successor(old, GroupRecord.of(group), from.clockMicros()).state());
         return next;
     }

@@ -91,12 +91,13 @@ public final class HistoryUpkeep implements AutoCloseable {
      *
      * @throws IOException if the folder cannot be made, or another replica uses it
      */
-    public HistoryUpkeep(Path parent, GroupConfig group, Digest history, Host host, Ticker ticker) throws IOException {
+    public HistoryUpkeep(Path parent, GroupConfig group, Digest historyId, Host host, Ticker ticker)
+            throws IOException {
         this.ticker = ticker;
         this.host = host;
         filling = new HoleFilling(
-                () -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(history));
-        folder = HistoryFolder.in(parent, group.genesis().groupId(), history);
+                () -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(historyId));
+        folder = HistoryFolder.in(parent, group.genesis().groupId(), historyId);
         start = Math.max(ChainPoint.startOf(group).sequence(), host.firstBatch() - 1);
         groupId = group.genesis().groupId();
         Files.createDirectories(folder.path());
@@ -255,7 +256,7 @@ public final class HistoryUpkeep implements AutoCloseable {
                 .flatMap(HistoryFolder::reread)
                 .map(range -> range.step(sequence))
                 .filter(step -> step.after().head().bytes().equals(batch.getChainHead()))
-                .map(step -> key.sign(CoseReceipt.signedBytes(key.id(), step.attestation(groupId, folder.history()))))
+                .map(step -> key.sign(CoseReceipt.signedBytes(key.id(), step.attestation(groupId, folder.historyId()))))
                 .orElse(ByteString.EMPTY);
     }
 

@@ -49,9 +49,9 @@ public final class RebuiltBatches implements StoredGroup.Witness {
     }
 
     /** Writes the batches into a new replica's folder. Even if the source has agreed with them, another replica's history may not. */
-    public void leaveIn(Path replica, Digest group, Digest history) throws IOException {
+    public void leaveIn(Path replica, Digest group, Digest historyId) throws IOException {
         if (!files.isEmpty()) {
-            HistoryFolder folder = HistoryFolder.in(replica.resolve(FOLDER), group, history);
+            HistoryFolder folder = HistoryFolder.in(replica.resolve(FOLDER), group, historyId);
             Files.createDirectories(folder.path());
             for (BatchRange range : files) {
                 folder.write(folder.newFile(range.start()), BatchRangeCodec.compact(range));
@@ -63,10 +63,10 @@ public final class RebuiltBatches implements StoredGroup.Witness {
     public static void adopt(Path replica, Optional<Path> historyFolder, GroupConfig predecessor) throws IOException {
         Digest group = predecessor.genesis().groupId();
         HistoryFolder left = HistoryFolder.in(
-                replica.resolve(FOLDER), group, predecessor.history().orElseThrow());
+                replica.resolve(FOLDER), group, predecessor.historyId().orElseThrow());
         for (Path file : Files.isDirectory(left.path()) ? left.files() : List.<Path>of()) {
             if (historyFolder.isPresent()) {
-                HistoryFolder.in(historyFolder.get(), group, left.history()).take(file);
+                HistoryFolder.in(historyFolder.get(), group, left.historyId()).take(file);
             } else {
                 Files.delete(file);
             }

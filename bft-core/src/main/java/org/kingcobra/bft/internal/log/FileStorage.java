@@ -47,7 +47,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     private static final int NOTE_BYTES = 16 << 10;
 
     private final ReplicaFolder folder;
-    private final TileFolder archive;
+    private final TileFolder tiles;
     private final SetAsideFolder setAside;
     private final FileReaders readers;
     private final long bytesMax;
@@ -92,7 +92,7 @@ public final class FileStorage implements Storage, AutoCloseable {
 
     private FileStorage(Path name, ReplicaFolder folder, long bytesMax) throws IOException {
         this.folder = folder;
-        this.archive = new TileFolder(name);
+        this.tiles = new TileFolder(name);
         this.setAside = new SetAsideFolder(name.toAbsolutePath());
         this.readers = new FileReaders(name.toAbsolutePath());
         this.bytesMax = bytesMax;
@@ -113,7 +113,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     /**
      * As {@link #open(Path)}, with a limit on the space.
      *
-     * @param bytesMax the most bytes of all files together, without the archive. Writes beyond it find no space
+     * @param bytesMax the most bytes of all files together, without the tile store. Writes beyond it find no space
      */
     public static FileStorage open(Path folder, long bytesMax) throws IOException {
         checkArgument(bytesMax > 0, "expected a limit of at least 1 byte, got %s", bytesMax);
@@ -180,7 +180,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     }
 
     @Override
-    public Outcome archive(String file, ByteString bytes) {
+    public Outcome writeTile(String file, ByteString bytes) {
         lock.lock();
         try {
             if (!awaitQueueCapacity()) {
@@ -189,21 +189,21 @@ public final class FileStorage implements Storage, AutoCloseable {
             if (!reserveSpace(bytes.size())) {
                 return Outcome.NO_SPACE;
             }
-            archive.queue(file, bytes);
-            return enqueue(() -> archive.write(file, bytes, folder), bytes);
+            tiles.queue(file, bytes);
+            return enqueue(() -> tiles.write(file, bytes, folder), bytes);
         } finally {
             lock.unlock();
         }
     }
 
     @Override
-    public ByteString readArchived(String file, int offset, int length) {
-        return archive.read(file, offset, length);
+    public ByteString readTile(String file, int offset, int length) {
+        return tiles.read(file, offset, length);
     }
 
     @Override
     public void quarantine(String file) {
-        archive.quarantine(file);
+        tiles.quarantine(file);
     }
 
     /** Waits until everything queued is written, and then moves the files itself. */
@@ -281,7 +281,7 @@ public final class FileStorage implements Storage, AutoCloseable {
     /** The free space, less the queued bytes that the device does not know of yet. */
     private long measureFreeBytes() {
         long held = 0;
-        long unseen = archive.queuedBytes();
+        long unseen = tiles.queuedBytes();
         for (Content content : files.values()) {
             held += Math.max(content.end, content.file.allocated());
             unseen += Math.max(0, content.end - content.file.allocated());
@@ -491,7 +491,7 @@ public final class FileStorage implements Storage, AutoCloseable {
 
     private void end() {
         try (folder) {
-            archive.close();
+            tiles.close();
             readers.close();
             for (Content content : files.values()) {
                 content.file.close(failure.isEmpty());

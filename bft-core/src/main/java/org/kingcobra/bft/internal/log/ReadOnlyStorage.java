@@ -78,12 +78,12 @@ public final class ReadOnlyStorage implements Storage {
     }
 
     @Override
-    public Outcome archive(String file, ByteString bytes) {
+    public Outcome writeTile(String file, ByteString bytes) {
         return Outcome.FAILED;
     }
 
     @Override
-    public ByteString readArchived(String file, int offset, int length) {
+    public ByteString readTile(String file, int offset, int length) {
         return TileStore.slice(read(new TileFolder(folder).subfolder(file).resolve(file)), offset, length);
     }
 

@@ -17,9 +17,9 @@ import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.TileStore;
-import org.kingcobra.bft.state.Page;
 
 /**
  * The durable log of one replica (rule 10). Writes go to the storage at once, but are durable only after a sync that
@@ -35,7 +35,7 @@ public final class ReplicaLog {
     private final SegmentWriter writer;
     private final SnapshotFiles snapshots;
     private final SyncMarks marks;
-    private final TileFiles archive;
+    private final TileFiles tiles;
     private final VoteRing ring;
 
     private Optional<SnapshotFiles.Writing> writing = Optional.empty();
@@ -76,7 +76,7 @@ public final class ReplicaLog {
         this.writer = new SegmentWriter(storage, settings, found.end());
         this.snapshots = found.snapshots();
         this.marks = new SyncMarks(storage);
-        this.archive = new TileFiles(storage);
+        this.tiles = new TileFiles(storage);
         this.ring = new VoteRing(storage, settings, found.recovered().records());
         this.isAlive = found.recovered().damage().isComplete();
         deleteUnreadableSnapshots(found.recovered().snapshot());
@@ -169,8 +169,8 @@ public final class ReplicaLog {
     }
 
     /** The store for the old blocks of the replica's state. */
-    public TileStore archive() {
-        return archive;
+    public TileStore tiles() {
+        return tiles;
     }
 
     /** The store for the pages of the replica's maps and downloads. */
@@ -308,7 +308,7 @@ public final class ReplicaLog {
         if (isKept(snapshot.sequence())) {
             return Storage.Outcome.WRITTEN;
         }
-        if (!archive.flush()) { // The records are needed until the files that they led to are written.
+        if (!tiles.flush()) { // The records are needed until the files that they led to are written.
             freeSpace();
             return Storage.Outcome.NO_SPACE;
         }

@@ -43,20 +43,20 @@ public interface Storage {
     }
 
     /**
-     * Writes a whole archive file, or nothing of it. It is on disk before anything that is written later. Archive files are
+     * Writes a whole tile file, or nothing of it. It is on disk before anything that is written later. Tile files are
      * many, so {@link #files} does not list them.
      */
-    Outcome archive(String file, ByteString bytes);
+    Outcome writeTile(String file, ByteString bytes);
 
-    /** At most {@code length} bytes of an archive file. Fewer if it ends earlier, and none if it is missing. */
-    ByteString readArchived(String file, int offset, int length);
+    /** At most {@code length} bytes of a tile file. Fewer if it ends earlier, and none if it is missing. */
+    ByteString readTile(String file, int offset, int length);
 
-    /** Takes a damaged file out of the archive. */
+    /** Takes a damaged file out of the tile store. */
     void quarantine(String file);
 
     /**
      * Moves all {@link #files} out of the log's sight, and keeps them for {@code kingcobra recover}. It returns when that is
-     * on disk, and a crash leaves all of them in one place or the other. The archive and the {@link VoteRing} stay where they are.
+     * on disk, and a crash leaves all of them in one place or the other. The tile store and the {@link VoteRing} stay where they are.
      *
      * @param reason for the operator
      * @param lastSequence the highest batch that the files know of; {@link Long#MAX_VALUE} if nothing can replace them

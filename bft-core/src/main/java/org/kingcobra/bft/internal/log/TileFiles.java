@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.TileStore;
 
-/** An archive on a replica's storage. While the disk is full, new files stay in memory. */
+/** A tile store on a replica's storage. While the disk is full, new files stay in memory. */
 final class TileFiles implements TileStore {
     private final Storage storage;
     private final TreeMap<Digest, ByteString> unwritten = new TreeMap<>();
@@ -23,7 +23,7 @@ final class TileFiles implements TileStore {
     @Override
     public boolean flush() {
         while (!unwritten.isEmpty()
-                && storage.archive(
+                && storage.writeTile(
                                 unwritten.firstKey().toString(),
                                 unwritten.firstEntry().getValue())
                         == Storage.Outcome.WRITTEN) {
@@ -35,9 +35,7 @@ final class TileFiles implements TileStore {
     @Override
     public ByteString read(Digest root, int offset, int length) {
         ByteString file = unwritten.get(root);
-        return file == null
-                ? storage.readArchived(root.toString(), offset, length)
-                : TileStore.slice(file, offset, length);
+        return file == null ? storage.readTile(root.toString(), offset, length) : TileStore.slice(file, offset, length);
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.TileStore;
 
-/** The archive files of a {@link FileStorage}, in subfolders named by their first two characters. One thread writes. */
+/** The tile files of a {@link FileStorage}, in subfolders named by their first two characters. One thread writes. */
 final class TileFolder {
     private final Path path;
 
@@ -29,7 +29,7 @@ final class TileFolder {
     private boolean isClosed;
 
     TileFolder(Path replica) {
-        path = replica.toAbsolutePath().resolve("archive");
+        path = replica.toAbsolutePath().resolve("tiles");
     }
 
     Path subfolder(String file) {

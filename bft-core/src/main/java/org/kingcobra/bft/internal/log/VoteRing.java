@@ -223,7 +223,7 @@ public final class VoteRing {
         if (!storage.files().contains(note)) {
             String text = "This replica has diverged from a quorum at batch " + checkpoint
                     + ".\nIt keeps its files up to " + name(file)
-                    + " for 'kingcobra audit'.\nTo let it overwrite them, delete this note and restart it.\n";
+                    + " for 'kingcobra find-fork'.\nTo let it overwrite them, delete this note and restart it.\n";
             if (storage.append(note, ByteString.copyFromUtf8(text)) != Storage.Outcome.WRITTEN) {
                 storage.delete(note);
                 return Optional.empty();

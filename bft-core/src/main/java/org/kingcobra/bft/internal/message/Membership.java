@@ -30,7 +30,7 @@ public final class Membership {
     private static final int RECENT_PER_SEQUENCE = 8;
 
     private final Digest group;
-    private final Digest history;
+    private final Digest historyId;
     private final long id;
     private final ConfigurationChain chain;
     private final Configuration configuration;
@@ -63,8 +63,8 @@ public final class Membership {
         }
     }
 
-    private Membership(ConfigurationChain chain, Digest history, Term term, SignatureCheck signatures) {
-        this.history = history;
+    private Membership(ConfigurationChain chain, Digest historyId, Term term, SignatureCheck signatures) {
+        this.historyId = historyId;
         this.group = chain.groupId();
         this.term = term;
         this.id = term.id();
@@ -91,8 +91,8 @@ public final class Membership {
         return new Membership(chain, other, term, signatures);
     }
 
-    public Digest history() {
-        return history;
+    public Digest historyId() {
+        return historyId;
     }
 
     /** The number of the configuration that a membership id names. */
@@ -115,18 +115,18 @@ public final class Membership {
      * which voters are skipped, so its {@link #leader} may be wrong.
      */
     public Membership numbered(long otherId) {
-        return otherId == id ? this : new Membership(chain, history, Term.of(otherId), signatures);
+        return otherId == id ? this : new Membership(chain, historyId, Term.of(otherId), signatures);
     }
 
     public Membership of(Roster roster) {
         return new Membership(
-                chain, history, new Term(roster.membership(), roster.configuredAt(), roster.skipped()), signatures);
+                chain, historyId, new Term(roster.membership(), roster.configuredAt(), roster.skipped()), signatures);
     }
 
     /** The same membership, with the longer of two chains. */
     public Membership knowing(ConfigurationChain other) {
         return other.newest().number() > chain.newest().number()
-                ? new Membership(other, history, term, signatures)
+                ? new Membership(other, historyId, term, signatures)
                 : this;
     }
 
@@ -279,8 +279,8 @@ public final class Membership {
 
     private Digest digested(SignedKind kind, Slot slot, Digest digest) {
         Digest.Hasher hasher = Digest.hasher().addSized(DOMAIN).add(group);
-        if (!history.equals(group)) {
-            hasher.add(history);
+        if (!historyId.equals(group)) {
+            hasher.add(historyId);
         }
         return hasher.add(kind.code())
                 .add(slot.membership())

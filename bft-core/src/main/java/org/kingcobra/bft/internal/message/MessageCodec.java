@@ -269,20 +269,20 @@ public final class MessageCodec {
 
     /** Encodes evidence from the history of this membership. */
     public static ByteString encode(Evidence evidence, Membership membership) {
-        return membership.history().equals(membership.group())
+        return membership.historyId().equals(membership.group())
                 ? encode(evidence)
                 : encode(
                         evidence,
                         EvidenceProto.newBuilder()
-                                .setHistory(membership.history().bytes()));
+                                .setHistory(membership.historyId().bytes()));
     }
 
     /** The history that encoded evidence names; empty if it names none in which votes are evidence. */
-    public static Optional<Digest> historyOf(ByteString evidence, Digest group) {
+    public static Optional<Digest> historyIdOf(ByteString evidence, Digest group) {
         try {
-            ByteString history =
+            ByteString historyId =
                     Wire.parse(EvidenceProto.getDefaultInstance(), evidence).getHistory();
-            return Optional.of(history.isEmpty() ? group : new Digest(history))
+            return Optional.of(historyId.isEmpty() ? group : new Digest(historyId))
                     .filter(named -> !named.equals(Membership.FOUNDING));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();

@@ -54,7 +54,7 @@ public final class BackupProvider implements Backups.Provider {
         NetworkLauncher.requireNetty();
         try (ClientEndpoint endpoint = ClientEndpoint.monitor(config, key)) {
             return new BackupTaker(
-                            GroupRecord.of(config), config.history(), endpoint::askForBackup, pace.bytesPerSecond())
+                            GroupRecord.of(config), config.historyId(), endpoint::askForBackup, pace.bytesPerSecond())
                     .take(file, pace.timeout());
         }
     }

@@ -53,7 +53,7 @@ final class BootFile implements AutoCloseable {
         ByteString owner = new LogOwner(group, self.replicaId(), group).encode();
         Optional<BootRecord> stored = read();
         wasDamaged = stored.isEmpty() && Files.exists(file);
-        List<LogOwner> logs = stored.flatMap(BootRecords::history).isPresent() ? List.of() : logOwners();
+        List<LogOwner> logs = stored.flatMap(BootRecords::historyId).isPresent() ? List.of() : logOwners();
         // Without a record, only the log says whose folder this is.
         if (!stored.map(own -> own.getOwner().equals(owner))
                 .orElseGet(() -> logs.stream().allMatch(this::isOwn))) {
@@ -64,7 +64,7 @@ final class BootFile implements AutoCloseable {
                 wasDamaged
                         || GroupFolder.hasLog(data)
                         || !SetAsideFolder.in(data).isEmpty(),
-                logs.stream().filter(this::isOwn).map(LogOwner::history).findFirst());
+                logs.stream().filter(this::isOwn).map(LogOwner::historyId).findFirst());
         record = BootRecords.atStart(self, folder, Identities.nonce()).toBuilder()
                 .setOwner(owner)
                 .build();

@@ -99,7 +99,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     /**
      * The history of the group.yaml, or else of the first quorum that answered. A client never follows another history.
      */
-    private volatile Optional<Digest> history;
+    private volatile Optional<Digest> historyId;
 
     private ClientEndpoint(
             GroupConfig config,
@@ -110,7 +110,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             ClientThreads threads) {
         super(config, threads.workers());
         this.threads = threads;
-        this.history = config.history();
+        this.historyId = config.historyId();
         this.identity = identity;
         this.lane = lane;
         this.timeout = timeout;
@@ -189,14 +189,14 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private void endPoll(Digest ofQuorum, long number) {
         isPolling = false;
         polls.clear();
-        history = history.or(() -> Optional.of(ofQuorum));
+        historyId = historyId.or(() -> Optional.of(ofQuorum));
         firstFree = number;
         workers().execute(client().orElseThrow()::connected);
     }
 
     @Override
-    public Optional<Digest> history() {
-        return history;
+    public Optional<Digest> historyId() {
+        return historyId;
     }
 
     @Override
@@ -316,7 +316,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             var unused = probe();
             await(POLL, areLevel);
         }
-        ReportComparison compared = new ReportComparison(newest, new TreeMap<>(reports), history, reached);
+        ReportComparison compared = new ReportComparison(newest, new TreeMap<>(reports), historyId, reached);
         return new GroupStatus(newest.members().entrySet().stream()
                 .map(replicaId -> memberStatus(replicaId.getKey(), replicaId.getValue(), compared))
                 .toList());
@@ -437,7 +437,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
         return LinkCodec.hello(FormatVersion.NEWEST, configurations())
                 .setSession(session)
-                .setHistory(history.map(Digest::bytes).orElse(ByteString.EMPTY));
+                .setHistory(historyId.map(Digest::bytes).orElse(ByteString.EMPTY));
     }
 
     @Override

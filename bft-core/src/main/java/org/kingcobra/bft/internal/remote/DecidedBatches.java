@@ -41,7 +41,7 @@ public final class DecidedBatches {
                                 BackupResponse.getDefaultInstance(), timeout.toMillis() / 2, TimeUnit.MILLISECONDS)
                         .join();
                 Membership signers = Membership.first(links.configurations(), Ed25519.fastest())
-                        .inHistory(config.history().orElseThrow());
+                        .inHistory(config.historyId().orElseThrow());
                 if (response.getDecisionsCount() > 0
                         && MessageCodec.decode(response.getDecisions(0), FormatVersion.NEWEST)
                                         .orElse(null)

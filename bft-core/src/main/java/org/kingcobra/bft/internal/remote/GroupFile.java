@@ -231,7 +231,7 @@ final class GroupFile {
         rules.put("storedMebibytesMax", config.rules().storedMebibytesMax());
         Map<String, Object> all = new LinkedHashMap<>();
         all.put("group", hex(config.genesis().groupId().bytes()));
-        config.history().ifPresent(history -> all.put("history", history.toString()));
+        config.historyId().ifPresent(historyId -> all.put("history", historyId.toString()));
         all.put("replicas", Maps.transformValues(config.addresses(), Address::toString));
 
         all.put("services", new TreeMap<>(config.services())); // A shared map would be written as an alias.

@@ -47,7 +47,7 @@ final class LostGroup {
         stored = new StoredGroup(
                 from,
                 known.map(GroupRecord::of).or(() -> GroupFolder.enclosingRecord(from)),
-                known.flatMap(GroupConfig::history));
+                known.flatMap(GroupConfig::historyId));
         mounts = withRequestIds(given, stored.group());
         try {
             old = stored.restore(mounts, rebuilt);
@@ -59,7 +59,7 @@ final class LostGroup {
                 : HistoryReplay.catchUp(
                         old.executor(),
                         group.histories(),
-                        known.orElseThrow().withChain(chain()).withHistory(stored.history()),
+                        known.orElseThrow().withChain(chain()).withHistory(stored.historyId()),
                         rebuilt);
         if (!old.executor().hasServices()) {
             throw new IOException(old.source()
@@ -89,7 +89,7 @@ final class LostGroup {
     Succession succession(GroupConfig known, long clockMicros) {
         BatchExecutor state = old.executor();
         return new Succession(
-                known.withChain(chain()).withHistory(stored.history()),
+                known.withChain(chain()).withHistory(stored.historyId()),
                 state.sequence(),
                 state.chainHead(),
                 Successor.stateOf(state),
@@ -127,7 +127,7 @@ final class LostGroup {
             GroupFolder.write(replica, files, () -> Storage.Outcome.WRITTEN);
         }
         if (chain().newest().authority().isPresent()) {
-            rebuilt.leaveIn(replica, stored.group().genesis().groupId(), stored.history());
+            rebuilt.leaveIn(replica, stored.group().genesis().groupId(), stored.historyId());
         }
     }
 

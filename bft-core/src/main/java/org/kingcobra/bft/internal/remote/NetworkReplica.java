@@ -210,7 +210,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                 setup.signatures(),
                 setup.order(),
                 TimeUnit.MICROSECONDS.convert(WITNESS_GRACE),
-                config.history());
+                config.historyId());
     }
 
     private static void warnOfSlowSignatures() {
@@ -279,7 +279,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             synchronized (this) {
                 startup.begin();
             }
-            if (history().isEmpty()) {
+            if (historyId().isEmpty()) {
                 LOG.info(
                         "replica {} has an empty folder, and asks its peers whether the group has started before",
                         id());
@@ -315,10 +315,10 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
     }
 
-    private void keepHistory(Path folder, Digest history) {
+    private void keepHistory(Path folder, Digest historyId) {
         try {
             replica.keepHistory(
-                    new HistoryKeeper(folder, endpoint.config, history, new HistoryLinks(endpoint, historyFrom)));
+                    new HistoryKeeper(folder, endpoint.config, historyId, new HistoryLinks(endpoint, historyFrom)));
         } catch (IOException e) {
             throw new GroupStartException(
                     "replica " + id() + " cannot keep its history in " + folder + " (" + e
@@ -394,8 +394,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     }
 
     @Override
-    public Optional<Digest> history() {
-        return BootRecords.history(boots.record());
+    public Optional<Digest> historyId() {
+        return BootRecords.historyId(boots.record());
     }
 
     @Override
@@ -606,18 +606,18 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
 
         @Override
-        public void start(Digest history) {
+        public void start(Digest historyId) {
             foreignPeers = startup.foreignPeers();
-            replica.replies().enter(history);
+            replica.replies().enter(historyId);
             historyFolder
                     .filter(unused -> replica.historyKeeper().isEmpty())
-                    .ifPresent(folder -> keepHistory(folder, history));
+                    .ifPresent(folder -> keepHistory(folder, historyId));
             clock.beforeStart();
             replica.start();
             replica.awaitReplay();
             try {
                 setAsideVotes = disk.setAsideCertificates(
-                        new LogOwner(endpoint.genesis().groupId(), id(), history));
+                        new LogOwner(endpoint.genesis().groupId(), id(), historyId));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
@@ -634,7 +634,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         public void setAside(Certificate vote) {
             replica.end();
             replica.distrustFiles(ReplicaDisk.forgotten(vote));
-            start(history().orElseThrow());
+            start(historyId().orElseThrow());
             endpoint.transport.linkedReplicas().forEach(replica::linked);
         }
 

@@ -76,7 +76,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         void unlinked(int peer);
 
         /** Empty until the replica has founded or joined one. */
-        Optional<Digest> history();
+        Optional<Digest> historyId();
 
         /** The peers that last announced another history. */
         Set<Integer> foreignPeers();
@@ -143,7 +143,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                                 || (order.takesPart() && !order.isDiverged() && node.isAnnounced()))
                         .isPresent()
                 && owner.isCleared()
-                && node.hasArchive()
+                && node.hasTiles()
                 && node.executor().agreedTimeMicros() > 0
                 && 1
                                 + transport.linkedReplicas().stream()
@@ -193,8 +193,8 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     }
 
     @Override
-    public Optional<Digest> history() {
-        return owner.history();
+    public Optional<Digest> historyId() {
+        return owner.historyId();
     }
 
     @Override
@@ -211,7 +211,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     public LinkHello.Builder hello(Optional<LinkHello> peers) {
         return LinkCodec.hello(format, configurations())
                 .setSession(session)
-                .setHistory(owner.history().map(Digest::bytes).orElse(ByteString.EMPTY))
+                .setHistory(owner.historyId().map(Digest::bytes).orElse(ByteString.EMPTY))
                 .setConfigurations(peers.map(
                                 dialer -> configurations().linksAfter(Math.max(0, dialer.getConfiguration())))
                         .orElse(ByteString.EMPTY));
@@ -395,7 +395,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         Health health = replica.monitor().health();
         LinkReport.Builder report = LinkReport.newBuilder()
                 .setNumber(probe)
-                .setHistory(owner.history().map(Digest::bytes).orElse(ByteString.EMPTY))
+                .setHistory(owner.historyId().map(Digest::bytes).orElse(ByteString.EMPTY))
                 .setHealth(LinkCodec.encode(replica.isStarted() ? health : Health.STARTING))
                 .setDamagedFiles(replica.monitor().count(ReplicaMetrics.Count.DAMAGED_FILES))
                 .setEnvelopes(replica.monitor().count(ReplicaMetrics.Count.ENVELOPES))

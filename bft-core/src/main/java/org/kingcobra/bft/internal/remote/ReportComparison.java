@@ -14,10 +14,11 @@ import org.kingcobra.bft.model.Digest;
 /**
  * The replicas' reports for one status. Each is an unverified claim, so it is compared with those of the others.
  *
- * @param history the only one that the group.yaml accepts, if it names one
+ * @param historyId the only one that the group.yaml accepts, if it names one
  * @param reached a batch that f+1 replicas had executed when the status began
  */
-record ReportComparison(Configuration group, Map<Integer, LinkReport> reports, Optional<Digest> history, long reached) {
+record ReportComparison(
+        Configuration group, Map<Integer, LinkReport> reports, Optional<Digest> historyId, long reached) {
     /** States that a replica knows best itself, and that hold even if it still votes. */
     private static final Set<Health> OWN_TROUBLE = Sets.immutableEnumSet(
             Health.STOPPED,
@@ -48,7 +49,8 @@ record ReportComparison(Configuration group, Map<Integer, LinkReport> reports, O
     private boolean isInOtherHistory(LinkReport report) {
         ByteString named = report.getHistory();
         return !named.isEmpty()
-                && history.map(only -> !only.bytes().equals(named))
+                && historyId
+                        .map(only -> !only.bytes().equals(named))
                         .orElseGet(
                                 () -> areMoreThanF(other -> !other.getHistory().isEmpty()
                                         && !other.getHistory().equals(named)));

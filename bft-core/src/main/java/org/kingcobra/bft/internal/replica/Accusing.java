@@ -54,7 +54,7 @@ final class Accusing {
             accusations.putIfAbsent(evidence.accused(), command);
         } else {
             io.warn("cannot accuse replica " + evidence.accused() + ", because the proof has " + command.size()
-                    + " bytes. Check it with client.faults(), and run 'kingcobra reconfigure replace'");
+                    + " bytes. Check it with client.faults(), and run 'kingcobra govern replace'");
         }
     }
 
@@ -65,8 +65,8 @@ final class Accusing {
     }
 
     /** Submits the most urgent command, at most one in a status period. */
-    void submit(BatchExecutor executor, boolean hasArchive, long nowMicros) {
-        boolean isCalled = rank.isPresent() && hasArchive && order.isStandingBy();
+    void submit(BatchExecutor executor, boolean hasTiles, long nowMicros) {
+        boolean isCalled = rank.isPresent() && hasTiles && order.isStandingBy();
         long turnMicros = rank.orElse(0) * (TIMEOUTS_PER_RANK * config.order().leaderTimeoutMicros());
         takeOverMicros = isCalled ? Math.min(takeOverMicros, nowMicros + turnMicros) : Long.MAX_VALUE;
         boolean mustConfirm = confirmation.isPresent() && order.takesPart() && !order.isDiverged();

@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.Digest;
 /** The histories that a replica's peers announce, and the counts that {@link Startup} acts on. Only voters are counted. */
 final class Announcements {
     /** @param proof only a valid one, of that history */
-    record Announcement(Digest history, Optional<FoundingProof> proof) {}
+    record Announcement(Digest historyId, Optional<FoundingProof> proof) {}
 
     /** Learns that a peer has begun to announce another history. */
     @FunctionalInterface
@@ -47,13 +47,13 @@ final class Announcements {
     }
 
     /** This replica has a history from now on. */
-    void enter(Digest history) {
-        own = Optional.of(history);
+    void enter(Digest historyId) {
+        own = Optional.of(historyId);
         announced.forEach(this::compare);
     }
 
     private void compare(int peer, Optional<Announcement> announcement) {
-        Optional<Digest> other = announcement.map(Announcement::history);
+        Optional<Digest> other = announcement.map(Announcement::historyId);
         if (other.isEmpty() || own.isEmpty() || other.equals(own)) {
             foreign.remove(peer);
         } else if (foreign.add(peer)) {
@@ -77,8 +77,8 @@ final class Announcements {
         return all().anyMatch(announcement -> announcement.proof.equals(Optional.of(proof)));
     }
 
-    Optional<FoundingProof> proofOf(Digest history) {
-        return all().filter(announcement -> announcement.history.equals(history))
+    Optional<FoundingProof> proofOf(Digest historyId) {
+        return all().filter(announcement -> announcement.historyId.equals(historyId))
                 .flatMap(announcement -> announcement.proof.stream())
                 .findFirst();
     }
@@ -98,7 +98,7 @@ final class Announcements {
     private List<Integer> announcers(Announcement of, Configuration group) {
         return announced.entrySet().stream()
                 .filter(peer -> group.votes(peer.getKey())
-                        && peer.getValue().map(Announcement::history).equals(Optional.of(of.history)))
+                        && peer.getValue().map(Announcement::historyId).equals(Optional.of(of.historyId)))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -117,13 +117,13 @@ final class Announcements {
      * quorum has founded. Neither is enough alone. A faulty peer may keep the proof of a history that the operator has
      * long given up.
      */
-    Optional<String> reasonToStop(Digest history, Configuration group) {
-        return all().filter(other -> !other.history.equals(history) && other.proof.isPresent())
+    Optional<String> reasonToStop(Digest historyId, Configuration group) {
+        return all().filter(other -> !other.historyId.equals(historyId) && other.proof.isPresent())
                 .filter(other -> announcers(other, group).size() > spare(group))
                 .findFirst()
-                .map(other -> "its folder holds history " + history + ", but the replicas "
+                .map(other -> "its folder holds history " + historyId + ", but the replicas "
                         + announcers(other, group)
-                        + " run history " + other.history
+                        + " run history " + other.historyId
                         + ", which a quorum has founded on empty folders. Its files are kept."
                         + " If its own history is the true one: stop the others, then give them their own folders back, or run 'kingcobra recover' on this folder."
                         + " If theirs is: move this folder away");

@@ -13,7 +13,7 @@ import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.LinkMark;
 import org.kingcobra.bft.model.FormatVersion;
 
-/** Serves a backup: the state of a stable checkpoint, archive files, and the decisions after that checkpoint. */
+/** Serves a backup: the state of a stable checkpoint, tile files, and the decisions after that checkpoint. */
 final class BackupServer {
     /** A response ends with the piece that makes it larger than this. So it holds up the ordering for about a millisecond. */
     private static final int RESPONSE_BYTES = 1 << 20;
@@ -44,7 +44,7 @@ final class BackupServer {
             return response;
         }
         if (request.hasConfiguration()) {
-            response.setHistory(order.membership().history().bytes())
+            response.setHistory(order.membership().historyId().bytes())
                     .setLinks(order.membership().chain().linksAfter(request.getConfiguration()));
             order.readMark()
                     .ifPresent(mark -> response.setMark(LinkMark.newBuilder()

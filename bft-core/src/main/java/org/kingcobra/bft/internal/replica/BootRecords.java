@@ -14,9 +14,9 @@ public final class BootRecords {
      *
      * @param record empty if the folder has none, or a damaged one
      * @param wasUsed whether it has a damaged record, a log, or files that were set aside
-     * @param loggedHistory the history that its log names. It is needed only if the record names none
+     * @param loggedHistoryId the history that its log names. It is needed only if the record names none
      */
-    public record Folder(Optional<BootRecord> record, boolean wasUsed, Optional<Digest> loggedHistory) {}
+    public record Folder(Optional<BootRecord> record, boolean wasUsed, Optional<Digest> loggedHistoryId) {}
 
     private BootRecords() {}
 
@@ -36,7 +36,7 @@ public final class BootRecords {
                     .addAllWitnessed(Collections.nCopies(self.genesis().size().n(), ByteString.EMPTY));
         });
         if (record.getHistory().isEmpty()) {
-            folder.loggedHistory().ifPresent(history -> record.setHistory(history.bytes()));
+            folder.loggedHistoryId().ifPresent(historyId -> record.setHistory(historyId.bytes()));
         }
         boolean isOpen = record.getHistory().isEmpty() && self.hasSigned(record.getToken());
         if (record.getVerdict() == Verdict.PENDING && !isOpen) {
@@ -47,15 +47,15 @@ public final class BootRecords {
 
     /** The reason why the replica must not start from this record; empty if it may. */
     public static Optional<String> refusal(Startup.Settings self, BootRecord record) {
-        return history(record)
-                .flatMap(held -> self.namedHistory()
+        return historyId(record)
+                .flatMap(held -> self.namedHistoryId()
                         .filter(named -> !named.equals(held))
                         .map(named -> "it holds history " + held + ", but group.yaml names " + named
                                 + ". The folder was not changed: name the right one, or move this one away"));
     }
 
     /** The history that the folder belongs to; empty until the replica has founded or joined one. */
-    public static Optional<Digest> history(BootRecord record) {
+    public static Optional<Digest> historyId(BootRecord record) {
         return record.getHistory().isEmpty() ? Optional.empty() : Optional.of(new Digest(record.getHistory()));
     }
 

@@ -108,10 +108,10 @@ final class CheckpointStates {
         return new Recovered.Snapshot(state.checkpoint(), state.state());
     }
 
-    /** Restores a certified state into a fresh executor, which takes over the archive files of the previous one. */
+    /** Restores a certified state into a fresh executor, which takes over the tile files of the previous one. */
     static BatchExecutor restored(Snapshot state, BatchExecutor fresh, BatchExecutor before) {
-        fresh.archive().keepIn(before.archive().store());
-        fresh.archive().keepPagesIn(before.archive().pages());
+        fresh.tiles().keepIn(before.tiles().store());
+        fresh.tiles().keepPagesIn(before.tiles().pages());
         try {
             fresh.restore(state.state());
             return fresh;

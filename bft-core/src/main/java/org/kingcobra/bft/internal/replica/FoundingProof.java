@@ -28,7 +28,7 @@ public record FoundingProof(Certificate decision, ByteString tokens) {
     private static final int ENTRY_BYTES = 1 + BootToken.BYTES;
 
     /** The id of the history that begins here. */
-    public Digest history() {
+    public Digest historyId() {
         return Digest.hasher().addSized(DOMAIN).add(tokens).digest();
     }
 

@@ -119,12 +119,12 @@ public final class PendingReads {
         return stepsLeft <= 0 && !byAccount.isEmpty();
     }
 
-    /** On a lost archive file: hold the read. It has changed nothing, and the file is fetched from the peers. */
+    /** On a lost tile file: hold the read. It has changed nothing, and the file is fetched from the peers. */
     private boolean tryAnswer(ReadRequest request) {
         try {
             return answer(request);
         } catch (TileException e) {
-            if (!executor.get().archive().hasLost()) {
+            if (!executor.get().tiles().hasLost()) {
                 throw e; // The device has failed, or the replica must start again for a lost page.
             }
             return false;
@@ -137,7 +137,7 @@ public final class PendingReads {
                 stepsLeft <= 0 || state.sequence() < request.minimum() ? Optional.empty() : mark.get();
         current.ifPresent(at -> {
             check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
-            boolean isPermitted = state.archive().guard(() -> state.permits(request.client()));
+            boolean isPermitted = state.tiles().guard(() -> state.permits(request.client()));
             Reply reply = isPermitted
                     ? state.read(
                             request.client(),

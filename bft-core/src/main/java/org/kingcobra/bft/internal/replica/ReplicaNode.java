@@ -38,8 +38,8 @@ import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.TileException;
 
 /**
  * One replica. It joins ordering, execution, checkpoints, state transfer and the log. Events come in through its
@@ -60,7 +60,7 @@ public final class ReplicaNode {
     private final CheckpointStates checkpoints;
     private final CheckpointSchedule schedule;
 
-    /** Decisions that wait for lost pages or archive files, or for space on the disk. */
+    /** Decisions that wait for lost pages or tile files, or for space on the disk. */
     private final ArrayDeque<Effect.Deliver> deferred = new ArrayDeque<>();
 
     private final ArrayDeque<Event> events = new ArrayDeque<>();
@@ -104,9 +104,9 @@ public final class ReplicaNode {
         clock = new AwakeClock(config.order().leaderTimeoutMicros() / 8);
         executor = boot.executor();
 
-        log.map(ReplicaLog::archive).ifPresent(executor.archive()::keepIn);
+        log.map(ReplicaLog::tiles).ifPresent(executor.tiles()::keepIn);
 
-        log.map(ReplicaLog::pages).ifPresent(executor.archive()::keepPagesIn);
+        log.map(ReplicaLog::pages).ifPresent(executor.tiles()::keepPagesIn);
         log.ifPresent(kept -> kept.keepPages(this::forEachPageInUse));
         booted = boot.snapshot();
         Replica self = config.replica();
@@ -132,7 +132,7 @@ public final class ReplicaNode {
         backups = new BackupServer(order, transfer);
         reads = new PendingReads(
                 this::executor,
-                () -> transfer.hasArchive() && order.freshness().mayVote() ? order.readMark() : Optional.empty(),
+                () -> transfer.hasTiles() && order.freshness().mayVote() ? order.readMark() : Optional.empty(),
                 config.order().leaderTimeoutMicros());
     }
 
@@ -141,7 +141,7 @@ public final class ReplicaNode {
         nowMicros = clock.at(atMicros);
         reconfiguring.read(executor);
         reconfiguring.follow();
-        performTransfer(transfer.use(executor.archive(), nowMicros));
+        performTransfer(transfer.use(executor.tiles(), nowMicros));
         if (!order.takesPart()) {
             performTransfer(transfer.start(nowMicros));
         }
@@ -274,7 +274,7 @@ public final class ReplicaNode {
         if (!hasWarnedOfVotes && log.filter(ReplicaLog::hasDroppedVotes).isPresent()) {
             hasWarnedOfVotes = true;
             io.warn(
-                    "has dropped old votes, because its disk is full or fails. 'kingcobra audit' then reaches less far back: free some disk space");
+                    "has dropped old votes, because its disk is full or fails. 'kingcobra find-fork' then reaches less far back: free some disk space");
         }
         syncIf(barrier.wantsSync()); // Also on a full disk: a sync lets old files be deleted.
     }
@@ -339,7 +339,7 @@ public final class ReplicaNode {
 
     /** After a {@link TileException}: whether the shell should {@link #stop} this replica, and start it again from its disk. */
     public boolean needsRestart() {
-        return executor.archive().hasLost()
+        return executor.tiles().hasLost()
                 || log.filter(kept -> kept.pages().hasFoundDamage()).isPresent();
     }
 
@@ -407,7 +407,7 @@ public final class ReplicaNode {
 
     /** Whether this replica is a standby that could replace a voter. */
     public boolean isStandingBy() {
-        return order.isStandingBy() && hasArchive();
+        return order.isStandingBy() && hasTiles();
     }
 
     /**
@@ -415,7 +415,7 @@ public final class ReplicaNode {
      * counts against f.
      */
     public boolean isDurableMember() {
-        return order.takesPart() && !barrier.isStuck() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasArchive();
+        return order.takesPart() && !barrier.isStuck() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasTiles();
     }
 
     /** Whether a crash now would lose no write. Under steady load that may never be true. */
@@ -423,14 +423,14 @@ public final class ReplicaNode {
         return barrier.isAtRest();
     }
 
-    /** Whether this replica is fetching a state, or the archive files of one. */
+    /** Whether this replica is fetching a state, or the tile files of one. */
     public boolean isFetchingState() {
-        return transfer.isUnderWay() || !transfer.hasArchive();
+        return transfer.isUnderWay() || !transfer.hasTiles();
     }
 
-    /** Whether this replica has all archive files that its state names. Until then it executes nothing. */
-    public boolean hasArchive() {
-        return transfer.hasArchive();
+    /** Whether this replica has all tile files that its state names. Until then it executes nothing. */
+    public boolean hasTiles() {
+        return transfer.hasTiles();
     }
 
     /**
@@ -503,7 +503,7 @@ public final class ReplicaNode {
         reconfiguring.endorse(executor, nowMicros);
         if (!isReplaying()) {
             announcing.announce(executor, nowMicros);
-            accusing.submit(executor, hasArchive(), nowMicros);
+            accusing.submit(executor, hasTiles(), nowMicros);
         }
         if (!order.takesPart()) {
             joinedAt = OptionalLong.empty();
@@ -556,8 +556,8 @@ public final class ReplicaNode {
         io.diverged(checkpoint.sequence());
         log.ifPresent(kept -> io.warn(kept.keepVotes(checkpoint.sequence())
                 .map(note -> "keeps its votes until you delete its file " + note
-                        + ". If the service is deterministic, run 'kingcobra audit' on the folders of all replicas")
-                .orElse("has no disk space to keep its votes: copy its folder now, for 'kingcobra audit'")));
+                        + ". If the service is deterministic, run 'kingcobra find-fork' on the folders of all replicas")
+                .orElse("has no disk space to keep its votes: copy its folder now, for 'kingcobra find-fork'")));
         fetchState(checkpoint);
     }
 
@@ -593,7 +593,7 @@ public final class ReplicaNode {
     }
 
     private void executeDeferred() {
-        while (!deferred.isEmpty() && transfer.hasArchive() && hasSpaceForPages()) {
+        while (!deferred.isEmpty() && transfer.hasTiles() && hasSpaceForPages()) {
             execute(deferred.remove());
         }
     }
@@ -733,6 +733,6 @@ public final class ReplicaNode {
         nextTransferMicros = nowMicros + 2 * config.order().statusMicros();
         events.add(new Event.Restored(state.checkpoint(), Rosters.current(executor), Rosters.next(executor)));
 
-        performTransfer(transfer.use(executor.archive(), nowMicros));
+        performTransfer(transfer.use(executor.tiles(), nowMicros));
     }
 }

@@ -43,7 +43,7 @@ public final class Startup {
      *
      * @param timers the group's settings, whose timeouts the founding uses
      * @param graceMicros how long a start waits for a peer that neither answers nor refuses connections
-     * @param namedHistory the history that {@code group.yaml} names
+     * @param namedHistoryId the history that {@code group.yaml} names
      */
     public record Settings(
             Genesis genesis,
@@ -52,7 +52,7 @@ public final class Startup {
             SignatureCheck signatures,
             OrderSettings timers,
             long graceMicros,
-            Optional<Digest> namedHistory) {
+            Optional<Digest> namedHistoryId) {
         /** Whether the genesis has this key as the voter with this id. */
         boolean isInGenesis(int id, ClientId key) {
             return genesis.replicas().indexOf(key) == id;
@@ -93,7 +93,7 @@ public final class Startup {
         void setFirstBoot(boolean isFirst);
 
         /** Starts the replica from its folder. It exchanges no message before {@link #beginOrdering}. */
-        void start(Digest history);
+        void start(Digest historyId);
 
         void beginOrdering();
 
@@ -149,10 +149,10 @@ public final class Startup {
      * group.yaml} names, and is then no first boot.
      */
     public void begin() {
-        if (history().isPresent()) {
+        if (historyId().isPresent()) {
             start();
         } else {
-            self.namedHistory().ifPresent(named -> enter(new Announcement(named, Optional.empty()), Verdict.LATER));
+            self.namedHistoryId().ifPresent(named -> enter(new Announcement(named, Optional.empty()), Verdict.LATER));
         }
     }
 
@@ -205,7 +205,7 @@ public final class Startup {
 
     /** A peer has answered this folder's token. Answers count until the replica has a history. */
     public void onWitness(int peer, LinkWitness answer, long nowMicros) {
-        if (history().isEmpty()) {
+        if (historyId().isEmpty()) {
             poll.hear(peer, answer);
             advance(nowMicros);
         }
@@ -218,12 +218,12 @@ public final class Startup {
                 .filter(bytes -> bytes.size() == Digest.BYTES)
                 .map(Digest::new);
         Optional<FoundingProof> proof = FoundingProof.decode(frame.getFounding())
-                .filter(shown -> named.equals(Optional.of(shown.history())))
+                .filter(shown -> named.equals(Optional.of(shown.historyId())))
                 .filter(shown -> isVerified(shown) || shown.isValid(self.genesis(), self.signatures()));
         if (frame.hasFounding() && proof.isEmpty()) {
             io.reportRefused(peer, Refusal.INVALID_PROOF);
         }
-        announcements.put(peer, named.map(history -> new Announcement(history, proof)));
+        announcements.put(peer, named.map(historyId -> new Announcement(historyId, proof)));
         advance(nowMicros);
     }
 
@@ -256,13 +256,13 @@ public final class Startup {
         }
         Configuration group = io.configuration();
         boolean hasWaited = hasWaited(group, nowMicros);
-        if (history().isEmpty()) {
+        if (historyId().isEmpty()) {
             judgeBoot(group, hasWaited);
         }
-        if (history().isEmpty() && record.getVerdict() != Verdict.PENDING) {
+        if (historyId().isEmpty() && record.getVerdict() != Verdict.PENDING) {
             findHistory(group, hasWaited, nowMicros);
         }
-        history().ifPresent(own -> watchHistory(own, group, hasWaited));
+        historyId().ifPresent(own -> watchHistory(own, group, hasWaited));
     }
 
     /** Whether each voter has answered or is out of reach, or the grace period is over. */
@@ -301,7 +301,7 @@ public final class Startup {
     private void findHistory(Configuration group, boolean hasWaited, long nowMicros) {
         Optional<Announcement> chosen = announcements.choose(group);
         if (chosen.isEmpty() && record.getVerdict() == Verdict.FIRST) {
-            chosen = found(nowMicros).map(proof -> new Announcement(proof.history(), Optional.of(proof)));
+            chosen = found(nowMicros).map(proof -> new Announcement(proof.historyId(), Optional.of(proof)));
         }
         chosen.filter(candidate -> hasWaited || announcements.hasCorrectAnnouncer(candidate, group))
                 .ifPresent(this::join);
@@ -340,7 +340,7 @@ public final class Startup {
         founding = Optional.empty();
         io.setFirstBoot(verdict == Verdict.FIRST);
         BootRecord.Builder entered = record.toBuilder()
-                .setHistory(chosen.history().bytes())
+                .setHistory(chosen.historyId().bytes())
                 .setVerdict(verdict)
                 .clearFoundingLog();
         chosen.proof().ifPresent(proof -> entered.setFounding(proof.encode()));
@@ -350,9 +350,9 @@ public final class Startup {
     }
 
     private void start() {
-        Digest history = history().orElseThrow();
-        announcements.enter(history);
-        io.start(history);
+        Digest historyId = historyId().orElseThrow();
+        announcements.enter(historyId);
+        io.start(historyId);
     }
 
     /**
@@ -398,8 +398,8 @@ public final class Startup {
         return false;
     }
 
-    private Optional<Digest> history() {
-        return BootRecords.history(record);
+    private Optional<Digest> historyId() {
+        return BootRecords.historyId(record);
     }
 
     /** This replica's history, and its proof. */

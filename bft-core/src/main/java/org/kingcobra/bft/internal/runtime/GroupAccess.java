@@ -28,7 +28,7 @@ public interface GroupAccess {
     }
 
     /** The history whose answers count; empty until the client has learned it. */
-    default Optional<Digest> history() {
+    default Optional<Digest> historyId() {
         return Optional.of(genesis().groupId());
     }
 

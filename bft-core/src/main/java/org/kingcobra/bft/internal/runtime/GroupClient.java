@@ -165,8 +165,8 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
         }
 
         @Override
-        public Optional<Digest> history() {
-            return group.history();
+        public Optional<Digest> historyId() {
+            return group.historyId();
         }
 
         @Override

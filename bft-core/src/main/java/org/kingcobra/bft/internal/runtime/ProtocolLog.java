@@ -91,7 +91,7 @@ final class ProtocolLog {
     private static String transferReason(ReplicaNode node, OrderingReplica order) {
         if (order.isDiverged()) {
             return "it has diverged from a quorum";
-        } else if (!node.hasArchive()) {
+        } else if (!node.hasTiles()) {
             return "it lacks files of its state";
         }
         return order.takesPart()

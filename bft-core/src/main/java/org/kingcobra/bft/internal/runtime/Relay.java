@@ -87,9 +87,9 @@ public final class Relay {
     }
 
     /** The history of the group. It waits for the first connection. */
-    public Digest history() {
+    public Digest historyId() {
         client.awaitConnected();
-        return io.history().orElseThrow();
+        return io.historyId().orElseThrow();
     }
 
     /** A number at which a new instance of any key can begin. It waits for the first connection. */

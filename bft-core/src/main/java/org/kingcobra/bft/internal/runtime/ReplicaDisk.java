@@ -65,7 +65,7 @@ public final class ReplicaDisk {
     Boot start(ReplicaConfig config) {
         Membership membership = config.replica().membership();
         ByteString owner =
-                new LogOwner(membership.group(), config.replica().replicaId(), membership.history()).encode();
+                new LogOwner(membership.group(), config.replica().replicaId(), membership.historyId()).encode();
         LogSettings log =
                 new LogSettings(owner, new SecureRandom().nextLong(), LogSettings.SEGMENT_BYTES).writing(format);
         Digest nonce = new Digest(Identities.nonce());
@@ -146,22 +146,22 @@ public final class ReplicaDisk {
      */
     static final class MemoryStorage implements Storage {
         private final TreeMap<String, ByteString> files = new TreeMap<>();
-        private final TreeMap<String, ByteString> archived = new TreeMap<>();
+        private final TreeMap<String, ByteString> tiles = new TreeMap<>();
 
         @Override
-        public Outcome archive(String file, ByteString bytes) {
-            archived.put(file, bytes);
+        public Outcome writeTile(String file, ByteString bytes) {
+            tiles.put(file, bytes);
             return Outcome.WRITTEN;
         }
 
         @Override
-        public ByteString readArchived(String file, int offset, int length) {
-            return TileStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+        public ByteString readTile(String file, int offset, int length) {
+            return TileStore.slice(tiles.getOrDefault(file, ByteString.EMPTY), offset, length);
         }
 
         @Override
         public void quarantine(String file) {
-            archived.remove(file);
+            tiles.remove(file);
         }
 
         @Override

@@ -424,7 +424,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             return;
         }
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
-        Health complete = node.hasArchive() && node.isAnnounced() ? Health.READY : Health.LAGGING;
+        Health complete = node.hasTiles() && node.isAnnounced() ? Health.READY : Health.LAGGING;
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
         follow(node.executor().faultRecord());

@@ -46,7 +46,7 @@ public final class ReplySender implements ReplyRouter.Out {
 
     private final RelayOffers offers = new RelayOffers();
     private volatile Configuration configuration;
-    private volatile Digest history;
+    private volatile Digest historyId;
 
     private final EventFanOut<GroupAccess.EventSink> fanOut = new EventFanOut<>(GroupAccess.EventSink::reader);
 
@@ -59,7 +59,7 @@ public final class ReplySender implements ReplyRouter.Out {
     public ReplySender(Self member, Links links) {
         this.configuration = Configuration.first(member.genesis().replicas());
         this.genesis = member.genesis();
-        this.history = genesis.groupId();
+        this.historyId = genesis.groupId();
         this.replica = member.replicaId();
         this.identity = member.identity();
         this.links = links;
@@ -71,13 +71,13 @@ public final class ReplySender implements ReplyRouter.Out {
     }
 
     /** The history that this replica's signatures cover. */
-    Digest history() {
-        return history;
+    Digest historyId() {
+        return historyId;
     }
 
     /** To be called before the replica starts. */
     public void enter(Digest known) {
-        history = known;
+        historyId = known;
     }
 
     /** Whether the batch held a command of a client. The replicas' own commands, such as clock readings, do not count. */
@@ -101,7 +101,7 @@ public final class ReplySender implements ReplyRouter.Out {
         fanOut.beginBatch(RunningReplica.nowMicros());
         after = Optional.of(state);
         putOff = Optional.of(execution.waitingOn());
-        router.onExecuted(batch, execution, SignedReplies.attestation(genesis, history, replica, execution));
+        router.onExecuted(batch, execution, SignedReplies.attestation(genesis, historyId, replica, execution));
         putOff = Optional.empty();
         after = Optional.empty();
     }

@@ -489,10 +489,10 @@ public final class RunningReplica implements ReplicaHandle {
                 return setup.signatures().verify(signer, message, signature);
             };
             Membership membership =
-                    Membership.first(setup.group().chain(), counted).inHistory(replies.history());
+                    Membership.first(setup.group().chain(), counted).inHistory(replies.historyId());
             Supplier<BatchExecutor> newExecutor = () -> BatchExecutor.upgradable(
                             genesis, envelopes.decided(), setup.mounts(), setup.limits(), setup.signatures())
-                    .inHistory(membership.history())
+                    .inHistory(membership.historyId())
                     .withBlockCache(HeapShares.ofThisMachine(1).blocks());
 
             config = new ReplicaConfig(
@@ -679,7 +679,7 @@ public final class RunningReplica implements ReplicaHandle {
             }
         }
 
-        /** A page or an archive file is lost, and a batch may be half executed. The replica starts from its disk, and mends that first. */
+        /** A page or a tile file is lost, and a batch may be half executed. The replica starts from its disk, and mends that first. */
         private void reboot(TileException cause) {
             if (!node.needsRestart()) {
                 throw cause; // The device has failed, so another start would fail too.

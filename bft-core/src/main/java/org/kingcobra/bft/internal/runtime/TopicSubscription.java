@@ -140,7 +140,7 @@ final class TopicSubscription implements Subscription {
 
     /** A client that has not connected yet knows no history. */
     private boolean isOfOwnHistory(SignedReply reply) {
-        return group.history()
+        return group.historyId()
                 .map(own -> SignedReplies.batchIn(group.genesis().groupId(), own, reply)
                         .isPresent())
                 .orElse(true);

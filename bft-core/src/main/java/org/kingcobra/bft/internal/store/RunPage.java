@@ -58,7 +58,7 @@ final class RunPage implements BlockCache.Holder {
 
     /** Stores a new page. */
     static RunPage written(Journal journal, Cache cache, byte[] entries) {
-        Page stored = journal.archive().pages().put(Page.of(UnsafeByteOperations.unsafeWrap(entries)));
+        Page stored = journal.tiles().pages().put(Page.of(UnsafeByteOperations.unsafeWrap(entries)));
         RunPage made = new RunPage(journal, cache, stored);
         made.index = made.indexOf(entries);
         return made;
@@ -77,7 +77,7 @@ final class RunPage implements BlockCache.Holder {
 
     PageIndex index() {
         if (index == null) {
-            index = indexOf(journal.archive().watched(page::bytes).toByteArray());
+            index = indexOf(journal.tiles().watched(page::bytes).toByteArray());
         }
         return index;
     }
@@ -113,7 +113,7 @@ final class RunPage implements BlockCache.Holder {
     private Block read(int number) {
         int start = index().start(number);
         int size = index().size(number);
-        return new Block(journal.archive().watched(() -> {
+        return new Block(journal.tiles().watched(() -> {
             byte[] bytes = page.unverified(start, size);
             return index().isIntact(number, bytes)
                     ? bytes

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.TileException;
-import org.kingcobra.bft.state.Page;
 
 /**
  * Serves the states of stable checkpoints. It keeps the newest ones and those that peers are fetching, at most {@link
@@ -26,7 +26,7 @@ final class SnapshotServer {
     private static final int SMALL_ANSWERS = 8;
 
     /**
-     * The weight of a byte of an archive file. It is higher, because the replica's thread reads and hashes the file
+     * The weight of a byte of a tile file. It is higher, because the replica's thread reads and hashes the file
      * first.
      */
     private static final long FILE_BYTE_WEIGHT = 4;
@@ -118,9 +118,9 @@ final class SnapshotServer {
     }
 
     /** Reading and verifying a file costs time, so the limit applies first. */
-    void askedForFile(int peer, Digest root, StoredTiles archive, long nowMicros) {
+    void askedForFile(int peer, Digest root, StoredTiles tiles, long nowMicros) {
         if (rateLimit.take(peer, leastBytes, nowMicros)) {
-            archive.file(root)
+            tiles.file(root)
                     .ifPresent(file -> sendWithinLimit(
                             peer,
                             new TransferMessage.FoundFile(root, file),

@@ -13,9 +13,9 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
-import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
+import org.kingcobra.bft.state.StoredTiles;
 
 /**
  * One replica's part in serving and fetching states: {@code step(event) -> effects}. The target is the highest
@@ -85,12 +85,12 @@ public final class StateTransfer {
         return want(checkpoint.sequence(), atMicros);
     }
 
-    /** The replica has a new state. Its archive is checked, completed, and served to others. */
-    public List<TransferEffect> use(StoredTiles archive, long atMicros) {
-        store = archive.pages();
+    /** The replica has a new state. Its tile store is checked, completed, and served to others. */
+    public List<TransferEffect> use(StoredTiles tiles, long atMicros) {
+        store = tiles.pages();
         lost.clear();
         IntStream others = peers.stream().mapToInt(replicaId -> replicaId);
-        repair = Optional.of(new TileRepair(archive, others, settings.answerMicros(), this::emit));
+        repair = Optional.of(new TileRepair(tiles, others, settings.answerMicros(), this::emit));
         return tick(atMicros);
     }
 
@@ -110,8 +110,8 @@ public final class StateTransfer {
         return need(own.checkpoint(), atMicros);
     }
 
-    /** Whether all pages and archive files of the state are present, as far as they are checked. */
-    public boolean hasArchive() {
+    /** Whether all pages and tile files of the state are present, as far as they are checked. */
+    public boolean hasTiles() {
         while (!lost.isEmpty() && !lost.element().isLost()) {
             lost.remove();
         }
@@ -188,7 +188,7 @@ public final class StateTransfer {
         return poll.isPresent() || download.isPresent();
     }
 
-    /** Requests go to the snapshot server. Responses go to the poll, the download or the archive repair. */
+    /** Requests go to the snapshot server. Responses go to the poll, the download or the repair of tiles. */
     private void onMessage(int peer, TransferMessage message) {
         if (message instanceof TransferMessage.AskCheckpoint) {
             server.askedForCheckpoint(peer);
@@ -205,7 +205,7 @@ public final class StateTransfer {
         } else if (message instanceof TransferMessage.FoundChunk found) {
             download.ifPresent(running -> running.received(peer, found));
         } else if (message instanceof TransferMessage.AskFile ask) {
-            repair.ifPresent(files -> server.askedForFile(peer, ask.root(), files.archive(), nowMicros));
+            repair.ifPresent(files -> server.askedForFile(peer, ask.root(), files.tiles(), nowMicros));
         } else if (message instanceof TransferMessage.FoundFile found) {
             repair.ifPresent(files -> files.received(peer, found));
         } else if (message instanceof TransferMessage.Gone gone) {

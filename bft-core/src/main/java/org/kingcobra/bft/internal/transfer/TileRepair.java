@@ -16,7 +16,7 @@ import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.StoredTiles.FileId;
 
 /**
- * Finds the archive files that a replica's state names and its storage lacks, and fetches them from its peers (rule 14).
+ * Finds the tile files that a replica's state names and its storage lacks, and fetches them from its peers (rule 14).
  * Each file proves itself against a root in the state, so any peer will do.
  */
 final class TileRepair {
@@ -43,7 +43,7 @@ final class TileRepair {
         private long askMicros;
     }
 
-    private final StoredTiles archive;
+    private final StoredTiles tiles;
     private final long answerMicros;
     private final Consumer<TransferEffect> effects;
     private final TreeMap<Integer, Peer> peers = new TreeMap<>();
@@ -55,12 +55,12 @@ final class TileRepair {
     private long warnMicros;
     private long scrubMicros;
 
-    TileRepair(StoredTiles archive, IntStream others, long answerMicros, Consumer<TransferEffect> effects) {
-        this.archive = archive;
+    TileRepair(StoredTiles tiles, IntStream others, long answerMicros, Consumer<TransferEffect> effects) {
+        this.tiles = tiles;
         this.answerMicros = answerMicros;
         this.effects = effects;
         others.forEach(replicaId -> peers.put(replicaId, new Peer()));
-        unchecked.addAll(archive.topFiles());
+        unchecked.addAll(tiles.topFiles());
     }
 
     void follow(Set<Integer> others) {
@@ -68,12 +68,12 @@ final class TileRepair {
         others.forEach(replicaId -> peers.putIfAbsent(replicaId, new Peer()));
     }
 
-    StoredTiles archive() {
-        return archive;
+    StoredTiles tiles() {
+        return tiles;
     }
 
     boolean isComplete() {
-        return unchecked.isEmpty() && missing.isEmpty() && !archive.hasLost();
+        return unchecked.isEmpty() && missing.isEmpty() && !tiles.hasLost();
     }
 
     private boolean canCheck() {
@@ -81,7 +81,7 @@ final class TileRepair {
     }
 
     long nextWakeMicros(long nowMicros) {
-        if (canCheck() || archive.hasLost()) {
+        if (canCheck() || tiles.hasLost()) {
             return nowMicros;
         }
         return missing.isEmpty()
@@ -92,7 +92,7 @@ final class TileRepair {
     void advance(long nowMicros) {
         if (reportLost()) { // Only a walk from the top shows whether the state needs that file.
             unchecked.clear();
-            unchecked.addAll(archive.topFiles());
+            unchecked.addAll(tiles.topFiles());
         }
         long end = checkedBytes + STEP_BYTES;
         while (canCheck() && checkedBytes < end) {
@@ -104,10 +104,10 @@ final class TileRepair {
     }
 
     private boolean reportLost() {
-        List<Digest> lost = archive.takeLost();
+        List<Digest> lost = tiles.takeLost();
         for (Digest root : lost) {
             effects.accept(new TransferEffect.Warn(
-                    "found archive file " + root + " damaged or gone, and fetches it again: check its disk",
+                    "found tile file " + root + " damaged or gone, and fetches it again: check its disk",
                     /* isDamage= */ true));
         }
         return !lost.isEmpty();
@@ -115,16 +115,16 @@ final class TileRepair {
 
     private void check(FileId id) {
         checkedBytes += OPEN_BYTES;
-        if (id.tier() > 0 || checkedBytes < VERIFIED_BYTES || !archive.has(id.root())) {
+        if (id.tier() > 0 || checkedBytes < VERIFIED_BYTES || !tiles.has(id.root())) {
             verify(id, unchecked);
         }
     }
 
     private void verify(FileId id, ArrayDeque<FileId> rest) {
-        Optional<ByteString> file = archive.file(id.root());
+        Optional<ByteString> file = tiles.file(id.root());
         checkedBytes += file.map(ByteString::size).orElse(0);
         Optional<List<FileId>> children =
-                file.flatMap(bytes -> id.tier() == 0 ? Optional.of(List.of()) : archive.children(id, bytes));
+                file.flatMap(bytes -> id.tier() == 0 ? Optional.of(List.of()) : tiles.children(id, bytes));
         children.ifPresentOrElse(rest::addAll, () -> missing.put(id.root(), id));
         reportLost();
     }
@@ -137,7 +137,7 @@ final class TileRepair {
         scrubMicros = nowMicros + answerMicros;
         advance(nowMicros);
         if (unscrubbed.isEmpty()) {
-            unscrubbed.addAll(archive.topFiles());
+            unscrubbed.addAll(tiles.topFiles());
         }
         if (isComplete() && !unscrubbed.isEmpty()) {
             verify(unscrubbed.removeLast(), unscrubbed);
@@ -149,7 +149,7 @@ final class TileRepair {
         if (nowMicros >= warnMicros) {
             warnMicros = nowMicros + WARNING_MICROS;
             effects.accept(new TransferEffect.Warn(
-                    "lacks at least " + missing.size() + " archive files, such as " + missing.firstKey()
+                    "lacks at least " + missing.size() + " tile files, such as " + missing.firstKey()
                             + ", and executes nothing until its peers have sent them; if none has them, run 'kingcobra recover' on a backup",
                     /* isDamage= */ false));
         }
@@ -158,7 +158,7 @@ final class TileRepair {
                 peer.asked = next(peer);
                 peer.askMicros = nowMicros + (answerMicros << peer.unanswered);
                 peer.unanswered = Math.min(peer.unanswered + 1, DOUBLINGS_MAX);
-                if (archive.store().flush()) {
+                if (tiles.store().flush()) {
                     effects.accept(new TransferEffect.Send(replicaId, new TransferMessage.AskFile(peer.asked)));
                 }
             }
@@ -180,14 +180,14 @@ final class TileRepair {
         Peer peer = peers.get(from);
         FileId id = missing.get(found.root());
         if (id != null) {
-            Optional<List<FileId>> children = archive.children(id, found.bytes());
+            Optional<List<FileId>> children = tiles.children(id, found.bytes());
             if (children.isEmpty()) {
                 if (suspects.add(from)) {
-                    effects.accept(new TransferEffect.Suspect(from, "sent a false archive file " + id.root()));
+                    effects.accept(new TransferEffect.Suspect(from, "sent a false tile file " + id.root()));
                 }
                 return;
             }
-            archive.store().put(id.root(), found.bytes());
+            tiles.store().put(id.root(), found.bytes());
             missing.remove(id.root());
             unchecked.addAll(children.get());
         }

@@ -28,10 +28,10 @@ public sealed interface TransferMessage {
     /** The sender does not hold the requested checkpoint's state. */
     record Gone(long sequence) implements TransferMessage {}
 
-    /** Asks for the archive file with this Merkle root. A replica that lacks it does not reply. */
+    /** Asks for the tile file with this Merkle root. A replica that lacks it does not reply. */
     record AskFile(Digest root) implements TransferMessage {}
 
-    /** A whole archive file. */
+    /** A whole tile file. */
     record FoundFile(Digest root, ByteString bytes) implements TransferMessage {}
 
     /** Asks for the links after the newest configuration that the sender knows. */

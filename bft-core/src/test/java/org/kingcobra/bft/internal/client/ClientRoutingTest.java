@@ -461,7 +461,7 @@ class ClientRoutingTest {
         }
 
         @Override
-        public Optional<Digest> history() {
+        public Optional<Digest> historyId() {
             return Optional.of(Replies.GENESIS.groupId());
         }
 

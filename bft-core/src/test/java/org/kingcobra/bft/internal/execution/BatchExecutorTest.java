@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -25,6 +24,8 @@ import org.kingcobra.bft.internal.execution.CoreState.EventNumbers;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.IntColumn;
 import org.kingcobra.bft.state.Page;
@@ -249,9 +250,9 @@ class BatchExecutorTest {
         }
     }
 
-    private record NoteTaken(String text) implements DomainEvent {}
+    private record NoteTaken(String text) {}
 
-    /** Stores notes, emits them to the services above, and publishes them. */
+    /** Stores notes, broadcasts them, and publishes them. */
     private static final class Notes implements Service {
         static final int TAG = 7;
         private static final ByteString LONG = ByteString.copyFrom(new byte[Limits.RESULT_BYTES_MAX]);
@@ -292,7 +293,7 @@ class BatchExecutorTest {
             notes.put(command.sequence(), text);
             lengths.add(text.length());
             context.publish("notes", command.payload());
-            context.emit(new NoteTaken(text));
+            context.broadcast(new NoteTaken(text));
             return Reply.DONE;
         }
 
@@ -307,12 +308,15 @@ class BatchExecutorTest {
 
     /** A service above that refuses some notes. */
     private static final class Censor implements Service {
-        static final Mount MOUNT = new Mount(8, "censor", Censor::new);
+        static final Mount MOUNT = Services.mount(8, "censor", Censor::new);
 
         final ReplicatedCell<Long> heardMicros;
 
-        Censor(StateSpace state) {
-            heardMicros = state.cell("time", Codec.LONG, 0L);
+        Censor(Definition service) {
+            service.on(
+                    NoteTaken.class,
+                    (note, call) -> call.require(!note.text().contains("forbidden"), Refusal.THE_CENSOR_OBJECTS));
+            heardMicros = service.space().cell("time", Codec.LONG, 0L);
         }
 
         @Override
@@ -323,13 +327,6 @@ class BatchExecutorTest {
         @Override
         public Reply apply(Ordered command, Context context) {
             return Reply.DONE;
-        }
-
-        @Override
-        public Reply on(DomainEvent event, Ordered cause, Context context) {
-            return event instanceof NoteTaken note && note.text().contains("forbidden")
-                    ? Reply.refused(Refusal.THE_CENSOR_OBJECTS)
-                    : Reply.DONE;
         }
     }
 }

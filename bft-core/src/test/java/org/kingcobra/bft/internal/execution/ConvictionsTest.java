@@ -55,12 +55,12 @@ class ConvictionsTest {
 
     private final GovernedExecutor group = new GovernedExecutor(GENESIS);
 
-    private static SignedReply falseReply(int replica, long sequence, ByteString history) {
+    private static SignedReply falseReply(int replica, long sequence, ByteString historyId) {
         return SignedReplies.alone(
                 KEYS.get(replica),
                 Attestation.newBuilder()
                         .setGroup(GENESIS.groupId().bytes())
-                        .setHistory(history)
+                        .setHistory(historyId)
                         .setReplica(replica)
                         .setSequence(sequence)
                         .setChainHead(OTHER.bytes()),
@@ -78,9 +78,9 @@ class ConvictionsTest {
         return SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(KEYS.get(replica), attestation));
     }
 
-    private static ByteString doubleVote(int replica, Digest history, Digest second) {
+    private static ByteString doubleVote(int replica, Digest historyId, Digest second) {
         Membership signers = Membership.first(ConfigurationChain.of(GENESIS), Ed25519.fastest())
-                .inHistory(history);
+                .inHistory(historyId);
         Vote first = signers.sign(replica, KEYS.get(replica), SignedKind.WRITE, signers.slot(0, 1), Digest.ZERO);
         Vote other = signers.sign(replica, KEYS.get(replica), SignedKind.WRITE, signers.slot(0, 1), second);
         return CoreCommands.accuseOfVotes(MessageCodec.encode(new Evidence.Equivocation(first, other), signers));

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -28,6 +27,8 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedMap;
@@ -128,7 +129,7 @@ class ServiceFailureTest {
         assertEquals(
                 List.of("shelf", "shelf"),
                 harness.failures().stream().map(ServiceHarness.Failure::service).toList());
-        execute("emit at each tick");
+        execute("broadcast at each tick");
         harness.advanceTo(30);
         assertEquals(3, harness.failures().size());
         assertEquals(30, harness.agreedTimeMicros());
@@ -250,7 +251,7 @@ class ServiceFailureTest {
         static final int VALUE = valueOrFail(new StackOverflowError());
     }
 
-    private record Put(String text) implements DomainEvent {}
+    private record Put(String text) {}
 
     /** Stores a text, then fails as the text says. */
     private static final class Shelf implements Service {
@@ -282,7 +283,7 @@ class ServiceFailureTest {
                 }
             }
             fail(text.replaceFirst("apply ", ""));
-            context.emit(new Put(text));
+            context.broadcast(new Put(text));
             return Reply.DONE;
         }
 
@@ -300,8 +301,8 @@ class ServiceFailureTest {
 
         @Override
         public void onTime(Ordered cause, Context context) {
-            if (texts.contains("emit at each tick")) {
-                context.emit(new Put("refuse"));
+            if (texts.contains("broadcast at each tick")) {
+                context.broadcast(new Put("refuse"));
             } else if (texts.contains("apply at each tick")) {
                 fail("assertion");
             }
@@ -309,19 +310,14 @@ class ServiceFailureTest {
     }
 
     /** Listens to the stored texts. */
-    private static final class Critic implements Service {
-        static final Mount MOUNT = new Mount(4, "critic", space -> new Critic());
+    private static final class Critic {
+        static final Mount MOUNT = Services.mount(4, "critic", Critic::new);
 
-        @Override
-        public Reply apply(Ordered command, Context context) {
-            return Reply.DONE;
-        }
-
-        @Override
-        public Reply on(DomainEvent event, Ordered cause, Context context) {
-            String text = ((Put) event).text();
-            fail(text.replaceFirst("hear ", ""));
-            return text.equals("refuse") ? Reply.malformed("expected something else") : Reply.DONE;
+        Critic(Definition service) {
+            service.on(Put.class, (put, call) -> {
+                fail(put.text().replaceFirst("hear ", ""));
+                call.require(!put.text().equals("refuse"), CoreStatus.MALFORMED_COMMAND, "expected something else");
+            });
         }
     }
 

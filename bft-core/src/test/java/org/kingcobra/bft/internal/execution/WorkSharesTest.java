@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Context;
-import org.kingcobra.bft.Context.DomainEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
@@ -46,8 +45,8 @@ class WorkSharesTest {
             if (what.equals("overflow")) {
                 throw new StackOverflowError();
             }
-            for (int i = 0; i < 1_000 && what.equals("emit"); i++) {
-                context.emit(new DomainEvent() {});
+            for (int i = 0; i < 1_000 && what.equals("broadcast"); i++) {
+                context.broadcast(new Object());
             }
             if (what.equals("publish")) {
                 context.publish("news", ByteString.copyFrom(new byte[100_000]));
@@ -131,7 +130,7 @@ class WorkSharesTest {
     /** Both cost every replica time, and published events are signed and sent as well. */
     @Test
     void emittedAndPublishedEventsCountAsWork() {
-        for (String what : List.of("emit", "publish")) {
+        for (String what : List.of("broadcast", "publish")) {
             int fit = 0;
             ByteString command = ByteString.copyFromUtf8(what);
             List<Reply> replies =

@@ -80,10 +80,10 @@ final class MadeHistory {
         return certificate(ID, kind, sequence, digest);
     }
 
-    static Certificate certificate(Digest history, SignedKind kind, long sequence, Digest digest) {
+    static Certificate certificate(Digest historyId, SignedKind kind, long sequence, Digest digest) {
         int configuration = sequence <= 10 ? RETIRED : CURRENT;
         Membership signers = Membership.first(TODAY.chain(), Ed25519.fastest())
-                .inHistory(history)
+                .inHistory(historyId)
                 .numbered(Membership.idAfter(0, configuration));
         return Certificate.of(IntStream.range(0, 3)
                 .mapToObj(replica ->

@@ -31,7 +31,7 @@ class DeviceSyncTest {
             sync(storage);
             storage.delete("new");
             sync(storage);
-            storage.archive("abcd", BYTES);
+            storage.writeTile("abcd", BYTES);
             sync(storage);
             recording.stop();
             recording.dump(calls);
@@ -43,7 +43,7 @@ class DeviceSyncTest {
                 .filter(path -> path.startsWith(folder))
                 .map(path -> path.getFileName().toString())
                 .toList();
-        assertEquals(List.of("new", "replica", "replica", "replica", "archive", "partial", "ab"), synced);
+        assertEquals(List.of("new", "replica", "replica", "replica", "tiles", "partial", "ab"), synced);
     }
 
     private static void sync(FileStorage storage) {

@@ -60,16 +60,16 @@ class LogCutsTest extends LogScene {
     }
 
     @Test
-    void noSnapshotIsWrittenBeforeTheArchiveFilesThatItNames() {
+    void noSnapshotIsWrittenBeforeTheTileFilesThatItNames() {
         live();
         storage.setFreeBytes(5_000);
-        log.archive().put(Digest.ZERO, ByteString.copyFrom(new byte[6_000]));
+        log.tiles().put(Digest.ZERO, ByteString.copyFrom(new byte[6_000]));
 
         assertEquals(Outcome.NO_SPACE, log.checkpoint(snapshot(10)));
-        assertEquals(9, log.archive().read(Digest.ZERO, 0, 9).size());
+        assertEquals(9, log.tiles().read(Digest.ZERO, 0, 9).size());
         storage.setFreeBytes(6_000);
         assertEquals(Outcome.WRITTEN, log.checkpoint(snapshot(10)));
-        assertEquals(9, open().archive().read(Digest.ZERO, 0, 9).size());
+        assertEquals(9, open().tiles().read(Digest.ZERO, 0, 9).size());
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.kingcobra.bft.state.TileStore;
 /** A disk whose faults are chosen by hand. */
 public final class TestStorage implements Storage {
     private final TreeMap<String, ByteString> files = new TreeMap<>();
-    private final TreeMap<String, ByteString> archived = new TreeMap<>();
+    private final TreeMap<String, ByteString> tiles = new TreeMap<>();
 
     private final TreeMap<String, ByteString> synced = new TreeMap<>();
     public final List<SetAside> setAside = new ArrayList<>();
@@ -111,22 +111,22 @@ public final class TestStorage implements Storage {
     }
 
     @Override
-    public Outcome archive(String file, ByteString bytes) {
+    public Outcome writeTile(String file, ByteString bytes) {
         if (bytes.size() > freeBytes) {
             return Outcome.NO_SPACE;
         }
-        archived.put(file, bytes);
+        tiles.put(file, bytes);
         return Outcome.WRITTEN;
     }
 
     @Override
-    public ByteString readArchived(String file, int offset, int length) {
-        return TileStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+    public ByteString readTile(String file, int offset, int length) {
+        return TileStore.slice(tiles.getOrDefault(file, ByteString.EMPTY), offset, length);
     }
 
     @Override
     public void quarantine(String file) {
-        archived.remove(file);
+        tiles.remove(file);
     }
 
     @Override

@@ -38,8 +38,8 @@ class BootFileTest {
         return new BootFile(data, settings(genesis, replicaId, key, Optional.empty()));
     }
 
-    private static Startup.Settings settings(Genesis genesis, int replicaId, Identity key, Optional<Digest> history) {
-        return new Startup.Settings(genesis, replicaId, key, Ed25519.fastest(), OrderSettings.DEFAULT, 0, history);
+    private static Startup.Settings settings(Genesis genesis, int replicaId, Identity key, Optional<Digest> historyId) {
+        return new Startup.Settings(genesis, replicaId, key, Ed25519.fastest(), OrderSettings.DEFAULT, 0, historyId);
     }
 
     private BootRecord read(int replicaId) throws IOException {

@@ -258,7 +258,8 @@ class FolderAccidentsIT {
                 boolean namesHistory =
                         random.nextBoolean() || Collections.frequency(mishaps.values(), Mishap.EMPTIED) == N;
                 config = namesHistory
-                        ? running.config.withHistory(running.server(0).history().orElseThrow())
+                        ? running.config.withHistory(
+                                running.server(0).historyId().orElseThrow())
                         : running.config;
             }
             record = Optional.of(GroupRecord.of(config));

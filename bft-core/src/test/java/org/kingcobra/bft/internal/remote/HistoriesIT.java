@@ -97,7 +97,7 @@ class HistoriesIT {
                 .ignoreException(NotSentException.class)
                 .untilAsserted(early::awaitConnected);
         write("true", 3);
-        Digest first = status().history().orElseThrow();
+        Digest first = status().historyId().orElseThrow();
         stopAll(3);
         for (int id = 1; id < 4; id++) {
             Files.move(group.folder(id), folder.resolve("unmounted-" + id));
@@ -105,7 +105,7 @@ class HistoriesIT {
 
         group.start(1, 2, 3);
         write("false", 40);
-        assertNotEquals(first, status().history().orElseThrow());
+        assertNotEquals(first, status().historyId().orElseThrow());
         try (early) {
             assertThrows(
                     IndeterminateOutcomeException.class, () -> early.execute(Chronicle.TAG, Chronicle.line("lost")));

@@ -35,9 +35,9 @@ class ReportComparisonTest {
                 .build();
     }
 
-    private static List<Health> health(Optional<Digest> history, long reached, LinkReport... reports) {
+    private static List<Health> health(Optional<Digest> historyId, long reached, LinkReport... reports) {
         ReportComparison comparison = new ReportComparison(
-                GROUP, Maps.toMap(List.of(0, 1, 2, 3), replica -> reports[replica]), history, reached);
+                GROUP, Maps.toMap(List.of(0, 1, 2, 3), replica -> reports[replica]), historyId, reached);
         return Stream.of(reports).map(comparison::health).toList();
     }
 

@@ -107,7 +107,7 @@ class FoundingTest {
                     .map(founding -> founding.proof().orElseThrow())
                     .toList();
             assertEquals(
-                    1, proofs.stream().map(FoundingProof::history).distinct().count());
+                    1, proofs.stream().map(FoundingProof::historyId).distinct().count());
             assertTrue(proofs.get(0).isValid(GENESIS, SIGNATURES));
             return proofs.get(0);
         }
@@ -116,8 +116,8 @@ class FoundingTest {
     @Test
     void twoFirstStartsOfOneGroupFoundDifferentHistories() {
         assertNotEquals(
-                new Start("first", 0, 1, 2, 3).agreed().history(),
-                new Start("second", 0, 1, 2, 3).agreed().history());
+                new Start("first", 0, 1, 2, 3).agreed().historyId(),
+                new Start("second", 0, 1, 2, 3).agreed().historyId());
     }
 
     @Test

@@ -87,7 +87,7 @@ class StartupTest {
         final List<String> effects = new ArrayList<>();
         final Set<Integer> answered = new TreeSet<>();
         BootRecord record;
-        Optional<Digest> history = Optional.empty();
+        Optional<Digest> historyId = Optional.empty();
         boolean isFirstIncarnation;
         boolean hasGroupRun;
         boolean isDiskFull;
@@ -155,7 +155,9 @@ class StartupTest {
         Start proves(int peer, FoundingProof proof) {
             return announces(
                     peer,
-                    LinkHistory.newBuilder().setHistory(proof.history().bytes()).setFounding(proof.encode()));
+                    LinkHistory.newBuilder()
+                            .setHistory(proof.historyId().bytes())
+                            .setFounding(proof.encode()));
         }
 
         Start waits() {
@@ -165,7 +167,7 @@ class StartupTest {
         }
 
         void assertIn(FoundingProof proof, boolean asFirstIncarnation) {
-            assertEquals(Optional.of(proof.history()), history);
+            assertEquals(Optional.of(proof.historyId()), historyId);
             assertEquals(asFirstIncarnation, isFirstIncarnation);
         }
 
@@ -217,7 +219,7 @@ class StartupTest {
 
         @Override
         public void start(Digest entered) {
-            history = Optional.of(entered);
+            historyId = Optional.of(entered);
         }
 
         @Override
@@ -322,7 +324,7 @@ class StartupTest {
     void aProofWithoutTheSignaturesOfAQuorumIsRefused() {
         Start start = Start.onADamagedFolder().waits().proves(0, signed(OLD.tokens(), 0));
 
-        assertEquals(Optional.empty(), start.history);
+        assertEquals(Optional.empty(), start.historyId);
         assertEquals(List.of("INVALID_PROOF of 0"), start.effects);
         start.proves(0, OLD).assertIn(OLD, false);
     }
@@ -332,23 +334,23 @@ class StartupTest {
         Start start = Start.onADamagedFolder().waits();
 
         start.announces(
-                0, LinkHistory.newBuilder().setHistory(NEW.history().bytes()).setFounding(OLD.encode()));
+                0, LinkHistory.newBuilder().setHistory(NEW.historyId().bytes()).setFounding(OLD.encode()));
 
-        assertEquals(Optional.empty(), start.history);
+        assertEquals(Optional.empty(), start.historyId);
     }
 
     @Test
     void aHistoryWithoutAProofNeedsTwoAnnouncers() {
-        Start start = Start.onADamagedFolder().waits().announces(0, OLD.history());
-        assertEquals(Optional.empty(), start.history);
+        Start start = Start.onADamagedFolder().waits().announces(0, OLD.historyId());
+        assertEquals(Optional.empty(), start.historyId);
 
-        start.announces(1, OLD.history()).assertIn(OLD, false);
+        start.announces(1, OLD.historyId()).assertIn(OLD, false);
     }
 
     @Test
     void theProofOfAnAbandonedHistoryWaitsForTheOtherPeers() {
         Start start = Start.onADamagedFolder().proves(0, OLD).proves(1, NEW);
-        assertEquals(Optional.empty(), start.history);
+        assertEquals(Optional.empty(), start.historyId);
 
         start.proves(2, NEW).assertIn(NEW, false);
     }
@@ -409,7 +411,7 @@ class StartupTest {
         Start start =
                 Start.onAnEmptyFolder().confirms(0, "old").confirms(2, "new").waits();
         start.proves(0, OLD).runsOn(1, "old");
-        assertEquals(Optional.empty(), start.history);
+        assertEquals(Optional.empty(), start.historyId);
 
         start.answers(1, token(SELF, "old"), true).assertIn(OLD, false);
     }
@@ -421,20 +423,20 @@ class StartupTest {
 
         start.runsOn(1, "old").proves(1, OLD);
 
-        assertEquals(Optional.empty(), start.history);
+        assertEquals(Optional.empty(), start.historyId);
     }
 
     @Test
     void aReplicaStopsOnlyIfTwoVotersAreInAnotherProvenHistory() {
         Start start = Start.onADamagedFolder().proves(1, OLD).proves(2, OLD).waits();
-        start.announces(0, NEW.history()).announces(1, NEW.history());
+        start.announces(0, NEW.historyId()).announces(1, NEW.historyId());
         assertTrue(start.startup.isOutnumbered());
         start.proves(1, OLD).proves(0, NEW);
         assertFalse(start.startup.isOutnumbered());
         assertEquals(List.of("orders"), start.effects);
         assertEquals(Set.of(0), start.startup.foreignPeers());
 
-        start.announces(1, NEW.history());
+        start.announces(1, NEW.historyId());
 
         assertEquals(List.of("orders", "stops"), start.effects);
     }

@@ -231,7 +231,7 @@ class RunMapProperties {
             Journal journal = new Journal();
             journal.blockCache().limitTo(cacheBytes);
             AtomicInteger count = new AtomicInteger();
-            journal.archive()
+            journal.tiles()
                     .keepPagesIn(page -> Page.from(() -> {
                         count.incrementAndGet();
                         return page.bytes();

@@ -24,7 +24,7 @@ class TileRepairTest {
 
     private final Journal donor = new Journal(2_048);
     private final Journal own = new Journal(2_048);
-    private final MerkleLog log = MerkleLog.archived(own);
+    private final MerkleLog log = MerkleLog.withTileFiles(own);
     private final ArrayDeque<TransferEffect> effects = new ArrayDeque<>();
     private final Set<Integer> suspects = new TreeSet<>();
     private final List<String> warnings = new ArrayList<>();
@@ -32,12 +32,12 @@ class TileRepairTest {
     private long nowMicros;
 
     TileRepairTest() throws MalformedStateException {
-        MerkleLog whole = MerkleLog.archived(donor);
+        MerkleLog whole = MerkleLog.withTileFiles(donor);
         for (int i = 0; i < BLOCKS; i++) {
             whole.append(new byte[] {(byte) i}, 1);
         }
         log.restore(whole.pages());
-        repair = new TileRepair(own.archive(), IntStream.range(0, 3), 1_000, effects::add);
+        repair = new TileRepair(own.tiles(), IntStream.range(0, 3), 1_000, effects::add);
     }
 
     private void complete() {
@@ -58,7 +58,7 @@ class TileRepairTest {
     private void perform(TransferEffect effect) {
         if (effect instanceof TransferEffect.Send send && send.to() > 0) {
             Digest root = ((TransferMessage.AskFile) send.message()).root();
-            ByteString file = donor.archive().file(root).orElseThrow();
+            ByteString file = donor.tiles().file(root).orElseThrow();
             TransferMessage answer =
                     new TransferMessage.FoundFile(root, send.to() == 1 ? file.concat(root.bytes()) : file);
             repair.received(send.to(), (TransferMessage.FoundFile)
@@ -80,11 +80,11 @@ class TileRepairTest {
 
     @Test
     void aFloodOfRequestsGetsAQuarterOfTheBytesThatChunksWould() {
-        Digest root = donor.archive().topFiles().get(0).root();
-        int fileBytes = donor.archive().file(root).orElseThrow().size();
+        Digest root = donor.tiles().topFiles().get(0).root();
+        int fileBytes = donor.tiles().file(root).orElseThrow().size();
         SnapshotServer server = new SnapshotServer(new TransferSettings(fileBytes, 1_000, 1), effects::add);
 
-        IntStream.range(0, 1_024).forEach(i -> server.askedForFile(1, root, donor.archive(), 0));
+        IntStream.range(0, 1_024).forEach(i -> server.askedForFile(1, root, donor.tiles(), 0));
 
         assertTrue(effects.size() > 200 && effects.size() <= 256, effects.size() + " files");
     }
@@ -93,8 +93,8 @@ class TileRepairTest {
     void scrubbingFindsReportsAndReplacesADamagedFile() {
         complete();
         Digest root = log.path(0).get(2); // of the second tile
-        own.archive().store().quarantine(root);
-        own.archive().store().put(root, root.bytes());
+        own.tiles().store().quarantine(root);
+        own.tiles().store().put(root, root.bytes());
 
         for (int i = 0; i < BLOCKS && repair.isComplete(); i++) {
             nowMicros += 1_000;
@@ -109,7 +109,7 @@ class TileRepairTest {
     void aFloodOfFalseFilesIsReportedOnce() {
         repair.advance(0);
         effects.clear();
-        Digest root = own.archive().topFiles().get(0).root();
+        Digest root = own.tiles().topFiles().get(0).root();
         IntStream.range(0, 100).forEach(i -> repair.received(1, new TransferMessage.FoundFile(root, root.bytes())));
         assertEquals(1, effects.size());
     }

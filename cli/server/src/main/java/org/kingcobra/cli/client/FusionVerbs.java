@@ -14,6 +14,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -24,15 +25,17 @@ import org.kingcobra.fusion.FusionResult;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ClosedRound;
-import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.GetRound;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.SensorValue;
 
 /** The {@link Interpreter}'s verbs for sensors. */
-record FusionVerbs(FusionClient fusion, AddressBook names) {
+record FusionVerbs(Client fusion, AddressBook names) {
     /** Decimal places of the readings in a channel that is created here. */
     private static final int SCALE = 6;
 
@@ -78,10 +81,10 @@ record FusionVerbs(FusionClient fusion, AddressBook names) {
     }
 
     Plan fuse(List<String> words) {
-        FusionConfig config = value(ask(fusion.config(words.get(0))));
+        FusionConfig config = value(ask(fusion.submit(new GetChannel(words.get(0)))));
         ClosedRound round = words.size() > 1
-                ? value(ask(fusion.round(words.get(0), number("a round", words.get(1), 0))))
-                : value(ask(fusion.latest(words.get(0), 1))).stream()
+                ? value(ask(fusion.submit(new GetRound(words.get(0), number("a round", words.get(1), 0)))))
+                : value(ask(fusion.submit(new GetLatest(words.get(0), 1, Optional.empty())))).stream()
                         .findFirst()
                         .orElseThrow(() -> new RefusedException("ROUND_STILL_OPEN no round has closed yet"));
         if (round.epoch() != config.epoch()) {

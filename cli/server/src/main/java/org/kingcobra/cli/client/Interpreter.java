@@ -28,12 +28,13 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.court.client.Litigant;
-import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Minted;
 import org.kingcobra.mac.LedgerQueries;
+import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
@@ -41,6 +42,7 @@ import org.kingcobra.mac.Trail;
 import org.kingcobra.request.MarketClient;
 import org.kingcobra.request.MarketCommands.Buy;
 import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.LookUpRequest;
 import org.kingcobra.request.MarketCommands.RegisterOffer;
 import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketCommands.Trade;
@@ -71,7 +73,7 @@ final class Interpreter {
         court = new CourtVerbs(client, new Litigant(client, identity), names);
         ledger = new MacClient(client);
         market = new MarketClient(client);
-        fusion = new FusionVerbs(new FusionClient(client), names);
+        fusion = new FusionVerbs(client, names);
     }
 
     /**
@@ -215,7 +217,7 @@ final class Interpreter {
     }
 
     private Plan statement(long after) {
-        LedgerQueries.Statement page = value(ledger.statement(after));
+        LedgerQueries.Statement page = value(client.submit(new StatementOf(client.id(), after)));
         StringBuilder text = new StringBuilder();
         String more = "";
         for (LedgerQueries.StatementLine line : page.lines()) {
@@ -233,7 +235,7 @@ final class Interpreter {
 
     private Plan trail(List<String> words) {
         CoinId coin = new CoinId(number("a coin", words.get(0), 1));
-        Trail trail = value(ledger.trail(coin, words.size() > 1 ? number("a hop", words.get(1), 1) : 0));
+        Trail trail = value(client.submit(new TrailOf(coin, words.size() > 1 ? number("a hop", words.get(1), 1) : 0)));
         String flaw = trail.reasonAgainst(coin, trail.roots());
         if (!flaw.isEmpty()) {
             throw new RefusedException("TRAIL_NOT_PROVED " + flaw);
@@ -280,7 +282,7 @@ final class Interpreter {
     }
 
     private ServiceRequest lookUp(List<String> words) {
-        return value(market.lookUp(names.request(words.get(0))));
+        return value(client.submit(new LookUpRequest(names.request(words.get(0)))));
     }
 
     private static Plan reply(ServiceRequest request, String goods) {

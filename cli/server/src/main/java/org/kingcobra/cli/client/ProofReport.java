@@ -263,7 +263,7 @@ final class ProofReport {
                 isProven ? null : TOO_FEW_VOTERS,
                 kind,
                 group,
-                call.history(),
+                call.historyId(),
                 call.sequence(),
                 agreedTime(call),
                 call.underId()

@@ -133,9 +133,11 @@ public final class VerifyCommand implements Callable<Integer> {
         Proven proven = checked.toOptional().orElse(null);
         if ((proven instanceof Proven.NeedsRetiredKeys unproven ? unproven.claim() : proven)
                         instanceof Proven.Answered call
-                && config.history().filter(only -> !only.equals(call.history())).isPresent()) {
-            return Decoded.invalid("it belongs to the history " + call.history() + ", and group.yaml accepts only "
-                    + config.history().orElseThrow());
+                && config.historyId()
+                        .filter(only -> !only.equals(call.historyId()))
+                        .isPresent()) {
+            return Decoded.invalid("it belongs to the history " + call.historyId() + ", and group.yaml accepts only "
+                    + config.historyId().orElseThrow());
         }
         return checked;
     }

@@ -32,8 +32,9 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "console",
-        description = "Serves live, read-only pages on loopback: the group's state, warnings, corrupt members, "
-                + "parties, proposals, payments and sensors.",
+        description =
+                "Serves live, read-only pages on loopback. They show the group's state, warnings, corrupt members, "
+                        + "parties, proposals, payments and sensors.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call

@@ -52,7 +52,7 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
 
     private static List<String> describe(Fork fork) {
         List<String> lines = new ArrayList<>();
-        lines.add("The history " + fork.history().abbreviated() + " has FORKED. These folders first show it at batch "
+        lines.add("The history " + fork.historyId().abbreviated() + " has FORKED. These folders first show it at batch "
                 + fork.sequence() + ", for which quorums have decided different contents:");
         for (Branch branch : fork.branches()) {
             lines.add("  digest " + branch.batch().abbreviated() + " in regency " + branch.regency() + ", "
@@ -123,7 +123,7 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
 
     void printJson(PrintWriter out) {
         Json json = new Json(
-                "kingcobra.audit",
+                "kingcobra.find-fork",
                 1,
                 audit.chain().groupId(),
                 audit.comparedBatches(),
@@ -138,7 +138,7 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
 
     private static ForkJson forkJson(Fork fork) {
         return new ForkJson(
-                fork.history(),
+                fork.historyId(),
                 fork.sequence(),
                 fork.faultyAtLeast(),
                 Lists.transform(fork.branches(), each -> new BranchJson(each.batch(), each.regency(), each.folders())));

@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "backup",
-        description = "Writes a running group's certified state into one file, with everything acknowledged so far.",
+        description = "Writes a running group's certified state into one file. It has everything acknowledged so far.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -84,10 +84,10 @@ public final class BackupCommand implements Callable<Integer> {
                                     file,
                                     backup.bytes(),
                                     backup.group().abbreviated(),
-                                    backup.history().abbreviated(),
+                                    backup.historyId().abbreviated(),
                                     backup.sequence()))
                             + "\n");
-            if (config.history().isEmpty()
+            if (config.historyId().isEmpty()
                     && new StatusAdvice(Clients.status(config, STATUS_TIMEOUT), Optional.empty())
                             .hasSeveralHistories()) {
                 spec.commandLine()

@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
-        name = "faults",
+        name = "convictions",
         description = "Lists the replicas that the group has convicted, with offence, time and evidence.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -209,7 +209,8 @@ public final class ConvictionsCommand implements Callable<Integer> {
                 each.replacedBy(),
                 each.lift().map(lift -> new LiftJson(lift.sequence(), lift.time(), lift.reason())),
                 bytes)));
-        Json json = new Json("kingcobra.faults", 1, replicas, convictions, record.replacementsLeft(), record.advice());
+        Json json =
+                new Json("kingcobra.convictions", 1, replicas, convictions, record.replacementsLeft(), record.advice());
         return JsonOutput.of(json) + "\n";
     }
 

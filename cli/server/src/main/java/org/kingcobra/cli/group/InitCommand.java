@@ -34,8 +34,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "init",
-        description =
-                "Creates the group.yaml of a new group: from the cards of parties, or with all keys for one owner.",
+        description = "Creates a new group.yaml: from the cards of parties, or with all keys for one owner.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call

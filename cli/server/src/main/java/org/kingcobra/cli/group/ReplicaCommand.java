@@ -149,7 +149,7 @@ public final class ReplicaCommand implements Callable<Integer> {
         int found = config.chain().newest().replicaIdOf(config.identity(name).id());
         checkArgument(
                 found >= 0,
-                "no replica in group.yaml has the key %s: run kingcobra reconfigure refresh, or name another with --key",
+                "no replica in group.yaml has the key %s: run kingcobra govern refresh, or name another with --key",
                 config.keyFile(name));
         return found;
     }

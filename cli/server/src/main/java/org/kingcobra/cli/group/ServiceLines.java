@@ -107,6 +107,6 @@ final class ServiceLines {
                 ? ""
                 : "; version " + version + " waits for " + (voters.size() == 1 ? "replica " : "replicas ")
                         + voters.stream().map(String::valueOf).collect(joining(", ")) + " (upgrade "
-                        + (voters.size() == 1 ? "it" : "them") + ", or see 'reconfigure upgrade')";
+                        + (voters.size() == 1 ? "it" : "them") + ", or see 'govern upgrade')";
     }
 }

@@ -40,7 +40,7 @@ record SettingLines(List<ChangeSetting.InForce> settings, Set<String> founding) 
                 settings.stream().map(ChangeSetting.InForce::name).toList());
         checkArgument(
                 readers.size() == 1,
-                "the services %s each keep a value of %s: use kingcobra reconfigure propose SERVICE.ChangeSetting",
+                "the services %s each keep a value of %s: use kingcobra govern propose SERVICE.ChangeSetting",
                 readers,
                 name);
         return new ChangeSetting(name, parts.get(1)).requestTo(readers.get(0));

@@ -25,10 +25,10 @@ final class StatusAdvice {
     private boolean hasSeveralHistories;
 
     /** The history is the only one that the group.yaml accepts, if it names one. */
-    StatusAdvice(GroupStatus status, Optional<Digest> history) {
+    StatusAdvice(GroupStatus status, Optional<Digest> historyId) {
         this.status = status;
         lostVotes();
-        compareHistories(history);
+        compareHistories(historyId);
         status.split().map(Split::describe).ifPresent(findings::add);
         for (Health health : Health.values()) {
             List<Integer> ids = ids(replicaId -> replicaId.health().equals(Optional.of(health)));
@@ -58,8 +58,8 @@ final class StatusAdvice {
                                                 "replica " + replicaId.id() + ": damaged files found since its start: "
                                                         + report.damagedFiles()
                                                         + ". Its log names them. Check its disk, unless it was started on a copy of its folder.")));
-        if (history.isEmpty() && findings.isEmpty()) {
-            status.history()
+        if (historyId.isEmpty() && findings.isEmpty()) {
+            status.historyId()
                     .ifPresent(agreed -> hints.add("Add the line 'history: " + agreed
                             + "' to each group.yaml. Replicas on empty folders then never begin a second history."));
         }
@@ -111,8 +111,8 @@ final class StatusAdvice {
         status.replicas()
                 .forEach(replicaId -> replicaId
                         .report()
-                        .flatMap(SelfReport::history)
-                        .ifPresent(history -> byHistory.put(history, replicaId.id())));
+                        .flatMap(SelfReport::historyId)
+                        .ifPresent(historyId -> byHistory.put(historyId, replicaId.id())));
         List<Integer> absent = ids(replicaId -> replicaId.report().isEmpty()
                 && ids(peer -> peer.votes()
                                         && peer.report()
@@ -121,16 +121,16 @@ final class StatusAdvice {
                                                 .isPresent())
                                 .size()
                         > status.size().f());
-        boolean isUnwanted =
-                wanted.isPresent() && byHistory.keySet().stream().anyMatch(history -> !history.equals(wanted.get()));
+        boolean isUnwanted = wanted.isPresent()
+                && byHistory.keySet().stream().anyMatch(historyId -> !historyId.equals(wanted.get()));
         hasSeveralHistories = byHistory.keySet().size() > 1 || !absent.isEmpty() || isUnwanted;
         if (hasSeveralHistories) {
             List<String> parts = new ArrayList<>();
-            byHistory.asMap().forEach((history, ids) -> parts.add(name(ids) + " in " + history.abbreviated()));
+            byHistory.asMap().forEach((historyId, ids) -> parts.add(name(ids) + " in " + historyId.abbreviated()));
             if (!absent.isEmpty()) {
                 parts.add(name(absent) + " last seen in another");
             }
-            wanted.ifPresent(history -> parts.add("group.yaml names " + history.abbreviated()));
+            wanted.ifPresent(historyId -> parts.add("group.yaml names " + historyId.abbreviated()));
             findings.add("The group has more than one history: " + String.join("; ", parts)
                     + ". Replicas have started on empty folders,"
                     + " and the larger part need not be the true one. Stop the clients, and find out which folders are the true ones."

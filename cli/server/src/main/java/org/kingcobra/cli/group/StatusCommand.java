@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "status",
-        description = "Shows each replica's state, the leader, the number of further faults tolerated, and advice.",
+        description = "Shows each replica's state, the leader, the faults still tolerated, and advice.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -119,7 +119,7 @@ public final class StatusCommand implements Callable<Integer> {
                 ? Optional.empty()
                 : readRecord(config, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
-        StatusAdvice advice = new StatusAdvice(status, config.history());
+        StatusAdvice advice = new StatusAdvice(status, config.historyId());
         notes.addAll(advice.lines());
         notes.addAll(commandsOfSplit(config, status));
         long ready = status.replicas().stream()
@@ -139,7 +139,7 @@ public final class StatusCommand implements Callable<Integer> {
                     ready,
                     left,
                     status.leader(),
-                    status.history(),
+                    status.historyId(),
                     Lists.transform(status.replicas(), each -> replicaJson(each, record)),
                     Stream.concat(services.lines(), notes.stream()).toList());
             out.print(JsonOutput.of(json) + "\n");
@@ -216,14 +216,14 @@ public final class StatusCommand implements Callable<Integer> {
     private List<String> commandsOfSplit(GroupConfig config, GroupStatus status)
             throws UsageException, InterruptedException {
         Optional<Long> sequence = status.split().filter(Split::isExact).map(Split::batch);
-        if (sequence.isEmpty() || status.history().isEmpty()) {
+        if (sequence.isEmpty() || status.historyId().isEmpty()) {
             return List.of();
         }
         Optional<Identity> key = reader.operator(config);
         Optional<Batch> batch = key.isEmpty()
                 ? Optional.empty()
                 : DecidedBatches.fetch(
-                        config.withHistory(status.history().get()),
+                        config.withHistory(status.historyId().get()),
                         key.get(),
                         sequence.get(),
                         Duration.ofMillis(timeoutMillis));
@@ -276,7 +276,7 @@ public final class StatusCommand implements Callable<Integer> {
                         .map(own -> new ReportJson(
                                 own.sequence(),
                                 own.chainHead(),
-                                own.history(),
+                                own.historyId(),
                                 own.linkedPeers(),
                                 own.formatVersion(),
                                 own.certificateExpiry(),
@@ -307,7 +307,7 @@ public final class StatusCommand implements Callable<Integer> {
                 "%10d  %-8.8s  %-8.8s  %5d  %6d  %s",
                 report.sequence(),
                 report.chainHead().abbreviated(),
-                report.history().map(Digest::abbreviated).orElse("none"),
+                report.historyId().map(Digest::abbreviated).orElse("none"),
                 report.linkedPeers(),
                 report.formatVersion(),
                 report.certificateExpiry());

@@ -15,9 +15,10 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.fusion.service.AlarmRaised;
 import org.kingcobra.fusion.service.ChannelRules;
 import org.kingcobra.fusion.service.ClosedRound;
-import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionRequests;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.SensorValue;
@@ -35,7 +36,7 @@ final class ChannelBridge {
     }
 
     private final ChannelRoutes routes;
-    private final FusionClient fusion;
+    private final Client fusion;
     private final InstantSource clock;
     private final Consumer<String> log;
     private final Intake intake;
@@ -49,10 +50,11 @@ final class ChannelBridge {
     ChannelBridge(ChannelRoutes routes, Client client, InstantSource clock, Consumer<String> log)
             throws UsageException, InterruptedException {
         this.routes = routes;
-        this.fusion = new FusionClient(client);
+        this.fusion = client;
         this.clock = clock;
         this.log = log;
-        Answer<FusionConfig> answer = fusion.config(routes.channel()).join();
+        Answer<FusionConfig> answer =
+                fusion.submit(new GetChannel(routes.channel())).join();
         FusionConfig config = answer.value()
                 .filter(found -> found.rules().takesValues())
                 .orElseThrow(() -> new UsageException("the channel " + routes.channel() + " cannot be bridged ("
@@ -139,8 +141,8 @@ final class ChannelBridge {
             signatures += values.get(count).signature().isPresent() ? 1 : 0;
             count++;
         }
-        Answer<List<FusionStatus>> answer =
-                fusion.submit(routes.channel(), values.subList(0, count)).join();
+        Answer<List<FusionStatus>> answer = fusion.submit(new SubmitValues(routes.channel(), values.subList(0, count)))
+                .join();
         if (answer.is(CoreStatus.TOO_MUCH_WORK) && count > 1) {
             return submitFirst(values.subList(0, count / 2));
         }
@@ -189,7 +191,10 @@ final class ChannelBridge {
 
     /** If the channel is gone, the old rules stay, and the refusal of each value is counted. */
     void readRules() {
-        fusion.config(routes.channel()).join().value().ifPresent(config -> intake.update(config, clock.instant()));
+        fusion.submit(new GetChannel(routes.channel()))
+                .join()
+                .value()
+                .ifPresent(config -> intake.update(config, clock.instant()));
     }
 
     Output counts() {

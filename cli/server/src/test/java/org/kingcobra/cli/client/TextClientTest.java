@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Money;
 
 class TextClientTest {
     /** Each line is "signer[#id] command => reply", where the reply may be a pattern. $R is the last request. */
@@ -46,8 +47,10 @@ class TextClientTest {
                     alice.execute("send 30 bob invoice 17", Optional.of("i"), 0).toString());
             assertEquals(
                     2,
-                    new MacClient(alice.client())
-                            .payOnce("i", alice.names().key("bob"), 30, "invoice 17")
+                    RequestIds.submit(
+                                    alice.client(),
+                                    "i",
+                                    new Money.Pay(alice.names().key("bob"), 30, "invoice 17"))
                             .join()
                             .orThrow()
                             .number());

@@ -155,6 +155,6 @@ class CheatingPartyTest {
         assertEquals(Optional.empty(), text.request(hidden));
         assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> cheat.proposeRequest(hidden));
         Proposal proposal = new GroupAuthority(reader).proposals().get(0);
-        assertEquals("proposal 1: " + proposal.command(), ReconfigureCommand.describe(proposal, reader));
+        assertEquals("proposal 1: " + proposal.command(), GovernCommand.describe(proposal, reader));
     }
 }

@@ -248,7 +248,6 @@ class FoundingCommandsTest {
         client.execute(NamedRequest.TAG, settings.request("shop.price=2"));
         assertEquals(
                 "proposal 1: shop.ChangeSetting {\"name\":\"shop.price\",\"value\":\"2\"}",
-                ReconfigureCommand.describe(
-                        new GroupAuthority(client).proposals().get(0), client));
+                GovernCommand.describe(new GroupAuthority(client).proposals().get(0), client));
     }
 }

@@ -148,7 +148,7 @@ class SplitRepairIT {
             Files.move(folder.resolve("old/replica-3"), folder.resolve("kept"));
             join(group, 3, "a");
             group.awaitReady();
-            expect("reconfigure --config ~/old/group.yaml lift 3 mended", "done");
+            expect("govern --config ~/old/group.yaml lift 3 mended", "done");
             checkRepaired(group, "old");
         }
     }

@@ -23,7 +23,7 @@ class StatusAdviceTest {
 
     private final List<GroupStatus.MemberStatus> replicas = new ArrayList<>();
 
-    private void add(int count, Health health, Digest history, Digest head, Integer... foreignPeers) {
+    private void add(int count, Health health, Digest historyId, Digest head, Integer... foreignPeers) {
         for (int i = 0; i < count; i++) {
             add(
                     Optional.of(health),
@@ -34,7 +34,7 @@ class StatusAdviceTest {
                             3,
                             2,
                             Instant.EPOCH,
-                            Optional.of(history),
+                            Optional.of(historyId),
                             List.of(foreignPeers),
                             0,
                             0,

@@ -28,8 +28,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "demo",
-        description = "Simulates a cloud with corrupt members and a tampered replica, and shows how the group "
-                + "catches them.",
+        description = "Simulates corrupt members and a tampered replica, and shows how they are caught.",
         mixinStandardHelpOptions = true,
         footer = {
             "",

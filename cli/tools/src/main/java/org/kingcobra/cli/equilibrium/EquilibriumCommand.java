@@ -173,7 +173,7 @@ public final class EquilibriumCommand implements Callable<Integer> {
         }
         if (random != null || input == null) {
             throw new UsageException(
-                    "exactly one source is needed: give either --input FILE or --random N; try: kingcobra help "
+                    "exactly one source is needed: give either --input FILE or --random N; try: kingcobra analyse help "
                             + "equilibrium");
         }
         try (SourceFile file = SourceFile.open(input)) {

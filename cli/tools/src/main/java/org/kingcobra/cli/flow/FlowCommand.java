@@ -36,7 +36,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "flow",
         description = "Analyses payments: hubs, cuts, cycles, inequality and hidden money.",
-        footer = "%nTry: kingcobra flow --sample --html report.html",
+        footer = "%nTry: kingcobra analyse flow --sample --html report.html",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call

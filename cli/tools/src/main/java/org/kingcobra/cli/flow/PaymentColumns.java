@@ -174,7 +174,7 @@ final class PaymentColumns {
                 .findFirst();
     }
 
-    /** Whether this is an export of {@code kingcobra export}, whose columns have fixed meanings. */
+    /** Whether this is an export of {@code kingcobra analyse export}, whose columns have fixed meanings. */
     boolean isExport() {
         return table.header().containsAll(List.of("payer", "payee", "amount"));
     }

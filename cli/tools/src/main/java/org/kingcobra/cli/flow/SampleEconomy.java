@@ -24,6 +24,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Spend;
@@ -92,10 +93,7 @@ final class SampleEconomy {
     private void fund() {
         int coins = 4_000;
         Account bank = account(BANK);
-        new MacClient(account(MINT).client)
-                .mint(1, coins, bank.client.id())
-                .join()
-                .orThrow();
+        account(MINT).client.call(new Mint(1, coins, bank.client.id()));
         IntStream.rangeClosed(1, coins)
                 .forEach(serial -> bank.coins.add(new Spend(new CoinId(serial), 0, bank.client.id())));
         pay(BANK, WORKS, index -> 1_000 + random.nextInt(200));

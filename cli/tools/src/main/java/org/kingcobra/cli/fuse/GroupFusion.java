@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.GroupStartException;
@@ -29,9 +30,12 @@ import org.kingcobra.fusion.service.ChannelRules.CloseRule;
 import org.kingcobra.fusion.service.ChannelRules.ReadingLimits;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 import org.kingcobra.fusion.service.ClosedRound;
-import org.kingcobra.fusion.service.FusionClient;
 import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
+import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
+import org.kingcobra.fusion.service.FusionRequests.ReconfigureChannel;
 import org.kingcobra.fusion.service.FusionRequests.RoundAnswer;
+import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.FusionStatus;
 import org.kingcobra.fusion.service.Reading;
@@ -50,8 +54,8 @@ final class GroupFusion implements RoundReader.Sink {
 
     private final Task task;
     private final List<Identity> identities;
-    private final List<FusionClient> sensors;
-    private final FusionClient owner;
+    private final List<Client> sensors;
+    private final Client owner;
     private final List<RoundReadings> waiting = new ArrayList<>();
 
     /** The sensors of the channel, and of the waiting rounds. */
@@ -65,10 +69,10 @@ final class GroupFusion implements RoundReader.Sink {
         identities = Stream.generate(Identities::generate)
                 .limit(task.sensors().size())
                 .toList();
-        sensors = identities.stream().map(group::client).map(FusionClient::new).toList();
-        owner = new FusionClient(group.client(Identities.generate()));
+        sensors = identities.stream().map(group::client).toList();
+        owner = group.client(Identities.generate());
         roster = IntStream.range(0, identities.size()).boxed().toList();
-        config = done(owner.create(CHANNEL, rules()));
+        config = done(owner.submit(new CreateChannel(CHANNEL, rules())));
     }
 
     private ChannelRules rules() {
@@ -110,7 +114,7 @@ final class GroupFusion implements RoundReader.Sink {
         if (!round.sensors().equals(roster)) {
             fuseWaiting();
             roster = round.sensors();
-            config = done(owner.reconfigure(CHANNEL, rules()));
+            config = done(owner.submit(new ReconfigureChannel(CHANNEL, rules())));
         }
         waiting.add(round);
         if (waiting.size() == FusionService.openRoundsMax(sensors.size())) {
@@ -134,7 +138,7 @@ final class GroupFusion implements RoundReader.Sink {
         for (int sensor = 0; sensor < roster.size(); sensor++) {
             List<Reading> signed = signed(sensor, rounds);
             if (!signed.isEmpty()) {
-                submitted.add(sensors.get(roster.get(sensor)).submit(config, signed));
+                submitted.add(sensors.get(roster.get(sensor)).submit(new SubmitReadings(config, signed)));
             }
         }
         submitted.forEach(answer -> done(answer).forEach(GroupFusion::expectTaken));
@@ -142,7 +146,7 @@ final class GroupFusion implements RoundReader.Sink {
                 LongStream.range(nextRound, nextRound + rounds.size()).boxed().toList();
         nextRound += rounds.size();
         Map<Long, ClosedRound> results = new TreeMap<>();
-        for (RoundAnswer answer : done(owner.close(CHANNEL, numbers))) {
+        for (RoundAnswer answer : done(owner.submit(new CloseRounds(CHANNEL, numbers)))) {
             answer.round().ifPresent(closed -> results.put(closed.round(), closed));
         }
         if (!results.keySet().containsAll(numbers)) {

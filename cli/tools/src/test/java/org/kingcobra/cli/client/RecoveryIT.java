@@ -31,6 +31,7 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.StandardGroup;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.TrailProof;
@@ -78,15 +79,16 @@ class RecoveryIT {
         long beforeBackup;
         try (Client mint = Clients.connect(old, old.identity("authority"), LoopbackGroup.PATIENT)) {
             MacClient ledger = new MacClient(mint);
-            ledger.mint(1, 1, old.identity("bob").id()).join().orThrow();
+            ledger.client().call(new Mint(1, 1, old.identity("bob").id()));
             run(0, "client", "--config", file("old/group.yaml"), "--as", "bob", "send", "1", "gateway");
-            for (int i = 0; i < 3; i++) { // These hops push the first coin's trail into an archive file.
-                ledger.mint(1, 100_000, old.identity("authority").id()).join().orThrow();
+            for (int i = 0; i < 3; i++) { // These hops push the first coin's trail into a tile file.
+                ledger.client()
+                        .call(new Mint(1, 100_000, old.identity("authority").id()));
             }
             AtomicBoolean isLoaded = new AtomicBoolean(true);
             CompletableFuture<?> load = CompletableFuture.runAsync(() -> {
                 while (isLoaded.get()) {
-                    ledger.mint(1, 1, alice).join().orThrow();
+                    ledger.client().call(new Mint(1, 1, alice));
                     acknowledged.incrementAndGet();
                 }
             });
@@ -110,15 +112,15 @@ class RecoveryIT {
                 .ignoreExceptions()
                 .until(() -> new StoredGroup(folder.resolve("old/replica-2")).sequence() >= last);
         crashAll();
-        assertTrue(Files.exists(folder.resolve("old/replica-2/archive")));
+        assertTrue(Files.exists(folder.resolve("old/replica-2/tiles")));
         Files.move(folder.resolve("old/replica-2"), folder.resolve("survivor"));
         for (int id : new int[] {0, 1, 3}) {
             MoreFiles.deleteRecursively(folder.resolve("old/replica-" + id), RecursiveDeleteOption.ALLOW_INSECURE);
         }
 
-        assertTrue(run(0, "export", "--input", file("backup"), "--output", file("export"), "--format", "csv")
+        assertTrue(run(0, "analyse", "export", "--input", file("backup"), "--output", file("export"), "--format", "csv")
                 .contains("hops.csv"));
-        assertTrue(run(0, "flow", "--json", "--input", file("survivor"))
+        assertTrue(run(0, "analyse", "flow", "--json", "--input", file("survivor"))
                 .contains("\"volume\":" + (300_002 + acknowledged.get()) + ","));
         assertTrue(run(2, "recover", "--from", file("backup"), "--dir", file("new"))
                 .contains("--config"));

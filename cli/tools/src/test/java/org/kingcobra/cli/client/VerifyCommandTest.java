@@ -56,7 +56,8 @@ import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.fusion.service.FusionClient;
+import org.kingcobra.fusion.service.FusionRequests.GetChannel;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
 import org.kingcobra.fusion.service.FusionRequests.ShowReading;
 import org.kingcobra.fusion.service.Reading;
 import org.kingcobra.fusion.service.SignedReading;
@@ -212,17 +213,15 @@ class VerifyCommandTest {
     void aSensorsEquivocationIsExplained() throws IOException {
         var unused = receipt("authority", "channel hall C 1h 0.5 0 bob");
         assertSays(ExitCode.OK, "The key bob sent", verify(receipt("bob", "reading hall bob 2.5")));
-        long round = new FusionClient(client("alice"))
-                .latest("hall", 1)
-                .join()
-                .orThrow()
+        long round = client("alice")
+                .call(new GetLatest("hall", 1, Optional.empty()))
                 .get(0)
                 .round();
         SignedReading told = SignedReading.of(
                 Identities.wellKnown("bob"),
                 config.genesis().groupId(),
                 client("alice").id(),
-                new FusionClient(client("alice")).config("hall").join().orThrow(),
+                client("alice").call(new GetChannel("hall")),
                 new Reading(round, 7, 8));
         assertSays(
                 ExitCode.OK,

@@ -64,14 +64,15 @@ class EquilibriumCommandTest {
 
     private static CommandRun run(Path folder, String json) throws IOException {
         Path file = Files.writeString(folder.resolve("market.json"), json.replace('\'', '"'));
-        return CommandRun.of("equilibrium", "--input", file.toString(), "--exact", "--json");
+        return CommandRun.of("analyse", "equilibrium", "--input", file.toString(), "--exact", "--json");
     }
 
     @Test
     void theLoggedMarketsHaveTheirExactPricesUtilitiesAndObjectives() throws IOException {
         Map<String, Double> expected = logged();
-        Map<String, Double> actual = numbers(CommandRun.of("equilibrium", "--input", LOGGED.toString(), "--json")
-                .out());
+        Map<String, Double> actual =
+                numbers(CommandRun.of("analyse", "equilibrium", "--input", LOGGED.toString(), "--json")
+                        .out());
         expected.keySet().removeIf(path -> !path.matches("/cases/\\d/(objective|(prices|utilities)/\\d)"));
         assertEquals(35, expected.size());
         expected.forEach((path, value) -> assertEquals(value, actual.getOrDefault(path, 0.0), 1e-9 * value, path));
@@ -177,7 +178,7 @@ class EquilibriumCommandTest {
     }
 
     private void certifyRandomMarket(String numbers, String size) {
-        String summary = CommandRun.of("equilibrium", "--random", size, "--numbers", numbers)
+        String summary = CommandRun.of("analyse", "equilibrium", "--random", size, "--numbers", numbers)
                 .lines()
                 .get(0);
         assertTrue(summary.contains(size + " buyers, " + size + " goods"), summary);

@@ -61,6 +61,6 @@ class MarketTableTest {
     private CommandRun solve(String lines) throws IOException {
         Path file = Files.writeString(
                 folder.resolve("market"), lines.replace('/', '\n').replace('\'', '"'));
-        return CommandRun.of("equilibrium", "--input", file.toString(), "--exact", "--json");
+        return CommandRun.of("analyse", "equilibrium", "--input", file.toString(), "--exact", "--json");
     }
 }

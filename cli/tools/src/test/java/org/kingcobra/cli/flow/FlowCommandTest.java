@@ -39,13 +39,15 @@ class FlowCommandTest {
                 commodity4:sell:#ff2f994d-ab18-5e79-5a3b-85ddd4c3cde7:9000000000000 - buyer4,seller4 - (buyer4,seller4)#
                 """);
         assertHas(
-                CommandRun.of("flow", "--json", "--input", ledger, "--max-flow", "buyer1", "seller1"),
+                CommandRun.of("analyse", "flow", "--json", "--input", ledger, "--max-flow", "buyer1", "seller1"),
                 "payments:4,volume:15000000000000,",
                 "strong:8,weak:4,",
                 "value:1000000000000,",
                 "degeneracy:1,",
                 "1-core,size:8,");
-        assertHas(CommandRun.of("flow", "--json", "--input", ledger, "--max-flow", "buyer1", "seller2"), "value:0,");
+        assertHas(
+                CommandRun.of("analyse", "flow", "--json", "--input", ledger, "--max-flow", "buyer1", "seller2"),
+                "value:0,");
     }
 
     @Test
@@ -54,6 +56,7 @@ class FlowCommandTest {
                 "bank.csv",
                 "\uFEFFDate;From;To;Amount\n1970-01-02;a;\"b;c\";1.50\n1970-01-02;a;b;1.505\n3;a\n4;a;b;-1\n1970-01-03 02:00+01:00;a;b;2\n");
         CommandRun run = CommandRun.of(
+                "analyse",
                 "flow",
                 "--json",
                 "--input",
@@ -71,16 +74,18 @@ class FlowCommandTest {
 
     @Test
     void anExportReadsBackAndReplacesNothing() {
-        String expected = CommandRun.of("flow", "--json", "--input", EXAMPLE).out();
+        String expected =
+                CommandRun.of("analyse", "flow", "--json", "--input", EXAMPLE).out();
         for (String format : List.of("parquet", "csv")) {
             String output = folder.resolve(format).toString();
-            String[] export = {"export", "--input", EXAMPLE, "--output", output, "--format", format};
+            String[] export = {"analyse", "export", "--input", EXAMPLE, "--output", output, "--format", format};
             assertHas(CommandRun.of(export), "9 rows");
             assertEquals(2, CommandRun.of(export).status());
             String readAs =
                     "kingcobra: read as: payers in `payer`, payees in `payee`, amounts in `amount`, times in `time`"
                             + (format.equals("csv") ? "\n" : ", Parquet\n");
-            assertEquals(new CommandRun(0, expected, readAs), CommandRun.of("flow", "--json", "--input", output));
+            assertEquals(
+                    new CommandRun(0, expected, readAs), CommandRun.of("analyse", "flow", "--json", "--input", output));
         }
     }
 
@@ -88,6 +93,7 @@ class FlowCommandTest {
     void gapsGainsAndPricesAreReported() throws IOException {
         Path page = folder.resolve("report.html");
         CommandRun run = CommandRun.of(
+                "analyse",
                 "flow",
                 "--json",
                 "--input",
@@ -111,14 +117,17 @@ class FlowCommandTest {
     void theReportNeverReplacesAnInput() throws IOException {
         String text = "payer,payee,amount\na,b,5\n";
         String table = file("only.csv", text);
-        assertEquals(2, CommandRun.of("flow", "--input", table, "--html", table).status());
+        assertEquals(
+                2,
+                CommandRun.of("analyse", "flow", "--input", table, "--html", table)
+                        .status());
         assertEquals(text, Files.readString(Path.of(table)));
     }
 
     @Test
     void aTableOfOneRowNeedsItsHeader() throws IOException {
         for (String option : List.of("--names", "--prices", "--exchanges")) {
-            CommandRun run = CommandRun.of("flow", "--input", EXAMPLE, option, file("row.csv", "a,Ann\n"));
+            CommandRun run = CommandRun.of("analyse", "flow", "--input", EXAMPLE, option, file("row.csv", "a,Ann\n"));
             assertTrue(run.status() == 2 && run.err().contains("expected the columns"), run::toString);
         }
     }
@@ -139,7 +148,7 @@ class FlowCommandTest {
                         EXAMPLE,
                         "expected one party named")
                 .forEach((input, reason) -> {
-                    CommandRun run = CommandRun.of("flow", "--input", input, "--max-flow", "mint", "nobody");
+                    CommandRun run = CommandRun.of("analyse", "flow", "--input", input, "--max-flow", "mint", "nobody");
                     assertTrue(
                             run.status() == 2
                                     && run.out().isEmpty()
@@ -153,7 +162,15 @@ class FlowCommandTest {
     void theSampleGivesTheReportInTheDocumentation() throws IOException {
         Path page = folder.resolve("report.html");
         assertHas(
-                CommandRun.of("flow", "--json", "--sample", "--redistribute", "150,200,400", "--html", page.toString()),
+                CommandRun.of(
+                        "analyse",
+                        "flow",
+                        "--json",
+                        "--sample",
+                        "--redistribute",
+                        "150,200,400",
+                        "--html",
+                        page.toString()),
                 "evaded:99.9,",
                 "found:2,rows:[{party:Dealer Wolf",
                 "vertexCut:[Town bank]");

@@ -510,13 +510,14 @@ class PaymentExportsTest {
     }
 
     private CommandRun flow(String file, String... options) throws IOException {
-        return run(List.of("flow", "--json"), file, options);
+        return run(List.of("analyse", "flow", "--json"), file, options);
     }
 
     /** All edges as PAYER>PAYEE:AMOUNT. The run must end with status 0. */
     private String edges(String file, String... options) throws IOException {
         Path output = folder.resolve("export" + exports++);
-        CommandRun run = run(List.of("export", "--format", "csv", "--output", output.toString()), file, options);
+        CommandRun run =
+                run(List.of("analyse", "export", "--format", "csv", "--output", output.toString()), file, options);
         assertEquals(ExitCode.OK, run.status(), run::toString);
         return Files.readAllLines(output.resolve("edges.csv")).stream()
                 .skip(1)

@@ -40,7 +40,9 @@ import org.kingcobra.cli.table.TableOptions;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.Trail;
@@ -96,7 +98,7 @@ class RecountIT {
         }
         Map<Path, Digest> before = contents(home);
         FlowCommandTest.assertHas(
-                CommandRun.of("export", "--input", home.toString(), "--output", export.toString()),
+                CommandRun.of("analyse", "export", "--input", home.toString(), "--output", export.toString()),
                 ": " + coinCount * (roundCount + 1) + " rows");
         assertEquals(before, contents(home));
         assertEquals(
@@ -122,10 +124,7 @@ class RecountIT {
 
     private void transfer(List<Client> clients) {
         for (int party = 0; party < hubParty; party++) {
-            new MacClient(clients.get(mintParty))
-                    .mint(VALUES[party % VALUES.length], coinCount / hubParty, id(party))
-                    .join()
-                    .orThrow();
+            clients.get(mintParty).call(new Mint(VALUES[party % VALUES.length], coinCount / hubParty, id(party)));
         }
         IntStream.range(0, coinCount).forEach(coin -> holders[coin][0] = coin / (coinCount / hubParty));
         Random random = new Random(20);
@@ -173,7 +172,7 @@ class RecountIT {
                 .forEach(party -> assertEquals(reader.balance(id(party)).join().orThrow(), graph.storage(id(party))));
         for (int coin = 0; coin < coinCount; coin += 499) {
             CoinId serial = new CoinId(coin + 1L);
-            Trail trail = reader.trail(serial, 0).join().orThrow();
+            Trail trail = reader.client().call(new TrailOf(serial, 0));
             assertEquals("", trail.reasonAgainst(serial, trail.roots()));
             assertEquals(Arrays.stream(holders[coin]).mapToObj(this::id).toList(), Lists.reverse(trail.holders()));
         }
@@ -249,6 +248,7 @@ class RecountIT {
 
     private void checkReport(Path export) {
         CommandRun run = CommandRun.of(
+                "analyse",
                 "flow",
                 "--json",
                 "--input",

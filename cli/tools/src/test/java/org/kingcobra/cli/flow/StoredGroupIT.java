@@ -21,11 +21,10 @@ import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
-import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.backup.StoredGroup;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.Codec;
@@ -33,15 +32,15 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.mac.CoinId;
-import org.kingcobra.mac.EscrowId;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
-import org.kingcobra.mac.MacClient;
+import org.kingcobra.mac.Money;
 
 /** A group whose second service moves coins, so that the ledger alone cannot replay the log. */
 public class StoredGroupIT {
     private static final Identity MINT = Identities.wellKnown("mint");
-    private static final ClientId ALICE = Identities.wellKnown("alice").id();
+    private static final Identity ALICE = Identities.wellKnown("alice");
     private static final int FEES = 9;
 
     @TempDir
@@ -56,12 +55,8 @@ public class StoredGroupIT {
             ReplicatedCell<Long> last = space.cell("last", Codec.LONG, 0L);
             return (command, context) -> {
                 last.set(last.get() + 1);
-                Ledger ledger = context.service(Ledger.class);
-                EscrowId fee = new EscrowId(FEES, Codec.LONG.encode(last.get()));
-                ledger.hold(fee, ALICE, MINT.id(), List.of(new CoinId(last.get())), command.agreedTimeMicros() + 1)
-                        .orRefuse();
-                ledger.release(fee, command, context).orRefuse();
-                return Reply.DONE;
+                return context.call(
+                        NamedRequest.payloadOf(new Money.PayCoins(MINT.id(), List.of(new CoinId(last.get())))));
             };
         }));
     }
@@ -71,13 +66,15 @@ public class StoredGroupIT {
         try (ReplicaGroup group = Replicas.embedded(
                 4, GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC), mounts().toArray(Mount[]::new))) {
             Client client = group.client(MINT);
-            new MacClient(client).mint(1, 1_000, ALICE).join().orThrow();
+            client.call(new Mint(1, 1_000, ALICE.id()));
+            Client alice = group.client(ALICE);
             IntStream.range(0, fees)
-                    .forEach(i -> client.submit(FEES, ByteString.EMPTY).join());
+                    .forEach(i -> alice.submit(FEES, ByteString.EMPTY).join());
         }
         Files.move(folder.resolve("replica-0"), folder.resolve("lost"));
         FlowCommandTest.assertHas(
                 CommandRun.of(
+                        "analyse",
                         "flow",
                         "--json",
                         "--input",
@@ -86,7 +83,7 @@ public class StoredGroupIT {
                         getClass().getName()),
                 "volume:" + (1_000 + fees) + ",",
                 "inputWarnings:0,");
-        CommandRun partial = CommandRun.of("flow", "--json", "--input", folder.toString());
+        CommandRun partial = CommandRun.of("analyse", "flow", "--json", "--input", folder.toString());
         assertTrue(partial.status() == 1 && partial.err().contains("give --service"), partial::toString);
         return partial;
     }
@@ -97,18 +94,17 @@ public class StoredGroupIT {
         StoredGroup stored = new StoredGroup(folder);
         assertThrows(
                 MalformedStateException.class,
-                () -> stored.restore(List.of(Ledger.mount(LedgerConfiguration.usual(ALICE, 1_000)))));
+                () -> stored.restore(List.of(Ledger.mount(LedgerConfiguration.usual(ALICE.id(), 1_000)))));
     }
 
     @Test
-    void anArchiveFileIsTakenFromAnyReplicaThatHasItIntact() throws IOException {
+    void aTileFileIsTakenFromAnyReplicaThatHasItIntact() throws IOException {
         GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
         try (ReplicaGroup group =
                 Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), 330_000)))) {
-            MacClient mint = new MacClient(group.client(MINT));
-            IntStream.range(0, 300)
-                    .forEach(i -> mint.mint(1, 1_100, ALICE).join().orThrow());
-            // An answer needs two replicas only, and one that lags has no archive file yet.
+            Client mint = group.client(MINT);
+            IntStream.range(0, 300).forEach(i -> mint.call(new Mint(1, 1_100, ALICE.id())));
+            // An answer needs two replicas only, and one that lags has no tile file yet.
             long last = IntStream.range(0, 4)
                     .mapToLong(id -> group.status(id).sequence())
                     .max()
@@ -119,19 +115,21 @@ public class StoredGroupIT {
                             .allMatch(id -> group.status(id).sequence() >= last));
         }
         for (int replicaId = 0; replicaId < 3; replicaId++) {
-            Path file = onlyArchiveFile(replicaId);
+            Path file = onlyTileFile(replicaId);
             byte[] bytes = Files.readAllBytes(file);
             bytes[bytes.length - 9] ^= 1;
             Files.write(file, replicaId == 1 ? new byte[0] : bytes);
         }
 
         FlowCommandTest.assertHas(
-                CommandRun.of("flow", "--json", "--input", folder.toString()), "volume:330000,", "inputWarnings:0,");
+                CommandRun.of("analyse", "flow", "--json", "--input", folder.toString()),
+                "volume:330000,",
+                "inputWarnings:0,");
     }
 
-    private Path onlyArchiveFile(int replicaId) throws IOException {
+    private Path onlyTileFile(int replicaId) throws IOException {
         try (Stream<Path> files =
-                Files.walk(folder.resolve("replica-" + replicaId).resolve("archive"))) {
+                Files.walk(folder.resolve("replica-" + replicaId).resolve("tiles"))) {
             return files.filter(Files::isRegularFile).collect(MoreCollectors.onlyElement());
         }
     }
@@ -147,14 +145,16 @@ public class StoredGroupIT {
         GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
         try (ReplicaGroup group =
                 Replicas.embedded(1, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), 9)))) {
-            MacClient mint = new MacClient(group.client(MINT));
-            MacClient bob = new MacClient(group.client(Identities.wellKnown("bob")));
-            mint.mint(2, 1, MINT.id()).join().orThrow();
-            mint.mint(5, 1, bob.id()).join().orThrow();
-            mint.pay(ALICE, 1, "hands in the coin of 2").join().orThrow();
-            bob.pay(ALICE, 2, "gets it as change").join().orThrow();
+            Client mint = group.client(MINT);
+            Client bob = group.client(Identities.wellKnown("bob"));
+            mint.call(new Mint(2, 1, MINT.id()));
+            mint.call(new Mint(5, 1, bob.id()));
+            mint.call(new Money.Pay(ALICE.id(), 1, "hands in the coin of 2"));
+            bob.call(new Money.Pay(ALICE.id(), 2, "gets it as change"));
         }
         FlowCommandTest.assertHas(
-                CommandRun.of("flow", "--json", "--input", folder.toString()), "volume:8,", "coins:6,gaps:0,");
+                CommandRun.of("analyse", "flow", "--json", "--input", folder.toString()),
+                "volume:8,",
+                "coins:6,gaps:0,");
     }
 }

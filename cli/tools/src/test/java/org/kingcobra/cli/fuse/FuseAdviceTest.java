@@ -82,7 +82,7 @@ class FuseAdviceTest {
     void intervalsHaveToGrow() throws IOException {
         Path file =
                 Files.writeString(folder.resolve("readings.csv"), "round,sensor,lo,hi\n1,a,0,1\n1,b,2,3\n1,c,10,11\n");
-        CommandRun run = CommandRun.of("fuse", "--input", file.toString(), "--local", "--tau", "1");
+        CommandRun run = CommandRun.of("analyse", "fuse", "--input", file.toString(), "--local", "--tau", "1");
         assertTrue(
                 run.err()
                         .contains("Nine of ten rounds fuse if every interval grows by 0.5 on both sides,"
@@ -170,6 +170,7 @@ class FuseAdviceTest {
     }
 
     static CommandRun fuse(Path file, String tau, String halfWidth) {
-        return CommandRun.of("fuse", "--input", file.toString(), "--local", "--tau", tau, "--half-width", halfWidth);
+        return CommandRun.of(
+                "analyse", "fuse", "--input", file.toString(), "--local", "--tau", tau, "--half-width", halfWidth);
     }
 }

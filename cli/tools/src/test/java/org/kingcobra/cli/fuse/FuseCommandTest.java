@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,7 +128,7 @@ class FuseCommandTest {
 
     @Test
     void anEngineThatDoesNotExistIsAnsweredWithThoseThatDo() {
-        for (String command : List.of("demo", "fuse --input none.csv --tau 1")) {
+        for (String command : List.of("demo", "analyse fuse --input none.csv --tau 1")) {
             CommandRun run = CommandRun.of((command + " --engine nosuch").split(" ", -1));
             String engines = String.join(", ", Replicas.engines());
             assertTrue(engines.equals("smart, bftsmart"), engines);
@@ -219,8 +220,9 @@ class FuseCommandTest {
                 fuse("", "--tau", "0"),
                 fuse("round,sensor,lo,hi\n", "--tau", "0"),
                 fuse("a,b,c,d\n", "--tau", "0"),
-                CommandRun.of("fuse", "--input", folder.resolve("none.csv").toString(), "--tau", "0", "--local"),
-                CommandRun.of("fuse", "--tau", "0", "--local"),
+                CommandRun.of(
+                        "analyse", "fuse", "--input", folder.resolve("none.csv").toString(), "--tau", "0", "--local"),
+                CommandRun.of("analyse", "fuse", "--tau", "0", "--local"),
                 CommandRun.of("nonsense"))) {
             assertEquals(ExitCode.USAGE, run.status(), run.err());
             assertEquals("", run.out());
@@ -243,12 +245,8 @@ class FuseCommandTest {
 
     private CommandRun fuse(String content, String... options) throws IOException {
         Path file = Files.writeString(folder.resolve("readings.csv"), content);
-        String[] arguments = new String[options.length + 4];
-        arguments[0] = "fuse";
-        arguments[1] = "--input";
-        arguments[2] = file.toString();
-        arguments[3] = "--local";
-        System.arraycopy(options, 0, arguments, 4, options.length);
-        return CommandRun.of(arguments);
+        return CommandRun.of(
+                Stream.concat(Stream.of("analyse", "fuse", "--input", file.toString(), "--local"), Stream.of(options))
+                        .toArray(String[]::new));
     }
 }

@@ -43,8 +43,8 @@ class FuseGroupIT {
                 5,a,0
                 """);
         assertEquals(
-                CommandRun.of("fuse", "--input", file.toString(), "--tau", "1", "--local"),
-                CommandRun.of("fuse", "--input", file.toString(), "--tau", "1", "--engine", engine));
+                CommandRun.of("analyse", "fuse", "--input", file.toString(), "--tau", "1", "--local"),
+                CommandRun.of("analyse", "fuse", "--input", file.toString(), "--tau", "1", "--engine", engine));
     }
 
     @Test
@@ -76,7 +76,7 @@ class FuseGroupIT {
             content.append("1,").append(sensor).append(",0,1\n");
         }
         Path file = Files.writeString(folder.resolve("readings.csv"), content);
-        CommandRun run = CommandRun.of("fuse", "--input", file.toString(), "--tau", "1");
+        CommandRun run = CommandRun.of("analyse", "fuse", "--input", file.toString(), "--tau", "1");
         assertEquals(ExitCode.USAGE, run.status());
         assertEquals("", run.out());
         assertTrue(
@@ -86,12 +86,12 @@ class FuseGroupIT {
                 run.err());
         assertEquals(
                 ExitCode.OK,
-                CommandRun.of("fuse", "--input", file.toString(), "--tau", "1", "--local")
+                CommandRun.of("analyse", "fuse", "--input", file.toString(), "--tau", "1", "--local")
                         .status());
     }
 
     private static CommandRun sameOnBoth(String... options) {
-        List<String> group = new ArrayList<>(List.of("fuse"));
+        List<String> group = new ArrayList<>(List.of("analyse", "fuse"));
         group.addAll(List.of(options));
         List<String> local = new ArrayList<>(group);
         local.add("--local");

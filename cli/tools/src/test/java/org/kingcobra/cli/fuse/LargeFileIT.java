@@ -76,7 +76,8 @@ class LargeFileIT {
         Path out = folder.resolve("out.txt");
         Path err = folder.resolve("err.txt");
         Process machine = ChildJvm.plain("-Xmx12m", "-XX:+UseSerialGC")
-                .command(Tools.class, "fuse", "--local", "--tau", "1", "--half-width", "0.5", "--input", file)
+                .command(
+                        Tools.class, "analyse", "fuse", "--local", "--tau", "1", "--half-width", "0.5", "--input", file)
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .start();

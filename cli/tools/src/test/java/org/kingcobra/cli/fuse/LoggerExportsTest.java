@@ -92,7 +92,14 @@ class LoggerExportsTest {
         assertEquals(
                 local,
                 CommandRun.of(
-                        "fuse", "--input", folder.resolve("log.csv").toString(), "--tau", "1", "--half-width", "0.5"));
+                        "analyse",
+                        "fuse",
+                        "--input",
+                        folder.resolve("log.csv").toString(),
+                        "--tau",
+                        "1",
+                        "--half-width",
+                        "0.5"));
     }
 
     @Test
@@ -189,7 +196,7 @@ class LoggerExportsTest {
     private CommandRun fuse(String content, String... options) throws IOException {
         Path file = Files.writeString(folder.resolve("log.csv"), content);
         List<String> arguments = new ArrayList<>(
-                List.of("fuse", "--input", file.toString(), "--local", "--tau", "1", "--half-width", "0.5"));
+                List.of("analyse", "fuse", "--input", file.toString(), "--local", "--tau", "1", "--half-width", "0.5"));
         arguments.addAll(List.of(options));
         return CommandRun.of(arguments.toArray(String[]::new));
     }

@@ -139,7 +139,16 @@ class ReadingFormatsTest {
                 .getBytes(Charset.forName(charset));
         Path file = Files.write(folder.resolve("excel.txt"), bytes);
         CommandRun run = CommandRun.of(
-                "fuse", "--local", "--input", file.toString(), "--tau", "1", "--half-width", "0.5", "--json");
+                "analyse",
+                "fuse",
+                "--local",
+                "--input",
+                file.toString(),
+                "--tau",
+                "1",
+                "--half-width",
+                "0.5",
+                "--json");
         assertEquals(ExitCode.OK, run.status(), run.err());
         assertTrue(run.err().contains("times in `Zeit`, sensors in `Fühler`, values in `Wert`, tabs"), run.err());
         assertTrue(run.out().endsWith("\"accused\":[\"Flur \\\"2\\\"\"]}\n"), run.out());
@@ -316,7 +325,8 @@ class ReadingFormatsTest {
         InputStream before = System.in;
         try {
             System.setIn(new ByteArrayInputStream(HOME_ASSISTANT.getBytes(StandardCharsets.UTF_8)));
-            CommandRun run = CommandRun.of("fuse", "--input", "-", "--local", "--tau", "1", "--half-width", "0.1");
+            CommandRun run =
+                    CommandRun.of("analyse", "fuse", "--input", "-", "--local", "--tau", "1", "--half-width", "0.1");
             assertEquals(fuse(HOME_ASSISTANT, "--tau", "1", "--half-width", "0.1"), run);
         } finally {
             System.setIn(before);
@@ -330,8 +340,8 @@ class ReadingFormatsTest {
             gzip.write(HOME_ASSISTANT.getBytes(StandardCharsets.UTF_8));
         }
         Path file = Files.write(folder.resolve("history.csv.gz"), packed.toByteArray());
-        CommandRun run =
-                CommandRun.of("fuse", "--input", file.toString(), "--local", "--tau", "1", "--half-width", "0.1");
+        CommandRun run = CommandRun.of(
+                "analyse", "fuse", "--input", file.toString(), "--local", "--tau", "1", "--half-width", "0.1");
         assertEquals(fuse(HOME_ASSISTANT, "--tau", "1", "--half-width", "0.1"), run);
 
         CommandRun workbook = fuse("PK\u0003\u0004 and so on", "--tau", "1");
@@ -379,7 +389,7 @@ class ReadingFormatsTest {
 
     private CommandRun fuse(String content, String... options) throws IOException {
         Path file = Files.writeString(folder.resolve("readings.csv"), content);
-        List<String> arguments = new ArrayList<>(List.of("fuse", "--input", file.toString(), "--local"));
+        List<String> arguments = new ArrayList<>(List.of("analyse", "fuse", "--input", file.toString(), "--local"));
         arguments.addAll(List.of(options));
         return CommandRun.of(arguments.toArray(String[]::new));
     }

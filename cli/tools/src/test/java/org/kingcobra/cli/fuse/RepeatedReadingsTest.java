@@ -178,7 +178,7 @@ class RepeatedReadingsTest {
     private CommandRun fuse(String content, String... options) throws IOException {
         Path file = Files.writeString(folder.resolve("readings.csv"), content);
         List<String> arguments = new ArrayList<>(
-                List.of("fuse", "--input", file.toString(), "--local", "--tau", "1", "--half-width", "0.5"));
+                List.of("analyse", "fuse", "--input", file.toString(), "--local", "--tau", "1", "--half-width", "0.5"));
         arguments.addAll(List.of(options));
         return CommandRun.of(arguments.toArray(String[]::new));
     }

@@ -539,7 +539,7 @@ class HistoryCommandIT {
                         + config.succession()
                                 .orElseThrow()
                                 .predecessor()
-                                .history()
+                                .historyId()
                                 .orElseThrow()));
         Files.writeString(torn.resolve("000000000009999999-00000000.batches"), "torn");
         Backups.OldGroup old =
@@ -582,7 +582,7 @@ class HistoryCommandIT {
         String id = config.succession()
                 .orElseThrow()
                 .predecessor()
-                .history()
+                .historyId()
                 .orElseThrow()
                 .toString();
         assertTrue(history(ExitCode.OK, "lost.yaml", "--to-batch", "1").stream()

@@ -32,7 +32,7 @@ class LegacyCommandsTest {
 
     /** A word that begins with a slash is a file in the folder. */
     private CommandRun run(String line) {
-        return CommandRun.of(Stream.of(line.split(" "))
+        return CommandRun.of(Stream.of(("analyse " + line).split(" "))
                 .map(word -> word.startsWith("/") ? folder + word : word)
                 .toArray(String[]::new));
     }
@@ -63,7 +63,7 @@ class LegacyCommandsTest {
                 .findFirst();
         assumeTrue(file.isPresent(), "skipped: no shared/data/queue beside the checkout");
         prints(
-                CommandRun.of("import-queue", file.get().toString()),
+                CommandRun.of("analyse", "import-queue", file.get().toString()),
                 0,
                 "records: 35\ndistinct ids: 3\n",
                 "duplicates: 32\n",

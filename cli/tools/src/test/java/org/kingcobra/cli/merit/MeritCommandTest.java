@@ -24,9 +24,9 @@ class MeritCommandTest {
     private Path folder;
 
     private static CommandRun merit(Path file, String seeds, String... more) {
-        return CommandRun.of(
-                Stream.concat(Stream.of("merit", "--ratings", file.toString(), "--seeds", seeds), Stream.of(more))
-                        .toArray(String[]::new));
+        return CommandRun.of(Stream.concat(
+                        Stream.of("analyse", "merit", "--ratings", file.toString(), "--seeds", seeds), Stream.of(more))
+                .toArray(String[]::new));
     }
 
     private Path file(String text) throws IOException {

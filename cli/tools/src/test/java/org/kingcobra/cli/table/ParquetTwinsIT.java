@@ -78,8 +78,9 @@ class ParquetTwinsIT {
     }
 
     private static CommandRun flow(Path file, String... options) {
-        return CommandRun.of(Stream.concat(Stream.of("flow", "--json", "--input", file.toString()), Stream.of(options))
-                .toArray(String[]::new));
+        return CommandRun.of(
+                Stream.concat(Stream.of("analyse", "flow", "--json", "--input", file.toString()), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     @ParameterizedTest
@@ -175,8 +176,8 @@ class ParquetTwinsIT {
         String market =
                 "select 'b' || i as buyer, (i + 1.5)::decimal(9, 2) as budget, i as tea, 1 as figs from range(3) t(i)";
         for (List<String> command : List.of(
-                List.of(readings, "fuse --local --tau 1 --half-width 0.5 --input"),
-                List.of(market, "equilibrium --exact --input"))) {
+                List.of(readings, "analyse fuse --local --tau 1 --half-width 0.5 --input"),
+                List.of(market, "analyse equilibrium --exact --input"))) {
             List<String> outputs = new ArrayList<>();
             for (String format : List.of("csv", "parquet")) {
                 List<String> arguments = new ArrayList<>(List.of(command.get(1).split(" ", -1)));

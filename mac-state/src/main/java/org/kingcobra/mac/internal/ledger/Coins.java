@@ -61,7 +61,7 @@ public final class Coins {
         return word(serial, 0);
     }
 
-    /** As {@link #state}, but a coin that has left the heap is only known to be reaped. It never reads the archive. */
+    /** As {@link #state}, but a coin that has left the heap is only known to be reaped. It never reads the tile store. */
     private long stateInHeap(long serial) {
         int index = index(serial);
         return index < 0 ? RETIRED | REAPED : pairs.get(2 * index);
@@ -254,7 +254,7 @@ public final class Coins {
         pairs.set(2 * index(serial), state(serial) | RETIRED);
     }
 
-    /** Ends a coin that is retired or handed in. The last one of a roll moves the roll to the archive. */
+    /** Ends a coin that is retired or handed in. The last one of a roll moves the roll to the tile store. */
     public void reap(long serial) {
         check(isRetired(serial) && !isReaped(serial), "coin %s is to be reaped, locked %s", serial, state(serial));
         pairs.set(2 * index(serial), state(serial) | REAPED);

@@ -22,7 +22,7 @@ import org.kingcobra.mac.ledger.RecordProof;
 
 /**
  * The log of all moves of all coins. A coin's trail is the chain of its hops. Hop numbers count from 1. Reading an old
- * hop reads the archive, and may throw an {@link org.kingcobra.bft.state.TileException}.
+ * hop reads the tile store, and may throw an {@link org.kingcobra.bft.state.TileException}.
  */
 public final class HopHistory {
     /** The highest hop number, which lasts for 114 years at 20 million hops a second. */
@@ -33,8 +33,8 @@ public final class HopHistory {
 
     private static final List<HopKind> KINDS = List.of(HopKind.values());
 
-    /** The cost of reading and verifying one block of an archive file. */
-    private static final int ARCHIVE_STEPS = 512;
+    /** The cost of reading and verifying one block of a tile file. */
+    private static final int TILE_STEPS = 512;
 
     private final RecordLog log;
 
@@ -42,7 +42,7 @@ public final class HopHistory {
     private final int[][] columns = new int[FIELDS][CoinRun.COINS_MAX];
 
     public HopHistory(StateSpace state) {
-        log = state.add(COLLECTION, new RecordLog(state.journal(), MerkleLog.archived(state.journal()), FIELDS));
+        log = state.add(COLLECTION, new RecordLog(state.journal(), MerkleLog.withTileFiles(state.journal()), FIELDS));
         columns[SEQUENCE] = new int[1];
         columns[SEQUENCE + 1] = new int[1];
         columns[COMMAND] = new int[1];
@@ -95,11 +95,11 @@ public final class HopHistory {
     }
 
     /**
-     * The work that the archive adds to reading a hop, in steps; 0 for a recent hop. It is equal on all replicas, with or
+     * The work that the tile store adds to reading a hop, in steps; 0 for a recent hop. It is equal on all replicas, with or
      * without files. Hops that are read in order share it, 32 at a time.
      */
-    public int archiveSteps(long number) {
-        return log.isArchived(number - 1) ? ARCHIVE_STEPS : 0;
+    public int tileSteps(long number) {
+        return log.isInTileFile(number - 1) ? TILE_STEPS : 0;
     }
 
     public Hop hop(long number) {

@@ -55,7 +55,7 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         return blocks.size() * BLOCK_RECORDS + tailRecords;
     }
 
-    boolean isArchived(long index) {
+    boolean isInTileFile(long index) {
         return index / BLOCK_RECORDS < blocks.firstResident();
     }
 

@@ -14,7 +14,7 @@ import org.kingcobra.bft.state.StorageBudget;
  * <i>roll</i>, which takes a place in the column of coins, and gives it back when all of them are reaped.
  */
 public final class Rolls {
-    /** The coins of a roll, which fill one block of the archive. */
+    /** The coins of a roll, which fill one block of the tile store. */
     public static final int COINS = 32;
 
     /** The heap of a roll: its coins, and its entries here. */

@@ -12,17 +12,17 @@ import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.internal.format.HopFields;
 
 /**
- * The last states of reaped coins, from which their trails begin. They lie in the archive, one block for each {@link Rolls roll}.
+ * The last states of reaped coins, from which their trails begin. They lie in the tile store, one block for each {@link Rolls roll}.
  *
  * <p>Rolls end in any order, so finding one needs an index, and that must not grow with history either. The index is a tree with 32
- * children to a node. A node stays in a map while a roll below it is in use. Then it goes to the archive too, and its parent
+ * children to a node. A node stays in a map while a roll below it is in use. Then it goes to the tile store too, and its parent
  * points to it. So the map holds only the paths to the rolls in use.
  */
 final class Tombstones {
     private static final int CHILDREN = Rolls.COINS;
     private static final int FIELDS = 4;
 
-    /** The cost of reading one block of the archive, or one node of the map. */
+    /** The cost of reading one block of the tile store, or one node of the map. */
     private static final int BLOCK_STEPS = 512;
 
     /** The children of a node of level 1 are rolls. */
@@ -42,7 +42,7 @@ final class Tombstones {
     Tombstones(Definition service) {
         StateSpace space = service.space();
         work = space.work();
-        log = space.add("tombstones", new RecordLog(space.journal(), MerkleLog.archived(space.journal()), FIELDS));
+        log = space.add("tombstones", new RecordLog(space.journal(), MerkleLog.withTileFiles(space.journal()), FIELDS));
         openNodes = service.map("tombstones.index", NodeId.class, ByteString.class);
     }
 

@@ -21,7 +21,7 @@ import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.mac.ledger.RecordProof;
 
 class HopHistoryTest {
-    /** Starts from a state with 2^24 archived tiles, whose files are never read. */
+    /** Starts from a state with 2^24 tiles in files, whose files are never read. */
     @Test
     void aCoinMovesAndIsProvedAfterTwoTrillionHops() throws MalformedStateException {
         StateSpace space = new StateSpace("mac", new Journal());
@@ -46,8 +46,8 @@ class HopHistoryTest {
         RecordProof proof = hops.proof(Coins.hop(coins.newest(1)));
         assertEquals(new Hop(minted + 1, 1, 1, HopKind.TRANSFERRED, 2, 3L << 31, 7, 5, minted), Hop.of(proof));
         assertTrue(proof.leadsTo(hops.root()) && hops.proof(minted).leadsTo(hops.root()));
-        assertEquals(0, hops.archiveSteps((1L << 41) + 1));
-        assertTrue(hops.archiveSteps(1L << 41) > 0);
+        assertEquals(0, hops.tileSteps((1L << 41) + 1));
+        assertTrue(hops.tileSteps(1L << 41) > 0);
     }
 
     @Test

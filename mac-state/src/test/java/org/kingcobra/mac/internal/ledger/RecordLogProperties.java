@@ -115,7 +115,7 @@ class RecordLogProperties {
         assertEquals(filled(before + count).root(), log.root());
     }
 
-    /** With small pages, so that tiles are archived, and reopened by an undo. */
+    /** With small pages, so that tiles are in tile files, and reopened by an undo. */
     @Property(tries = 100)
     void wordsOfAnyWidthSurvivePackingUndoingAndRestoring(@ForAll long seed) throws MalformedStateException {
         Random random = new Random(seed);
@@ -182,6 +182,6 @@ class RecordLogProperties {
     }
 
     private static RecordLog empty(Journal journal) {
-        return new RecordLog(journal, MerkleLog.archived(journal), 4);
+        return new RecordLog(journal, MerkleLog.withTileFiles(journal), 4);
     }
 }

@@ -89,7 +89,7 @@ final class EvidenceDraws {
         ConfigurationChain chain = group.configurations();
         Configuration then =
                 onceIn(2) ? chain.lastWith(signer.id()).orElse(chain.newest()) : pieces.configuration(chain);
-        Membership signing = onceIn(10) ? keys.inHistory(otherHistory(keys)) : keys;
+        Membership signing = onceIn(10) ? keys.inHistory(otherHistoryId(keys)) : keys;
         long membership = Membership.idAfter(random.below(2), then.number() + (onceIn(20) ? 1 : 0));
         Slot slot = new Slot(membership, random.below(3), Math.max(1, sequence(group)));
         int replicaId = replicaId(signer, then);
@@ -100,15 +100,20 @@ final class EvidenceDraws {
                 forgery(
                         voter,
                         slot,
-                        flaw,
+                        flawAt(flaw, ForgeryFlaw.values()),
                         new EnvelopeSigner(keys.group(), onceIn(4) ? signer : posingAs(pieces.key(chain), signer)));
-            case 1 -> hiddenLock(voter, slot, flaw);
-            default -> equivocation(voter, slot, flaw);
+            case 1 -> hiddenLock(voter, slot, flawAt(flaw, LockFlaw.values()));
+            default -> equivocation(voter, slot, flawAt(flaw, EquivocationFlaw.values()));
         };
         return MessageCodec.encode(evidence, onceIn(10) ? keys : signing);
     }
 
-    private Digest otherHistory(Membership keys) {
+    /** The first constant stands for no flaw. So does a number beyond the last one. */
+    private static <F> F flawAt(int number, F[] flaws) {
+        return flaws[number < flaws.length ? number : 0];
+    }
+
+    private Digest otherHistoryId(Membership keys) {
         return random.pick(List.of(keys.group(), Membership.FOUNDING, digest()));
     }
 
@@ -130,45 +135,93 @@ final class EvidenceDraws {
         return new Vote(vote.kind(), vote.slot(), vote.digest(), vote.replica(), other.signature());
     }
 
-    private Evidence equivocation(Voter voter, Slot slot, int flaw) {
-        SignedKind kind = flaw == 1
+    private enum EquivocationFlaw {
+        NONE,
+        ANY_KIND,
+        SAME_VOTE,
+        OTHER_SLOT,
+        OTHER_KIND,
+        UNSIGNED,
+        BOTH_OVERHEARD,
+        OVERHEARD_AND_UNSIGNED,
+        FIRST_OVERHEARD
+    }
+
+    private Evidence equivocation(Voter voter, Slot slot, EquivocationFlaw flaw) {
+        SignedKind kind = flaw == EquivocationFlaw.ANY_KIND
                 ? random.pick(SignedKind.class)
                 : random.pick(List.of(SignedKind.PROPOSE, SignedKind.WRITE, SignedKind.ACCEPT));
         Vote own = voter.sign(kind, slot, digest());
-        Vote first = flaw >= 6 ? pieces.vote().orElse(own) : own;
+        Vote first = switch (flaw) {
+            case BOTH_OVERHEARD, OVERHEARD_AND_UNSIGNED, FIRST_OVERHEARD ->
+                pieces.vote().orElse(own);
+            default -> own;
+        };
         Vote second = switch (flaw) {
-            case 2 -> first;
-            case 3 -> voter.sign(kind, near(slot), digest());
-            case 4 -> voter.sign(random.pick(SignedKind.class), slot, digest());
-            case 5 -> unsigned(voter.sign(kind, slot, digest()), voter);
-            case 6 -> pieces.vote().orElse(own);
-            case 7 -> new Vote(first.kind(), first.slot(), digest(), first.replica(), own.signature());
+            case SAME_VOTE -> first;
+            case OTHER_SLOT -> voter.sign(kind, near(slot), digest());
+            case OTHER_KIND -> voter.sign(random.pick(SignedKind.class), slot, digest());
+            case UNSIGNED -> unsigned(voter.sign(kind, slot, digest()), voter);
+            case BOTH_OVERHEARD -> pieces.vote().orElse(own);
+            case OVERHEARD_AND_UNSIGNED ->
+                new Vote(first.kind(), first.slot(), digest(), first.replica(), own.signature());
             default -> voter.sign(first.kind(), first.slot(), digest());
         };
         pieces.add(own);
         return onceIn(2) ? new Evidence.Equivocation(first, second) : new Evidence.Equivocation(second, first);
     }
 
-    private Evidence hiddenLock(Voter voter, Slot slot, int flaw) {
-        Vote own = voter.sign(flaw == 1 ? SignedKind.WRITE : SignedKind.ACCEPT, slot, digest());
-        Vote accept = flaw == 2 ? pieces.vote().orElse(own) : flaw == 3 ? unsigned(own, voter) : own;
-        List<Certificate> locks = flaw == 4 ? List.of(Certificate.of(List.of(own))) : List.of();
-        ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), locks));
-        long regency = accept.slot().regency() + (flaw == 5 ? 0 : 1);
-        Slot later = new Slot(accept.slot().membership() + (flaw == 6 ? 1 : 0), regency, 0);
-        Vote report = voter.sign(SignedKind.STOP_DATA, later, flaw == 7 ? digest() : Digest.of(body));
-        return new Evidence.HiddenLock(
-                accept, new Message.SignedStopData(flaw == 8 ? unsigned(report, voter) : report, body));
+    private enum LockFlaw {
+        NONE,
+        NO_ACCEPT,
+        OVERHEARD_ACCEPT,
+        UNSIGNED_ACCEPT,
+        LOCK_REPORTED,
+        SAME_REGENCY,
+        OTHER_MEMBERSHIP,
+        OTHER_BODY,
+        UNSIGNED_REPORT
     }
 
-    private Evidence forgery(Voter voter, Slot slot, int flaw, EnvelopeSigner client) {
-        ByteString payload = ByteString.copyFrom(new byte[flaw == 1 ? Limits.ACCUSATION_BYTES_MAX : 1]);
+    private Evidence hiddenLock(Voter voter, Slot slot, LockFlaw flaw) {
+        Vote own = voter.sign(flaw == LockFlaw.NO_ACCEPT ? SignedKind.WRITE : SignedKind.ACCEPT, slot, digest());
+        Vote accept = flaw == LockFlaw.OVERHEARD_ACCEPT
+                ? pieces.vote().orElse(own)
+                : flaw == LockFlaw.UNSIGNED_ACCEPT ? unsigned(own, voter) : own;
+        List<Certificate> locks = flaw == LockFlaw.LOCK_REPORTED ? List.of(Certificate.of(List.of(own))) : List.of();
+        ByteString body = MessageCodec.encode(new StopDataBody(Optional.empty(), List.of(), locks));
+        long regency = accept.slot().regency() + (flaw == LockFlaw.SAME_REGENCY ? 0 : 1);
+        Slot later = new Slot(accept.slot().membership() + (flaw == LockFlaw.OTHER_MEMBERSHIP ? 1 : 0), regency, 0);
+        Vote report = voter.sign(SignedKind.STOP_DATA, later, flaw == LockFlaw.OTHER_BODY ? digest() : Digest.of(body));
+        return new Evidence.HiddenLock(
+                accept,
+                new Message.SignedStopData(flaw == LockFlaw.UNSIGNED_REPORT ? unsigned(report, voter) : report, body));
+    }
+
+    private enum ForgeryFlaw {
+        NONE,
+        TOO_LARGE,
+        NO_PROPOSAL,
+        OTHER_BATCH,
+        OVERHEARD,
+        UNSIGNED,
+        OTHER_ENVELOPE
+    }
+
+    private Evidence forgery(Voter voter, Slot slot, ForgeryFlaw flaw, EnvelopeSigner client) {
+        ByteString payload =
+                ByteString.copyFrom(new byte[flaw == ForgeryFlaw.TOO_LARGE ? Limits.ACCUSATION_BYTES_MAX : 1]);
         Batch batch = Batch.of(List.of(
                 client.sign(1, 1, List.of(new RequestedOperation(Mount.FIRST_TAG, payload))), digest().bytes()));
         Vote own = voter.sign(
-                flaw == 2 ? SignedKind.WRITE : SignedKind.PROPOSE, slot, flaw == 3 ? digest() : batch.digest());
-        Vote proposal = flaw == 4 ? pieces.vote().orElse(own) : flaw == 5 ? unsigned(own, voter) : own;
-        return new Evidence.ForgedEnvelope(proposal, batch, flaw == 6 ? 1 + random.below(2) : 0);
+                flaw == ForgeryFlaw.NO_PROPOSAL ? SignedKind.WRITE : SignedKind.PROPOSE,
+                slot,
+                flaw == ForgeryFlaw.OTHER_BATCH ? digest() : batch.digest());
+        Vote proposal = flaw == ForgeryFlaw.OVERHEARD
+                ? pieces.vote().orElse(own)
+                : flaw == ForgeryFlaw.UNSIGNED ? unsigned(own, voter) : own;
+        return new Evidence.ForgedEnvelope(
+                proposal, batch, flaw == ForgeryFlaw.OTHER_ENVELOPE ? 1 + random.below(2) : 0);
     }
 
     private static Identity posingAs(ClientId victim, Identity signer) {
@@ -193,9 +246,9 @@ final class EvidenceDraws {
         Attestation.Builder batch = Attestation.newBuilder()
                 .setGroup(keys.group().bytes())
                 .setHistory(
-                        keys.history().equals(keys.group())
+                        keys.historyId().equals(keys.group())
                                 ? ByteString.EMPTY
-                                : keys.history().bytes())
+                                : keys.historyId().bytes())
                 .setReplica(replicaId(signer, group.configurations().newest()))
                 .setSequence(sequence(group))
                 .setChainHead(digest().bytes());
@@ -235,7 +288,7 @@ final class EvidenceDraws {
             case 0 -> batch.setGroup(digest().bytes());
             case 1 ->
                 batch.setHistory(
-                        onceIn(2) ? ByteString.EMPTY : otherHistory(keys).bytes());
+                        onceIn(2) ? ByteString.EMPTY : otherHistoryId(keys).bytes());
             case 2 -> batch.setHistory(digest().bytes().substring(onceIn(4) ? 1 : 0));
             case 3 -> batch.setSequence(onceIn(2) ? 0 : sequence(group));
             case 4 -> batch.setChainHead(digest().bytes().substring(onceIn(4) ? 1 : 0));

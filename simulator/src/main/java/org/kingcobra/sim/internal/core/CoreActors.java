@@ -117,7 +117,7 @@ final class CoreActors {
         if (!batch.leaves().isEmpty()) {
             Identity member = member(newest());
             ByteString attestation = SignedReplies.attestation(
-                    group.genesis, group.keys.history(), newest().replicaIdOf(member.id()), batch);
+                    group.genesis, group.keys.historyId(), newest().replicaIdOf(member.id()), batch);
             pieces.add(SignedReplies.reply(batch, 0, attestation, SignedReplies.sign(member, attestation)));
         }
     }
@@ -270,7 +270,8 @@ final class CoreActors {
             return;
         }
         AuthorityCommandProto order = nextOrder();
-        CoreCommandProto command = CoreCommandProto.newBuilder().setAuthority(order).build();
+        CoreCommandProto command =
+                CoreCommandProto.newBuilder().setAuthority(order).build();
         for (int i = onceIn(2) ? authority.threshold() : 1 + random.below(holders.size()); i > 0; i--) {
             send(
                     group.identity(

@@ -62,10 +62,10 @@ final class CoreGroup {
                         holders,
                         1 + random.below(Math.min(3, holders.size())))
                 .withStandbys(newKeys(random.below(4)));
-        Digest history = random.below(2) == 0
+        Digest historyId = random.below(2) == 0
                 ? genesis.groupId()
                 : Digest.of(genesis.groupId().bytes());
-        keys = Membership.first(ConfigurationChain.of(genesis), signatures).inHistory(history);
+        keys = Membership.first(ConfigurationChain.of(genesis), signatures).inHistory(historyId);
         envelopes = new CheckedEnvelopes(new EnvelopeCheck(genesis.groupId(), signatures));
         int window = random.pick(List.of(1, 2, 4));
         rules = new ExecutionLimits(
@@ -101,7 +101,7 @@ final class CoreGroup {
                 .map(tag -> new Mount(tag, "counter" + tag, Counter::new).withVersions(1, VERSIONS_MAX))
                 .toList();
         return BatchExecutor.upgradable(of, envelopes, mounts, rules, signatures)
-                .inHistory(keys.history());
+                .inHistory(keys.historyId());
     }
 
     /** An executor that has only the state of another, as after a restart or a state transfer. */

@@ -92,7 +92,7 @@ final class RunChecks implements Observer {
                 .map(replicaId -> new ReplicaState(
                         replicaId,
                         group.replica(replicaId).executor(),
-                        group.replica(replicaId).hasArchive()))
+                        group.replica(replicaId).hasTiles()))
                 .toList();
         group.publish(new RunEnded(
                 group.nowMicros(),

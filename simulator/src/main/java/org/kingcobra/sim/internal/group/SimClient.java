@@ -164,7 +164,7 @@ final class SimClient {
         }
 
         @Override
-        public Optional<Digest> history() {
+        public Optional<Digest> historyId() {
             return Optional.of(chain.groupId());
         }
 

@@ -268,8 +268,8 @@ final class SimReplica {
         return node.map(ReplicaNode::executor);
     }
 
-    boolean hasArchive() {
-        return node.filter(ReplicaNode::hasArchive).isPresent();
+    boolean hasTiles() {
+        return node.filter(ReplicaNode::hasTiles).isPresent();
     }
 
     long executed() {

@@ -45,7 +45,7 @@ public final class SimDisk implements Storage {
     /** The written files at the time when a sync was requested. */
     private record Content(long run, long number, NavigableMap<String, Writes> files) {}
 
-    private record Copy(NavigableMap<String, Writes> files, Map<String, ByteString> archived) {}
+    private record Copy(NavigableMap<String, Writes> files, Map<String, ByteString> tiles) {}
 
     /** A file as the chain of its writes. Few files are ever read, so their bytes are joined only then. */
     private record Writes(@Nullable Writes before, ByteString last, int size) {
@@ -99,12 +99,12 @@ public final class SimDisk implements Storage {
     /** For each file, the number of the first sync that covers its beginning. */
     private final Map<String, Long> begunBeforeSync = new HashMap<>(); // never iterated
 
-    private final TreeMap<String, ByteString> archived = new TreeMap<>();
+    private final TreeMap<String, ByteString> tiles = new TreeMap<>();
 
-    /** The archive files that no sync has covered, each with the number of the first sync that will. */
-    private final TreeMap<String, Long> archivedBefore = new TreeMap<>();
+    /** The tile files that no sync has covered, each with the number of the first sync that will. */
+    private final TreeMap<String, Long> tilesBefore = new TreeMap<>();
 
-    /** The files and the archive at the last {@link #keepCopy}. */
+    /** The files and the tile store at the last {@link #keepCopy}. */
     private Optional<Copy> copy = Optional.empty();
 
     private final List<Kind> kinds = new ArrayList<>();
@@ -180,25 +180,25 @@ public final class SimDisk implements Storage {
     }
 
     @Override
-    public Outcome archive(String file, ByteString bytes) {
+    public Outcome writeTile(String file, ByteString bytes) {
         if (!takesWrites()) {
             return full ? Outcome.NO_SPACE : Outcome.FAILED;
         }
-        if (!archived.containsKey(file)) {
-            archivedBefore.put(file, asked);
+        if (!tiles.containsKey(file)) {
+            tilesBefore.put(file, asked);
         }
-        archived.put(file, bytes);
+        tiles.put(file, bytes);
         return Outcome.WRITTEN;
     }
 
     @Override
-    public ByteString readArchived(String file, int offset, int length) {
-        return TileStore.slice(archived.getOrDefault(file, ByteString.EMPTY), offset, length);
+    public ByteString readTile(String file, int offset, int length) {
+        return TileStore.slice(tiles.getOrDefault(file, ByteString.EMPTY), offset, length);
     }
 
     @Override
     public void quarantine(String file) {
-        archived.remove(file);
+        tiles.remove(file);
     }
 
     /** Only {@code recover} reads such files again, so the simulated disk forgets them. */
@@ -237,7 +237,7 @@ public final class SimDisk implements Storage {
         if (content.number >= syncedNext) { // Otherwise a later sync, which covers this one, was faster.
             syncedNext = content.number + 1;
             synced = content.files;
-            archivedBefore.values().removeIf(sync -> sync < syncedNext);
+            tilesBefore.values().removeIf(sync -> sync < syncedNext);
         }
         confirmed.run();
     }
@@ -266,9 +266,9 @@ public final class SimDisk implements Storage {
         return new DiskUse(ring.values().stream().mapToLong(Writes::size).sum(), ring.size(), Long.MAX_VALUE);
     }
 
-    /** The archive files by name, durable or not. */
-    public SortedMap<String, ByteString> archivedFiles() {
-        return new TreeMap<>(archived);
+    /** The tile files by name, durable or not. */
+    public SortedMap<String, ByteString> tileFiles() {
+        return new TreeMap<>(tiles);
     }
 
     /** How many syncs were asked for. */
@@ -344,7 +344,7 @@ public final class SimDisk implements Storage {
     public void crash() {
         run++;
         written = new TreeMap<>(synced);
-        archived.keySet().removeAll(archivedBefore.keySet());
+        tiles.keySet().removeAll(tilesBefore.keySet());
         foundAllSynced = true;
     }
 
@@ -401,7 +401,7 @@ public final class SimDisk implements Storage {
                 .concat(bytes.substring(to));
     }
 
-    /** The process dies, and one bit flips in the synced files, and one in the archive. */
+    /** The process dies, and one bit flips in the synced files, and one in the tile store. */
     public void rot() {
         crash();
         List<String> files =
@@ -410,8 +410,8 @@ public final class SimDisk implements Storage {
             String file = random.pick(files);
             written.put(file, Writes.of(flipped(read(file))));
         }
-        if (!archived.isEmpty()) {
-            archived.computeIfPresent(random.pick(List.copyOf(archived.keySet())), (file, bytes) -> flipped(bytes));
+        if (!tiles.isEmpty()) {
+            tiles.computeIfPresent(random.pick(List.copyOf(tiles.keySet())), (file, bytes) -> flipped(bytes));
         }
         settle(written);
     }
@@ -460,21 +460,21 @@ public final class SimDisk implements Storage {
     /** The process dies, and everything is gone. */
     public void loseAll() {
         run++;
-        archived.clear();
+        tiles.clear();
         settle(new TreeMap<>());
     }
 
     /** Copies all written data at one instant, as a snapshot of a volume does. */
     public void keepCopy() {
-        copy = Optional.of(new Copy(new TreeMap<>(written), new TreeMap<>(archived)));
+        copy = Optional.of(new Copy(new TreeMap<>(written), new TreeMap<>(tiles)));
     }
 
     /** The process dies, and the copy replaces all data. Without a copy, the synced data is left. */
     private void restoreCopy() {
         crash();
         copy.ifPresent(old -> {
-            archived.clear();
-            archived.putAll(old.archived);
+            tiles.clear();
+            tiles.putAll(old.tiles);
             settle(new TreeMap<>(old.files));
             written.keySet().forEach(file -> begunMicros.put(file, queue.nowMicros()));
         });
@@ -482,7 +482,7 @@ public final class SimDisk implements Storage {
 
     private void settle(NavigableMap<String, Writes> left) {
         written = left;
-        archivedBefore.clear();
+        tilesBefore.clear();
         synced = new TreeMap<>(left);
         foundAllSynced = true;
     }

@@ -68,7 +68,7 @@ final class ModelEvidence {
 
     private boolean isThisHistory(ByteString named) {
         return (named.isEmpty() ? keys.get().group().bytes() : named)
-                .equals(keys.get().history().bytes());
+                .equals(keys.get().historyId().bytes());
     }
 
     private Offence judgeVotes(ByteString bytes) throws InvalidProtocolBufferException {

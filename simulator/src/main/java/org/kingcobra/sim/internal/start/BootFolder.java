@@ -8,40 +8,40 @@ import org.kingcobra.bft.model.Digest;
 /**
  * The part of a replica's folder that its start reads and writes. It is immutable, so any value can serve as an old copy.
  *
- * @param loggedHistory the history in which a replica has started from this folder
+ * @param loggedHistoryId the history in which a replica has started from this folder
  * @param hasFirstBootFile whether the next start is that of a first incarnation
  * @param isCopy whether the folder was restored from a copy, and so may lack votes of the founding
  */
 public record BootFolder(
         Optional<BootRecord> record,
         boolean isDamaged,
-        Optional<Digest> loggedHistory,
+        Optional<Digest> loggedHistoryId,
         boolean hasFirstBootFile,
         boolean isCopy) {
     public static final BootFolder EMPTY = new BootFolder(Optional.empty(), false, Optional.empty(), false, false);
 
     BootRecords.Folder contents() {
-        return new BootRecords.Folder(record, isDamaged || loggedHistory.isPresent(), loggedHistory);
+        return new BootRecords.Folder(record, isDamaged || loggedHistoryId.isPresent(), loggedHistoryId);
     }
 
     BootFolder with(BootRecord stored) {
-        return new BootFolder(Optional.of(stored), false, loggedHistory, hasFirstBootFile, isCopy);
+        return new BootFolder(Optional.of(stored), false, loggedHistoryId, hasFirstBootFile, isCopy);
     }
 
     BootFolder withFirstBootFile(boolean hasFile) {
-        return new BootFolder(record, isDamaged, loggedHistory, hasFile, isCopy);
+        return new BootFolder(record, isDamaged, loggedHistoryId, hasFile, isCopy);
     }
 
-    BootFolder startedIn(Digest history) {
-        return new BootFolder(record, isDamaged, Optional.of(history), false, isCopy);
+    BootFolder startedIn(Digest historyId) {
+        return new BootFolder(record, isDamaged, Optional.of(historyId), false, isCopy);
     }
 
     /** The same folder after its record has rotted. */
     BootFolder damaged() {
-        return new BootFolder(Optional.empty(), true, loggedHistory, hasFirstBootFile, isCopy);
+        return new BootFolder(Optional.empty(), true, loggedHistoryId, hasFirstBootFile, isCopy);
     }
 
     public BootFolder copy() {
-        return new BootFolder(record, isDamaged, loggedHistory, hasFirstBootFile, true);
+        return new BootFolder(record, isDamaged, loggedHistoryId, hasFirstBootFile, true);
     }
 }

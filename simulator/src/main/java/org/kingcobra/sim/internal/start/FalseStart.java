@@ -70,9 +70,9 @@ final class FalseStart {
             known.add(frame.payload());
         } else if (frame.kind() == FrameKind.HISTORY) {
             FoundingProof.decode(frame.announcement().getFounding())
-                    .filter(proof -> !proofs.contains(proof) && foundings.proves(proof, proof.history()))
+                    .filter(proof -> !proofs.contains(proof) && foundings.proves(proof, proof.historyId()))
                     .filter(proof ->
-                            heldBack.stream().noneMatch(old -> old.history().equals(proof.history())))
+                            heldBack.stream().noneMatch(old -> old.historyId().equals(proof.historyId())))
                     .ifPresent(proof -> {
                         proofs.add(proof);
                         proofs.addAll(heldBack);
@@ -187,7 +187,7 @@ final class FalseStart {
     private LinkHistory announcement(int from, int to) {
         FoundingProof proof = proofs.isEmpty() || random.below(2) == 0 ? falseProof(from) : random.pick(proofs);
         LinkHistory.Builder frame =
-                LinkHistory.newBuilder().setHistory(proof.history().bytes()).setFounding(proof.encode());
+                LinkHistory.newBuilder().setHistory(proof.historyId().bytes()).setFounding(proof.encode());
         switch (random.below(10)) {
             case 0 -> frame.clearFounding();
             case 1 -> frame.setHistory(Digest.ZERO.bytes());

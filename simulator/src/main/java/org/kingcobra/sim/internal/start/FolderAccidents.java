@@ -90,7 +90,7 @@ public final class FolderAccidents implements BootSite {
     private final List<List<BootFolder>> copies = new ArrayList<>();
     private final List<String> story = new ArrayList<>();
     private Configuration configuration;
-    private Optional<Digest> namedHistory = Optional.empty();
+    private Optional<Digest> namedHistoryId = Optional.empty();
     private boolean isCalm;
     private Optional<String> breach = Optional.empty();
 
@@ -177,7 +177,7 @@ public final class FolderAccidents implements BootSite {
             }
             case HISTORY_NAMED -> {
                 IntStream.range(0, machines()).forEach(boots::end);
-                namedHistory = boots.folder(one).loggedHistory();
+                namedHistoryId = boots.folder(one).loggedHistoryId();
                 most().forEach(this::empty);
             }
             case RECONFIGURED -> {
@@ -287,7 +287,7 @@ public final class FolderAccidents implements BootSite {
                 keys,
                 timers,
                 SimBoots.graceMicros(timers),
-                namedHistory);
+                namedHistoryId);
     }
 
     @Override
@@ -357,7 +357,7 @@ public final class FolderAccidents implements BootSite {
         story.add("at " + queue.nowMicros() + " us: replica " + replicaId + " starts in history "
                 + boots.folder(replicaId)
                         .record()
-                        .flatMap(BootRecords::history)
+                        .flatMap(BootRecords::historyId)
                         .map(Digest::abbreviated)
                         .orElse("none")
                 + (boots.folder(replicaId).hasFirstBootFile() ? " as its first incarnation" : ""));
@@ -375,7 +375,7 @@ public final class FolderAccidents implements BootSite {
         Slot slot = new Slot(0, 0, 1 + (replicaId + peer) % 2);
         Vote vote = new Vote(
                 SignedKind.ACCEPT, slot, Digest.ZERO, peer, identities.get(peer).sign(Digest.ZERO.bytes()));
-        return boots.folder(replicaId).loggedHistory().map(history -> Certificate.of(List.of(vote)));
+        return boots.folder(replicaId).loggedHistoryId().map(historyId -> Certificate.of(List.of(vote)));
     }
 
     @Override

@@ -27,7 +27,7 @@ final class Foundings {
 
     private record Ballot(ByteString folder, SignedKind kind, Slot slot) {}
 
-    private record FirstIncarnation(Digest history, int replicaId) {}
+    private record FirstIncarnation(Digest historyId, int replicaId) {}
 
     private final BootSite site;
     private final Genesis genesis;
@@ -39,7 +39,7 @@ final class Foundings {
     private final Map<Ballot, Digest> ballots = new HashMap<>();
     private final Map<FirstIncarnation, ByteString> firstIncarnations = new HashMap<>();
 
-    private Optional<Digest> firstHistory = Optional.empty();
+    private Optional<Digest> firstHistoryId = Optional.empty();
 
     Foundings(BootSite site) {
         this.site = site;
@@ -78,8 +78,8 @@ final class Foundings {
     }
 
     /** Whether a quorum has decided on these tokens, and they make this history. */
-    boolean proves(FoundingProof proof, Digest history) {
-        return proof.history().equals(history)
+    boolean proves(FoundingProof proof, Digest historyId) {
+        return proof.historyId().equals(historyId)
                 && founders(proof.tokens()).isPresent()
                 && proof.decision()
                         .digest()
@@ -90,7 +90,7 @@ final class Foundings {
     /** A correct replica has stored this proof. */
     void believed(int replicaId, FoundingProof proof) {
         if (!tokensByHistory
-                .computeIfAbsent(proof.history(), unused -> proof.tokens())
+                .computeIfAbsent(proof.historyId(), unused -> proof.tokens())
                 .equals(proof.tokens())) {
             site.violate(replicaId, "two foundings on different tokens share its history's id");
         }
@@ -105,14 +105,14 @@ final class Foundings {
     }
 
     /** A correct replica starts from the folder with this token. */
-    void started(int replicaId, Digest history, ByteString folder, boolean isFirstIncarnation) {
-        firstHistory = firstHistory.or(() -> Optional.of(history));
-        if (site.isWithinBudget() && !firstHistory.get().equals(history)) {
+    void started(int replicaId, Digest historyId, ByteString folder, boolean isFirstIncarnation) {
+        firstHistoryId = firstHistoryId.or(() -> Optional.of(historyId));
+        if (site.isWithinBudget() && !firstHistoryId.get().equals(historyId)) {
             site.violate(replicaId, "it starts in a second history, although at most f replicas are faulty");
         }
         if (isFirstIncarnation
                 && !firstIncarnations
-                        .computeIfAbsent(new FirstIncarnation(history, replicaId), unused -> folder)
+                        .computeIfAbsent(new FirstIncarnation(historyId, replicaId), unused -> folder)
                         .equals(folder)
                 && site.isWithinBudget()) {
             site.violate(replicaId, "it has lost its folder, and votes as its first incarnation again");

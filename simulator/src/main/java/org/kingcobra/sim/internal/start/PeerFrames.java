@@ -15,7 +15,7 @@ import org.kingcobra.bft.model.GroupSize;
 /** The statements that one process has got from its peers. {@link StartCheck} takes from them what the process may know. */
 final class PeerFrames {
     /** @param isProven whether the announcement holds a true proof of that history */
-    private record Claim(Optional<Digest> history, boolean isProven) {}
+    private record Claim(Optional<Digest> historyId, boolean isProven) {}
 
     private final BootSite site;
     private final Foundings foundings;
@@ -57,14 +57,14 @@ final class PeerFrames {
     }
 
     void announcement(int peer, LinkHistory frame) {
-        Optional<Digest> history = frame.getHistory().size() == Digest.BYTES
+        Optional<Digest> historyId = frame.getHistory().size() == Digest.BYTES
                 ? Optional.of(new Digest(frame.getHistory()))
                 : Optional.empty();
-        boolean isProven = history.isPresent()
+        boolean isProven = historyId.isPresent()
                 && FoundingProof.decode(frame.getFounding())
-                        .filter(proof -> foundings.proves(proof, history.get()))
+                        .filter(proof -> foundings.proves(proof, historyId.get()))
                         .isPresent();
-        claims.put(peer, new Claim(history, isProven));
+        claims.put(peer, new Claim(historyId, isProven));
     }
 
     void unlinked(int peer) {
@@ -122,25 +122,27 @@ final class PeerFrames {
 
     /** The histories that linked peers announce, with repeats. */
     List<Digest> histories() {
-        return claims.values().stream().flatMap(claim -> claim.history.stream()).toList();
+        return claims.values().stream()
+                .flatMap(claim -> claim.historyId.stream())
+                .toList();
     }
 
     /** Whether this peer is linked, and announces another history than this one. */
-    boolean differs(int peer, Digest history) {
+    boolean differs(int peer, Digest historyId) {
         Claim claim = claims.get(peer);
         return claim != null
-                && claim.history.filter(other -> !other.equals(history)).isPresent();
+                && claim.historyId.filter(other -> !other.equals(historyId)).isPresent();
     }
 
     /** The number of linked voters that announce this history. */
-    long announcers(Digest history) {
+    long announcers(Digest historyId) {
         return claims.entrySet().stream()
                 .filter(claim -> site.configuration().votes(claim.getKey())
-                        && claim.getValue().history.equals(Optional.of(history)))
+                        && claim.getValue().historyId.equals(Optional.of(historyId)))
                 .count();
     }
 
-    boolean isProven(Digest history) {
-        return claims.containsValue(new Claim(Optional.of(history), true));
+    boolean isProven(Digest historyId) {
+        return claims.containsValue(new Claim(Optional.of(historyId), true));
     }
 }

@@ -349,10 +349,10 @@ public final class SimBoots {
         }
 
         @Override
-        public void start(Digest history) {
-            check.starts(history, folder(id));
+        public void start(Digest historyId) {
+            check.starts(historyId, folder(id));
             require(site.start(id));
-            folders.set(id, folder(id).startedIn(history));
+            folders.set(id, folder(id).startedIn(historyId));
         }
 
         @Override

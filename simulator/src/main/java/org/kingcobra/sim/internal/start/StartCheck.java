@@ -75,7 +75,7 @@ final class StartCheck {
         }
     }
 
-    private Optional<Digest> history() {
+    private Optional<Digest> historyId() {
         return record.getHistory().isEmpty() ? Optional.empty() : Optional.of(new Digest(record.getHistory()));
     }
 
@@ -89,24 +89,24 @@ final class StartCheck {
             expect(found.record().get().equals(record), "it changes its record without an event");
         } else {
             boolean mayBeFirst = !found.isDamaged()
-                    && found.loggedHistory().isEmpty()
+                    && found.loggedHistoryId().isEmpty()
                     && foundings.voters().isVoter(id);
             expect(foundings.drawn(id, record.getToken()), "its new record has an old token");
             expect(
                     record.getVerdict() == (mayBeFirst ? Verdict.PENDING : Verdict.LATER),
                     "its new record has the wrong verdict " + record.getVerdict());
-            expect(history().equals(found.loggedHistory()), "its new record lacks the history of its log");
+            expect(historyId().equals(found.loggedHistoryId()), "its new record lacks the history of its log");
         }
-        boolean isMisplaced = history().isPresent()
-                && self.namedHistory().isPresent()
-                && !history().equals(self.namedHistory());
+        boolean isMisplaced = historyId().isPresent()
+                && self.namedHistoryId().isPresent()
+                && !historyId().equals(self.namedHistoryId());
         expect(isRefused == isMisplaced, "it misjudges whether its folder holds the history of group.yaml");
     }
 
     /** Notes the facts that the shell gives the next step. */
     void beginStep(Startup.Io shell) {
         this.shell = Optional.of(shell);
-        hasGroupRun = history().isEmpty() && shell.hasGroupRun();
+        hasGroupRun = historyId().isEmpty() && shell.hasGroupRun();
         hasFailedToWrite = false;
     }
 
@@ -154,7 +154,7 @@ final class StartCheck {
     }
 
     private void compare(int peer) {
-        if (history().filter(own -> peers.differs(peer, own)).isPresent()) {
+        if (historyId().filter(own -> peers.differs(peer, own)).isPresent()) {
             foreign.add(peer);
         } else {
             foreign.remove(peer);
@@ -179,7 +179,7 @@ final class StartCheck {
             }
             default -> {
                 expect(
-                        record.getVerdict() == Verdict.FIRST && history().isEmpty(),
+                        record.getVerdict() == Verdict.FIRST && historyId().isEmpty(),
                         "it takes part in a founding, but is no confirmed first boot without a history");
                 if (MessageCodec.decode(frame.payload()).orElseThrow() instanceof Message.VoteMessage sent
                         && sent.vote().replica() == id
@@ -231,7 +231,7 @@ final class StartCheck {
                                         && peers.hasSent(peer, changed.getWitnessed(peer)))),
                 "it stores another token of a peer than the first");
         Optional<SortedMap<Integer, ByteString>> founders = founders(changed);
-        if (history().isPresent()) {
+        if (historyId().isPresent()) {
             expect(
                     changed.getHistory().equals(record.getHistory()) && changed.getVerdict() == record.getVerdict(),
                     "it changes its history or its verdict after it has started");
@@ -281,14 +281,14 @@ final class StartCheck {
         }
     }
 
-    private void enters(Digest history, Verdict verdict, Optional<SortedMap<Integer, ByteString>> founders) {
-        if (self.namedHistory().isPresent()) {
+    private void enters(Digest historyId, Verdict verdict, Optional<SortedMap<Integer, ByteString>> founders) {
+        if (self.namedHistoryId().isPresent()) {
             expect(
-                    self.namedHistory().get().equals(history) && verdict == Verdict.LATER,
+                    self.namedHistoryId().get().equals(historyId) && verdict == Verdict.LATER,
                     "it does not rejoin the history that group.yaml names");
             return;
         }
-        boolean hasCorrectAnnouncer = peers.announcers(history) > size().f();
+        boolean hasCorrectAnnouncer = peers.announcers(historyId) > size().f();
         expect(record.getVerdict() != Verdict.PENDING, "it enters a history before its boot is judged");
         expect(
                 founders.isPresent() || hasCorrectAnnouncer,
@@ -298,9 +298,9 @@ final class StartCheck {
                 "it enters a history with at most f announcers before its other peers have answered");
         expect(
                 peers.histories().stream()
-                        .noneMatch(other -> isCredible(other) && peers.announcers(other) > peers.announcers(history)),
+                        .noneMatch(other -> isCredible(other) && peers.announcers(other) > peers.announcers(historyId)),
                 "it enters a history although another has more announcers");
-        expect(founders.isPresent() || !peers.isProven(history), "it enters a history without the proof that it got");
+        expect(founders.isPresent() || !peers.isProven(historyId), "it enters a history without the proof that it got");
         if (verdict != Verdict.LATER) {
             expect(
                     verdict == Verdict.FIRST
@@ -316,19 +316,21 @@ final class StartCheck {
         }
     }
 
-    private boolean isCredible(Digest history) {
-        return peers.isProven(history) || peers.announcers(history) > size().f();
+    private boolean isCredible(Digest historyId) {
+        return peers.isProven(historyId) || peers.announcers(historyId) > size().f();
     }
 
-    void starts(Digest history, BootFolder folder) {
-        expect(!hasStarted && history().equals(Optional.of(history)), "it starts outside the history of its record");
+    void starts(Digest historyId, BootFolder folder) {
         expect(
-                folder.loggedHistory().isPresent()
+                !hasStarted && historyId().equals(Optional.of(historyId)),
+                "it starts outside the history of its record");
+        expect(
+                folder.loggedHistoryId().isPresent()
                         || folder.hasFirstBootFile() == (record.getVerdict() == Verdict.FIRST),
                 "its file of the first boot does not fit its verdict");
         hasStarted = true;
         if (!site.isByzantine(id)) {
-            foundings.started(id, history, record.getToken(), folder.hasFirstBootFile());
+            foundings.started(id, historyId, record.getToken(), folder.hasFirstBootFile());
         }
     }
 
@@ -350,7 +352,7 @@ final class StartCheck {
 
     private boolean mustStop() {
         return peers.histories().stream()
-                .anyMatch(other -> !history().equals(Optional.of(other))
+                .anyMatch(other -> !historyId().equals(Optional.of(other))
                         && peers.isProven(other)
                         && peers.announcers(other) > size().n() - size().quorum());
     }
@@ -371,11 +373,11 @@ final class StartCheck {
         expect(owedAnnouncement.isEmpty(), "it has not announced its history to a linked peer");
         expect(owedAnswer.isEmpty() || hasFailedToWrite, "it has not answered a peer's token");
         expect(startup.foreignPeers().equals(foreign), "it misjudges which peers are in another history");
-        if (history().isPresent()) {
-            endTickIn(history().get(), startup, hasWaited);
+        if (historyId().isPresent()) {
+            endTickIn(historyId().get(), startup, hasWaited);
             return;
         }
-        expect(self.namedHistory().isEmpty(), "it ignores the history that group.yaml names");
+        expect(self.namedHistoryId().isEmpty(), "it ignores the history that group.yaml names");
         expect(record.getVerdict() == Verdict.LATER || !hasReasonForLater(), "it overlooks that this boot is later");
         expect(
                 record.getVerdict() != Verdict.PENDING
@@ -388,16 +390,16 @@ final class StartCheck {
                 "it does not join a history that has a proof or f+1 announcers");
     }
 
-    private void endTickIn(Digest history, Startup startup, boolean hasWaited) {
+    private void endTickIn(Digest historyId, Startup startup, boolean hasWaited) {
         expect(hasStarted, "it has a history, and does not start");
         expect(isOrdering || !hasWaited, "it does not begin to order, although it has waited for its peers");
         expect(!mustStop(), "it goes on, although a proven history has more than n-Q of the voters");
         expect(!isOutdated(), "it keeps its files, although a peer has shown a vote that they lack");
         expect(
-                record.hasFounding() || hasFailedToWrite || !peers.isProven(history),
+                record.hasFounding() || hasFailedToWrite || !peers.isProven(historyId),
                 "it does not adopt the proof of its history");
         long elsewhere = site.configuration().voters().stream()
-                .filter(peer -> peers.differs(peer, history))
+                .filter(peer -> peers.differs(peer, historyId))
                 .count();
         expect(
                 startup.isOutnumbered() == (elsewhere > size().n() - size().quorum()),

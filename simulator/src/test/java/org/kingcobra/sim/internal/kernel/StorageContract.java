@@ -73,17 +73,17 @@ abstract class StorageContract {
     }
 
     @Test
-    void anArchiveFileIsReadInPartsAtOnceAndAfterARestartUntilItIsQuarantined() {
-        assertEquals(Outcome.WRITTEN, storage().archive("ab12", ONE.concat(TWO)));
-        assertEquals(ONE, storage().readArchived("ab12", 0, 3));
+    void aTileFileIsReadInPartsAtOnceAndAfterARestartUntilItIsQuarantined() {
+        assertEquals(Outcome.WRITTEN, storage().writeTile("ab12", ONE.concat(TWO)));
+        assertEquals(ONE, storage().readTile("ab12", 0, 3));
         sync();
         restart();
 
-        assertEquals(TWO, storage().readArchived("ab12", 3, 100));
-        assertEquals(ByteString.EMPTY, storage().readArchived("ab12", 7, 1));
+        assertEquals(TWO, storage().readTile("ab12", 3, 100));
+        assertEquals(ByteString.EMPTY, storage().readTile("ab12", 7, 1));
         assertEquals(Set.of(), storage().files());
         storage().quarantine("ab12");
-        assertEquals(ByteString.EMPTY, storage().readArchived("ab12", 0, 3));
+        assertEquals(ByteString.EMPTY, storage().readTile("ab12", 0, 3));
     }
 
     @Test

@@ -1,8 +1,6 @@
 /**
  * Value and prices: bills of materials, market equilibria, price adjustment, trading networks and indices.
  * All are deterministic functions without replicated state. See docs/reference/economy.md.
- *
- * <p>Stability: <b>stable</b>.
  */
 @NullMarked
 package org.kingcobra.mac.economy.price;

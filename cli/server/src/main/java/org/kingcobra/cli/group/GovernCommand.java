@@ -55,14 +55,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(
-        name = "reconfigure",
-        description =
-                "Changes the parties, the replicas, the permitted clients, a service's version or settings, or the authority of a running group.",
+        name = "govern",
+        description = "Changes a running group's parties, replicas, clients, services or authority.",
         subcommands = HelpCommand.class,
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class ReconfigureCommand implements Callable<Integer> {
+public final class GovernCommand implements Callable<Integer> {
     private static final String KEY = "a public key in hexadecimal, or the name of a key";
 
     private static final String THRESHOLD =
@@ -126,7 +125,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
                     .filter(each -> each.number() == number)
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("proposal " + number
-                            + " is not open: it may have run or ended. See kingcobra reconfigure pending"));
+                            + " is not open: it may have run or ended. See kingcobra govern pending"));
             spec.commandLine()
                     .getOut()
                     .append(describe(proposal, client) + "\n")
@@ -236,7 +235,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
                 authority.erase();
             }
             return authority.isErasing()
-                    ? "an erasure is under way: 'kingcobra reconfigure erase --check' says when it has ended"
+                    ? "an erasure is under way: 'kingcobra govern erase --check' says when it has ended"
                     : "no erasure is under way";
         });
     }
@@ -508,7 +507,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
                                     client, expected.map(authority::expecting).orElse(authority)) + "\n");
             return ExitCode.OK;
         } catch (GroupAuthority.MoreApprovalsNeededException e) {
-            warn("nothing has changed yet: " + e.getMessage() + ". The others use kingcobra reconfigure approve");
+            warn("nothing has changed yet: " + e.getMessage() + ". The others use kingcobra govern approve");
             return ExitCode.APPROVALS_NEEDED;
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
@@ -548,7 +547,7 @@ public final class ReconfigureCommand implements Callable<Integer> {
             moved.save(group.file());
             moved.withChain(authority.chain(config.chain())).save(group.file());
         } catch (GroupStartException | ClientException | IllegalArgumentException e) {
-            warn("the change is in force, but the file is out of date until 'reconfigure await': " + e.getMessage());
+            warn("the change is in force, but the file is out of date until 'govern await': " + e.getMessage());
         }
         return changed;
     }

@@ -27,9 +27,9 @@ import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
 
-/** Four replicas in a folder, whose first hops are in one archive file each. */
+/** Four replicas in a folder, whose first hops are in one tile file each. */
 @Timeout(180)
-class ArchivedLedgerIT {
+class TiledLedgerIT {
     private static final Identity MINT = Identities.wellKnown("mint");
 
     @TempDir
@@ -42,7 +42,7 @@ class ArchivedLedgerIT {
         return Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE)));
     }
 
-    private List<Path> archive() throws IOException {
+    private List<Path> tiles() throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(file -> file.getFileName().toString().matches("[0-9a-f]{64}"))
                     .sorted()
@@ -108,7 +108,7 @@ class ArchivedLedgerIT {
                     () -> IntStream.range(0, 4)
                             .allMatch(replicaId -> group.status(replicaId).sequence() > 60));
         }
-        List<Path> files = archive();
+        List<Path> files = tiles();
         assertEquals(4, files.size());
         Files.delete(files.get(0));
         damage(files.get(1));

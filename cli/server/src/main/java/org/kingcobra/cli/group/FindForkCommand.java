@@ -26,9 +26,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(
-        name = "audit",
-        description =
-                "Compares replicas' folders, detects a fork of their history, and identifies the faulty replicas.",
+        name = "find-fork",
+        description = "Compares replicas' folders, detects a fork, and identifies the faulty replicas.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
@@ -38,7 +37,7 @@ import picocli.CommandLine.Spec;
             "Exit status: 0, 1 after a fork or a faulty replica, 2 for wrong usage or nothing to compare."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
-public final class AuditCommand implements Callable<Integer> {
+public final class FindForkCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 

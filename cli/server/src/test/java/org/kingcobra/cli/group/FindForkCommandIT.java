@@ -36,7 +36,7 @@ import org.kingcobra.cli.ExitCode;
  * A real fork on real folders. Replicas 0 and 1 run twice, from copies of their folders: once with replica 2, and once with
  * replica 3. The one that is left out rejoins on an empty folder, so two of its incarnations vote in a membership 1.
  */
-class AuditCommandIT {
+class FindForkCommandIT {
     private static final Mount ECHO =
             new Mount(Mount.FIRST_TAG, "echo", state -> (command, context) -> Reply.done("done"));
 
@@ -107,7 +107,7 @@ class AuditCommandIT {
     void theHonestFoldersProveTheForkAndConvictBothOthers(@TempDir Path out) throws IOException {
         Map<Path, Digest> before = contents(root);
         CommandRun run =
-                CommandRun.of("audit", at("with-2/replica-2"), at("with-3/replica-3"), "--out", out.toString());
+                CommandRun.of("find-fork", at("with-2/replica-2"), at("with-3/replica-3"), "--out", out.toString());
 
         assertEquals(ExitCode.FOUND_WRONG, run.status(), run::toString);
         assertTrue(run.out().contains("has FORKED"), run::out);
@@ -129,7 +129,7 @@ class AuditCommandIT {
 
     @Test
     void jsonNamesTheSameReplicasForFoldersThatHoldSeveral() {
-        CommandRun run = CommandRun.of("audit", at("with-2"), at("with-3"), "--json");
+        CommandRun run = CommandRun.of("find-fork", at("with-2"), at("with-3"), "--json");
         assertEquals(ExitCode.FOUND_WRONG, run.status(), run::toString);
         assertEquals(1, run.lines().size());
         assertTrue(
@@ -141,7 +141,7 @@ class AuditCommandIT {
     void aRunningGroupWithoutAForkIsClean(@TempDir Path folder) {
         try (ReplicaGroup group = start(folder)) {
             order(group, "running");
-            CommandRun run = CommandRun.of("audit", folder.toString());
+            CommandRun run = CommandRun.of("find-fork", folder.toString());
             assertEquals(ExitCode.OK, run.status(), run::toString);
             assertTrue(run.out().contains("No fork is proven") && run.out().contains("No replica is proven faulty"));
         }
@@ -149,10 +149,10 @@ class AuditCommandIT {
 
     @Test
     void oneFolderAloneIsNotCalledClean() {
-        CommandRun run = CommandRun.of("audit", at("with-2/replica-2"), at("with-2/replica-2"));
+        CommandRun run = CommandRun.of("find-fork", at("with-2/replica-2"), at("with-2/replica-2"));
         assertEquals(ExitCode.USAGE, run.status());
         assertTrue(run.out().contains("Nothing was compared"), run::out);
-        assertTrue(CommandRun.of("audit", at("nowhere")).err().contains("is no folder"));
+        assertTrue(CommandRun.of("find-fork", at("nowhere")).err().contains("is no folder"));
     }
 
     @Test
@@ -163,7 +163,7 @@ class AuditCommandIT {
                 new RandomAccessFile(garbage.resolve("votes-0000000000000000").toFile(), "rw")) {
             sparse.setLength(3L << 30);
         }
-        CommandRun run = CommandRun.of("audit", garbage.toString(), at("with-2/replica-2"), at("with-3/replica-3"));
+        CommandRun run = CommandRun.of("find-fork", garbage.toString(), at("with-2/replica-2"), at("with-3/replica-3"));
         assertEquals(List.of("Replica 0", "Replica 1"), named(run), run::toString);
         assertTrue(run.out().contains("has a damaged beginning") && run.out().contains("cannot be read"), run::out);
     }
@@ -177,10 +177,10 @@ class AuditCommandIT {
         Files.write(
                 other.resolve(GroupRecord.FILE),
                 GroupRecord.of(GroupConfig.load(yaml)).toFile().toByteArray());
-        CommandRun mixed = CommandRun.of("audit", other.toString(), at("with-2"), at("with-3"));
+        CommandRun mixed = CommandRun.of("find-fork", other.toString(), at("with-2"), at("with-3"));
         assertEquals(ExitCode.USAGE, mixed.status());
         assertTrue(mixed.err().contains("2 different groups"), mixed::err);
-        CommandRun foreign = CommandRun.of("audit", at("with-2"), at("with-3"), "--config", yaml.toString());
+        CommandRun foreign = CommandRun.of("find-fork", at("with-2"), at("with-3"), "--config", yaml.toString());
         assertEquals(List.of(), named(foreign));
         assertTrue(foreign.out().contains("votes of another group"), foreign::out);
     }
