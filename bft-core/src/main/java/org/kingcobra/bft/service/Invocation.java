@@ -157,13 +157,12 @@ public final class Invocation implements Requester {
      */
     public void publish(String subject, Object event) {
         RecordCodec<Object> codec = RecordCodec.ofValue(event);
-        int version = service.state().version();
         if (service.hasEventInForce(codec.name(), context)) {
             Class<?> type = event instanceof Enum<?> constant ? constant.getDeclaringClass() : event.getClass();
             String topic = NamedRequest.topic(type, subject);
             ByteString body = service.state().encode(codec, event);
             service.publish(command, topic, body, context);
-            context.broadcast(codec.copy(event, version));
+            context.broadcast(codec.readBack(body));
         }
     }
 
