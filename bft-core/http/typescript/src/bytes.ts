@@ -25,7 +25,7 @@ export function concat(parts: Bytes[]): Uint8Array<ArrayBuffer> {
 }
 
 /** Eight bytes, most significant first. */
-export function long(value: number | bigint): Bytes {
+export function long(value: number | bigint | string): Bytes {
   const view = new DataView(new ArrayBuffer(8));
   view.setBigUint64(0, BigInt(value));
   return new Uint8Array(view.buffer);

@@ -1,4 +1,5 @@
 // A client that signs with its own key, and believes only receipts (docs/how-to/call-with-your-own-key.md).
+import type { AnswerOf, EventOf, Events, RequestOf, Requests } from "./api.js";
 import { type Bytes, hex, long, textOf } from "./bytes.js";
 import { type Type, decode, encode, record } from "./codec.js";
 import type { Operation, RequestId, Signer } from "./envelope.js";
@@ -55,6 +56,8 @@ export interface ClientOptions {
 
 export interface Answer<T> {
   value: T;
+  /** The party of the caller's key, as the receipt proves it. */
+  party: string | null;
   /** The batch that gave this answer first. */
   batch: number;
   agreedTimeMicros: number;
@@ -71,12 +74,19 @@ export interface FollowOptions {
   signal?: AbortSignal;
 }
 
-export interface GroupEvent<T> {
-  name: string;
+export interface GroupEvent<T, Name = string> {
+  /** As it was passed to follow. */
+  name: Name;
   value: T;
   position: string;
   agreedTimeMicros: number;
 }
+
+/** A check of the name narrows the value. */
+type Followed<All, Name extends keyof All> = { [N in Name]: GroupEvent<EventOf<All[N]>, N> }[Name];
+
+/** A request without required fields may be left out. */
+type Arguments<T> = {} extends T ? [request?: T, requestId?: RequestId] : [request: T, requestId?: RequestId];
 
 const OUTCOME = record({ reply: REPLY, isFinal: "BOOL", batch: "INT64", agreedTimeMicros: "INT64" });
 const POSITION = record({ number: "INT64", hash: "UINT64" });
@@ -97,7 +107,8 @@ function startOf(after: string) {
   return { start, after: { number: BigInt(position?.[1] ?? 0), hash: BigInt(`0x${position?.[2] ?? 0}`) } };
 }
 
-export class Client {
+/** Paths is the type `paths` that openapi-typescript generates from the group's OpenAPI document. */
+export class Client<Paths = unknown> {
   readonly #trust: Trust;
   readonly #types: Type[];
   readonly #gateway: Gateway;
@@ -120,17 +131,24 @@ export class Client {
   }
 
   /** Sends a command or a query. A command takes effect at most once. Throws a RefusedError or a NoAnswerError. */
-  async call<T = any>(name: string, request: unknown = {}, requestId?: RequestId): Promise<T> {
-    return (await this.answer<T>(name, request, requestId)).value;
+  async call<Name extends keyof Requests<Paths> & string>(
+    name: Name,
+    ...rest: Arguments<RequestOf<Requests<Paths>[Name]>>
+  ): Promise<AnswerOf<Requests<Paths>[Name]>> {
+    return (await this.answer(name, ...rest)).value;
   }
 
   /** As call, and also returns the receipt. */
-  async answer<T = any>(name: string, request: unknown = {}, requestId?: RequestId): Promise<Answer<T>> {
+  async answer<Name extends keyof Requests<Paths> & string>(
+    name: Name,
+    ...rest: Arguments<RequestOf<Requests<Paths>[Name]>>
+  ): Promise<Answer<AnswerOf<Requests<Paths>[Name]>>> {
+    const [request = {}, requestId] = rest;
     const entry = entryOf(this.#trust, name);
     const operation = named(entry, encode(this.#types[entry.type], request, entry.name));
     const proven = await (entry.kind === "QUERY" ? this.#read(operation) : this.#execute(operation, requestId));
     const value = decode(this.#types[entry.answer], proven.reply.result);
-    return { value, batch: proven.batch, agreedTimeMicros: proven.agreedTimeMicros, receipt: proven.file };
+    return { value, party: proven.party, batch: proven.batch, agreedTimeMicros: proven.agreedTimeMicros, receipt: proven.file };
   }
 
   /** A new request id. Store it before the call, to repeat that after a crash. */
@@ -144,7 +162,10 @@ export class Client {
   }
 
   /** The retained events of some types of one service, in order and without a gap. */
-  async *follow<T = any>(names: string[], options: FollowOptions = {}): AsyncGenerator<GroupEvent<T>> {
+  async *follow<Name extends keyof Events<Paths> & string>(
+    names: readonly Name[],
+    options: FollowOptions = {},
+  ): AsyncGenerator<Followed<Events<Paths>, Name>, void> {
     const { subject = "", after = "oldest", pollMillis = 1_000, signal } = options;
     const entries = names.map(name => entryOf(this.#trust, name, true));
     if (new Set(entries.map(entry => entry.service)).size !== 1) {
@@ -161,10 +182,10 @@ export class Client {
         throw new RefusedError(outcome, "the position is lost, so begin again", false, false, file);
       }
       for (const { position, timeMicros, topic, body } of page.events) {
-        const entry = entries[topics.indexOf(topic)];
+        const index = topics.indexOf(topic);
         yield {
-          name: entry.name,
-          value: decode(this.#types[entry.type], body),
+          name: names[index],
+          value: decode(this.#types[entries[index].type], body),
           position: `${position.number}-${hex(long(position.hash))}`,
           agreedTimeMicros: Number(timeMicros),
         };
@@ -188,11 +209,11 @@ export class Client {
       throw new TypeError("expected as request id the object of 'await client.requestId()'");
     }
     const requestId = given ?? (await this.requestId());
-    const { reply: outer, file } = await this.#order(once(command, requestId), requestId);
+    const { reply: outer, party, file } = await this.#order(once(command, requestId), requestId);
     this.#requireDone(outer, false, file, requestId);
     const { reply, isFinal, batch, agreedTimeMicros } = decode(OUTCOME, outer.result);
     this.#requireDone(reply, isFinal, file, requestId);
-    return { reply, batch: Number(batch), agreedTimeMicros: Number(agreedTimeMicros), file };
+    return { reply, party, batch: Number(batch), agreedTimeMicros: Number(agreedTimeMicros), file };
   }
 
   async #order(operation: Operation, requestId?: RequestId): Promise<Proven> {

@@ -1,6 +1,8 @@
-// The canonical Protocol Buffers encoding of the types of a group's schema.
+// The canonical Protocol Buffers encoding of the types of a group's schema. Values are those of a gateway's JSON.
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { type Bytes, concat, fromHex, hex, textOf } from "./bytes.js";
+import { SECOND, canonicalDate, canonicalDecimal, floorMod, shortFloat } from "./text.js";
+import { formatDuration, formatInstant, parseDuration, parseInstant } from "./text.js";
 
 export interface Member<T = Type> {
   name: string;
@@ -29,7 +31,13 @@ export function record(fields: Record<string, string | Type>): Type {
 }
 
 const TIME = record({ seconds: "INT64", nanos: "INT32" });
-const membersOf = (type: Type) => (type.form === "DURATION" || type.form === "INSTANT" ? TIME : type).members;
+
+/** The nanoseconds of an instant are never negative, while those of a duration have its sign. */
+const TIMES = new Map([
+  ["INSTANT", { parse: parseInstant, format: formatInstant, nanosOf: (all: bigint) => floorMod(all, SECOND) }],
+  ["DURATION", { parse: parseDuration, format: formatDuration, nanosOf: (all: bigint) => all % SECOND }],
+]);
+
 const isList = (member: Member) => member.label.endsWith("LIST");
 
 interface Scalar {
@@ -39,17 +47,26 @@ interface Scalar {
   read(input: BinaryReader, type: Type): unknown;
 }
 
-type Method = "bool" | "float" | "double" | `${"int" | "uint" | "sint" | "fixed" | "sfixed"}${32 | 64}`;
+type Method = "bool" | "double" | `${"int" | "uint" | "sint" | "fixed" | "sfixed"}${32 | 64}`;
 
 function plain(method: Method, wire: WireType, accepts: Scalar["accepts"]): Scalar {
-  return { wire, accepts, write: (out, value) => out[method](value as never), read: input => input[method]() };
+  return { wire, accepts, write: (out, value) => out[method](value as never), read: input => asJson(input[method]()) };
 }
 
+/** JSON has no number for a 64-bit integer, for NaN or for an infinity. */
+const asJson = (value: unknown) => (typeof value === "boolean" || Number.isFinite(value) ? value : `${value}`);
+
 const isNumber = (value: unknown) => typeof value === "number";
+const isReal = (value: any) => isNumber(value) || ["NaN", "Infinity", "-Infinity"].includes(value);
+const hasBits = (bits: number) => (value: any) => isNumber(value) && [0, -1].includes(value >> (bits - 1));
 
 /** A larger number has lost digits already. */
 const isLong = (value: unknown) =>
   typeof value === "bigint" || Number.isSafeInteger(value) || (typeof value === "string" && /^-?\d+$/.test(value));
+
+const isDecimal = (value: any) =>
+  isLong(value) || typeof value === "string" || (isNumber(value) && !Number.isInteger(value));
+const matches = (pattern: RegExp) => (value: unknown) => typeof value === "string" && pattern.test(value);
 
 const TEXT: Scalar = {
   wire: WireType.LengthDelimited,
@@ -59,6 +76,12 @@ const TEXT: Scalar = {
 };
 
 const HEX: Scalar = { ...TEXT, write: (out, value) => out.bytes(fromHex(value)), read: input => hex(input.bytes()) };
+const HEX_32: Scalar = { ...HEX, accepts: matches(/^.{64}$/) };
+
+/** A value with several spellings, of which the group takes one. */
+function spelled(accepts: Scalar["accepts"], canonical: (text: string) => string): Scalar {
+  return { ...TEXT, accepts, write: (out, value) => out.string(canonical(`${value}`)) };
+}
 
 function later(type: Type): never {
   throw new TypeError(`the group has a later version of ${type.name}: renew the trust file`);
@@ -66,28 +89,33 @@ function later(type: Type): never {
 
 const SCALARS: Record<string, Scalar | undefined> = {
   BOOL: plain("bool", WireType.Varint, value => typeof value === "boolean"),
-  BYTE: plain("int32", WireType.Varint, isNumber),
-  SHORT: plain("int32", WireType.Varint, isNumber),
+  BYTE: plain("int32", WireType.Varint, hasBits(8)),
+  SHORT: plain("int32", WireType.Varint, hasBits(16)),
   INT32: plain("int32", WireType.Varint, isNumber),
   UINT32: plain("uint32", WireType.Varint, isNumber),
   SINT32: plain("sint32", WireType.Varint, isNumber),
   FIXED32: plain("fixed32", WireType.Bit32, isNumber),
   SFIXED32: plain("sfixed32", WireType.Bit32, isNumber),
-  FLOAT: plain("float", WireType.Bit32, isNumber),
+  FLOAT: {
+    wire: WireType.Bit32,
+    accepts: value => isReal(value) && Number.isFinite(Math.fround(value)) === Number.isFinite(value),
+    write: (out, value) => out.float(Math.fround(value)),
+    read: input => asJson(shortFloat(input.float())),
+  },
   INT64: plain("int64", WireType.Varint, isLong),
   UINT64: plain("uint64", WireType.Varint, isLong),
   SINT64: plain("sint64", WireType.Varint, isLong),
   FIXED64: plain("fixed64", WireType.Bit64, isLong),
   SFIXED64: plain("sfixed64", WireType.Bit64, isLong),
-  DOUBLE: plain("double", WireType.Bit64, isNumber),
+  DOUBLE: { ...plain("double", WireType.Bit64, isReal), write: (out, value) => out.double(Number(value)) },
   STRING: TEXT,
-  UUID: TEXT,
-  LOCAL_DATE: TEXT,
-  BIG_DECIMAL: TEXT,
-  BIG_INTEGER: TEXT,
+  UUID: spelled(matches(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i), text => text.toLowerCase()),
+  LOCAL_DATE: spelled(TEXT.accepts, canonicalDate),
+  BIG_DECIMAL: spelled(isDecimal, canonicalDecimal),
+  BIG_INTEGER: spelled(isLong, canonicalDecimal),
   BYTES: HEX,
-  CLIENT_ID: HEX,
-  DIGEST: HEX,
+  CLIENT_ID: HEX_32,
+  DIGEST: HEX_32,
   // The bytes within the library's own messages.
   RAW: { ...TEXT, accepts: () => true, write: (out, value) => out.bytes(value), read: input => input.bytes() },
   CHARACTER: {
@@ -111,8 +139,17 @@ const wireOf = (type: Type) => SCALARS[type.form]?.wire ?? WireType.LengthDelimi
 
 /** Throws a TypeError that names the field if the value does not fit. */
 export function encode(type: Type, value: any, path = type.name): Bytes {
-  const members = membersOf(type);
-  if (type.form === "BOX") {
+  const { members } = type;
+  const time = TIMES.get(type.form);
+  if (time) {
+    try {
+      const all = time.parse(typeof value === "string" ? value : "");
+      const nanos = time.nanosOf(all);
+      return encode(TIME, { seconds: (all - nanos) / SECOND, nanos: Number(nanos) }, type.name);
+    } catch (cause) {
+      throw new TypeError(`${(cause as Error).message} as ${path}`);
+    }
+  } else if (type.form === "BOX") {
     return field(members[0], value, path);
   }
   const names = members.map(member => member.name);
@@ -171,7 +208,12 @@ function afterTag(type: Type, value: unknown, path: string): Bytes {
 
 /** Skips the fields of a later version. */
 export function decode(type: Type, bytes: Bytes): any {
-  const members = membersOf(type);
+  const time = TIMES.get(type.form);
+  if (time) {
+    const { seconds, nanos } = decode(TIME, bytes);
+    return time.format(BigInt(seconds) * SECOND + BigInt(nanos));
+  }
+  const { members } = type;
   const found = members.map((): unknown[] => []);
   for (const input = new BinaryReader(bytes); input.pos < input.len; ) {
     const [number, wire] = input.tag();
@@ -192,6 +234,8 @@ export function decode(type: Type, bytes: Bytes): any {
   ]);
   if (type.form === "UNION") {
     return Object.fromEntries([fields.find(([, value]) => value !== null) ?? later(type)]);
+  } else if (type.form === "GENERATED") {
+    return Object.fromEntries(fields.filter(([, value]) => value !== null));
   }
   return type.form === "BOX" ? fields[0][1] : Object.fromEntries(fields);
 }

@@ -116,7 +116,8 @@ export class Gateway {
   }
 
   async #fetch(request: RequestInit): Promise<Bytes> {
-    const response = await fetch(this.url, { ...request, redirect: "error" });
+    // A redirect fails by its status. The mode "error" is not available in workerd.
+    const response = await fetch(this.url, { ...request, redirect: "manual" });
     const body = await bodyOf(response);
     if (response.status !== 200) {
       const isProblem = response.headers.get("Content-Type") === "application/problem+json";

@@ -20,6 +20,7 @@ export interface Reply {
 
 export interface Proven {
   reply: Reply;
+  party: string | null;
   batch: number;
   agreedTimeMicros: number;
   file: Bytes;
@@ -27,7 +28,9 @@ export interface Proven {
 
 export const REPLY = record({ effective: "BOOL", status: "INT32", result: "RAW" });
 
-const LEAF = record({ reply: record({ client: "RAW", firstOperation: "UINT64", "results*": REPLY }) });
+const LEAF = record({
+  reply: record({ client: "RAW", firstOperation: "UINT64", "results*": REPLY, instance: "FIXED64", party: "STRING" }),
+});
 const MEMBER = record({ id: "UINT32", key: "RAW", address: "STRING", votes: "BOOL", isStandby: "BOOL", party: "STRING" });
 const AUTHORITY = record({ "keys*": "RAW", threshold: "UINT32", "parties*": "STRING" });
 const CONFIGURATION = record({ number: "UINT64", "members*": MEMBER, authority: AUTHORITY });
@@ -112,9 +115,9 @@ export class ReceiptCheck {
     if (signers < quorumOf(configuration)) {
       throw new TooFewSignersError(`the receipt needs ${quorumOf(configuration)} present voters, and has ${signers}`);
     }
-    const { results } = decode(LEAF, leaf).reply;
+    const { results, party } = decode(LEAF, leaf).reply;
     check(results.length === 1 && results[0].status !== AHEAD, "its batch did not execute the request");
-    return { reply: results[0], batch, agreedTimeMicros, file };
+    return { reply: results[0], party: party || null, batch, agreedTimeMicros, file };
   }
 
   /** The signer of one COSE receipt, and what it has signed about the batch. */

@@ -36,11 +36,13 @@ export function typesOf(trust: Trust): Type[] {
   return types;
 }
 
-/** Finds a request or an event by its name, or by the last word of that. */
+/** Finds a request or an event by its name, by the last word of that, or by its path at a gateway. */
 export function entryOf(trust: Trust, name: string, isEvent = false): Entry {
   const all = trust.entries.filter(entry => (entry.kind === "EVENT") === isEvent);
-  const exact = all.filter(entry => entry.name === name);
-  const found = exact.length > 0 ? exact : all.filter(entry => entry.name.endsWith(`.${name}`));
+  const [, service, last = name] = /^\/([^/]+)\/(?:events\/)?(.+)$/.exec(name) ?? [];
+  const near = all.filter(entry => !service || entry.service === service);
+  const exact = near.filter(entry => entry.name === last);
+  const found = exact.length > 0 ? exact : near.filter(entry => entry.name.endsWith(`.${last}`));
   if (found.length !== 1) {
     throw new TypeError(`expected one of [${all.map(entry => entry.name)}], got ${name}`);
   }

@@ -16,7 +16,7 @@ export async function run({ trust, honest, dishonest, box }, report) {
   await report(`without a permit: ${why(await failure(count()))}`);
   await report(`permit ${signer.id}`);
   const first = await at(`${dishonest}/pass`).answer("Put", put);
-  await report(`own key: ${first.value.writer === signer.id}, count ${first.value.count}`);
+  await report(`own key: ${first.value.writer === signer.id}, party ${first.party}, count ${first.value.count}`);
   await report(`receipt ${hex(first.receipt)}`);
 
   for (const attack of ["change-request", "change-answer", "replay-request", "replay-answer", "invent-refusal"]) {
@@ -26,6 +26,7 @@ export async function run({ trust, honest, dishonest, box }, report) {
     await report(`${attack}: ${why(error)}; count ${before}, after a repeat ${await count()}`);
   }
 
+  await report(`redirect: ${(await failure(at(`${dishonest}/redirect`).call("Look", look))).cause?.name}`);
   const stale = at(`${dishonest}/cache`);
   await stale.call("Look", look);
   await report(`stale query: ${why(await failure(stale.call("Look", look)))}`);
@@ -52,6 +53,6 @@ export async function run({ trust, honest, dishonest, box }, report) {
   const resumed = client.follow(["Note"], { subject: "acme", after: own[26].position, pollMillis: 50 });
   const [last, next] = [await resumed.next(), resumed.next()];
   await client.call("Put", put);
-  const inOrder = own.every((event, index) => event.value.count === BigInt(index + 1));
+  const inOrder = own.every((event, index) => event.value.count === `${index + 1}`);
   await report(`events: in order ${inOrder}, resumed with ${last.value.value.count} ${(await next).value.value.count}`);
 }

@@ -44,6 +44,7 @@ const attacks = {
   cache: async body => cached ?? ifDone(await pass(body), answer => (cached = answer)),
   "lose-answer": async body => ifDone(await pass(body), answer => (lost++ < 2 ? { status: 504, body: "{}" } : answer)),
   "false-number": pass,
+  redirect: () => ({ status: 307, type: "text/plain" }),
 };
 
 const page = () => `<!doctype html>
@@ -75,7 +76,7 @@ async function serve(request) {
 
 const server = createServer(async (request, response) => {
   const { status = 200, type = "application/problem+json", body } = await serve(request);
-  response.writeHead(status, { "Content-Type": type }).end(body);
+  response.writeHead(status, { "Content-Type": type, Location: "/pass/relay" }).end(body);
 });
 await once(server.listen(0, "127.0.0.1"), "listening");
 const setup = {

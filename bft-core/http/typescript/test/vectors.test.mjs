@@ -11,12 +11,24 @@ import { entryOf, typesOf } from "../dist/trust.js";
 const vectors = JSON.parse(readFileSync(new URL("../vectors.json", import.meta.url)));
 const { trust } = vectors;
 const typeOf = name => typesOf(trust)[entryOf(trust, name).type];
-const asJson = value => JSON.parse(JSON.stringify(value, (_, part) => (typeof part === "bigint" ? `${part}` : part)));
 
 test("values have the canonical encoding", () => {
   for (const { name, value, bytes } of vectors.values) {
     assert.equal(hex(encode(typeOf(name), value)), bytes);
-    assert.deepEqual(asJson(decode(typeOf(name), fromHex(bytes))), value);
+    assert.deepEqual(decode(typeOf(name), fromHex(bytes)), value);
+  }
+});
+
+test("each spelling is read and answered as a gateway does it", () => {
+  const type = typeOf("/samples/Spelling");
+  for (const { field, given, bytes, answered } of vectors.spellings) {
+    const encoded = () => hex(encode(type, { [field]: JSON.parse(given) }));
+    if (bytes) {
+      assert.equal(encoded(), bytes, given);
+      assert.deepEqual(decode(type, fromHex(bytes))[field], JSON.parse(answered));
+    } else {
+      assert.throws(encoded, new RegExp(`TypeError.*${field}$`), given);
+    }
   }
 });
 

@@ -53,6 +53,10 @@
             <source>src/archive/THIRD-PARTY.md</source>
             <fileMode>0644</fileMode>
         </file>
+        <file>
+            <source>src/archive/README.md</source>
+            <fileMode>0644</fileMode>
+        </file>
     </files>
     <dependencySets>
         <dependencySet>

@@ -146,4 +146,14 @@ class MeritTest {
         assertThrows(IllegalArgumentException.class, () -> cite("a", "b", Integer.MIN_VALUE));
         assertThrows(IllegalArgumentException.class, () -> Merit.of(citations, List.of(), 0));
     }
+
+    @Test
+    void amongNewcomersOneComplaintLowersOnlyItsTarget() {
+        assertEquals(0.5, explain("a").score().merit());
+        cite("seed", "a", -1);
+        assertEquals(0.5, explain("a").score().merit(), "seeds that praise nobody have no voice");
+        cite("seed", "friend", 1);
+        assertEquals(1.0 / 3, explain("a").score().merit());
+        assertEquals(0.5, explain("b").score().merit());
+    }
 }

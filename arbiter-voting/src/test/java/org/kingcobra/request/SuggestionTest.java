@@ -7,6 +7,7 @@ import static org.kingcobra.request.MarketBench.BORIS;
 import static org.kingcobra.request.MarketBench.done;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -75,5 +76,26 @@ class SuggestionTest {
                 () -> bench.client(ServiceHarness.identity("author 0")).suggest("one more"));
         done(authority.decide(1, false, "no"));
         done(bella.suggest("one more"));
+    }
+
+    @Test
+    void eachPageBeginsTheWholeListAlsoAfterAPageWithoutAnOpenSuggestion() {
+        int count = MarketLimits.LISTED_SUGGESTIONS + 3;
+        for (int number = 1; number <= count; number++) {
+            bench.harness.client("bella").call(new MarketCommands.MakeSuggestion("number " + number));
+            if (number > 1 && number < count) {
+                bench.harness.client("authority").call(new MarketCommands.DecideSuggestion(number, true, "fine"));
+            }
+        }
+        for (int from = 1; from <= count; from++) {
+            assertEquals(
+                    LongStream.rangeClosed(from, count)
+                            .limit(MarketLimits.LISTED_SUGGESTIONS)
+                            .boxed()
+                            .toList(),
+                    bench.harness.client("bella").call(new MarketCommands.ListSuggestions(from)).stream()
+                            .map(Suggestion::number)
+                            .toList());
+        }
     }
 }

@@ -52,6 +52,11 @@ public final class Statuses {
 
     private Statuses() {}
 
+    /** The statuses of the library and of all catalogues, by ascending code. */
+    public static List<Status> known() {
+        return List.copyOf(BY_CODE.values());
+    }
+
     /** The status of a reply of any service. An unknown code gets the name {@code STATUS_} and its number. */
     public static Status of(Reply reply) {
         if (reply.status() == CoreStatus.REFUSED.code()) {

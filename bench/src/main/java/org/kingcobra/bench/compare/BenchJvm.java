@@ -37,7 +37,8 @@ public final class BenchJvm implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.matches("-XX:(?!MaxRAMPercentage).*|-Xm.*|--enable-native-access.*"))
+                .filter(option ->
+                        option.matches("-XX:(?!MaxRAMPercentage).*|-Xm.*|--enable-native-access.*|-Dsun.misc.unsafe.*"))
                 .forEach(command::add);
         command.add("-Djava.io.tmpdir=" + folder.path());
         try {

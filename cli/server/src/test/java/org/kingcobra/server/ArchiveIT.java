@@ -101,6 +101,11 @@ class ArchiveIT {
     }
 
     @Test
+    void theArchiveSaysHowToBegin() throws IOException {
+        assertTrue(Files.readString(folder.resolve("kingcobra/README.md")).contains("bin/kingcobra init"));
+    }
+
+    @Test
     void theListOfLicensesCoversEveryLibrary() throws IOException {
         String licenses = Files.readString(folder.resolve("kingcobra/THIRD-PARTY.md"));
         for (Path jar : MoreFiles.listFiles(folder.resolve("kingcobra/lib"))) {

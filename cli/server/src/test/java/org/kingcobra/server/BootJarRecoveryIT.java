@@ -80,6 +80,9 @@ class BootJarRecoveryIT {
             assertEquals(7, add(successor, "first"));
             String trust = CommandRun.of("trust", "--config=" + file).out();
             assertTrue(trust.contains("\"history\":\"" + successor.genesis().groupId()), trust);
+            assertTrue(trust.contains("INSUFFICIENT_FUNDS"), "expected the names of the ledger's refusals");
+            String api = CommandRun.of("trust", "--openapi", "--config=" + file).out();
+            assertTrue(api.contains("/Add\"") && !api.contains("ExecuteOnce"), api);
         }
     }
 

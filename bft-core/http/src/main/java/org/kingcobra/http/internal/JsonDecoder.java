@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -33,10 +34,17 @@ public final class JsonDecoder {
     private static final int DEPTH_MAX = 128;
 
     private final ApiSchema schema;
+    private final BiConsumer<DataType, ByteString> onMessage;
     private int depth;
 
     public JsonDecoder(ApiSchema schema) {
+        this(schema, (type, bytes) -> {});
+    }
+
+    /** A decoder that also reports each message that it meets, at any depth. */
+    public JsonDecoder(ApiSchema schema, BiConsumer<DataType, ByteString> onMessage) {
         this.schema = schema;
+        this.onMessage = onMessage;
     }
 
     /** Throws {@link IllegalArgumentException} if the bytes do not fit, as when they have a field of a later version. */
@@ -85,6 +93,7 @@ public final class JsonDecoder {
     }
 
     private String message(DataType type, ByteString bytes) throws IOException, MalformedStateException {
+        onMessage.accept(type, bytes);
         if (type.form() == Form.DURATION) {
             return quoted(RecordCodec.of(Duration.class).decode(bytes).toString());
         } else if (type.form() == Form.INSTANT) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,6 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
 import org.kingcobra.bft.schema.ApiSchema.Form;
@@ -21,7 +24,7 @@ import org.kingcobra.bft.schema.ApiSchema.Label;
 import org.kingcobra.bft.schema.ApiSchema.Member;
 
 /** Describes the gateway's paths in OpenAPI 3.1. The schemas are those of {@link JsonEncoder} and {@link JsonDecoder}. */
-final class OpenApi {
+public final class OpenApi {
     private static final String PROBLEM = "Problem";
     private static final String FAILED = "The request was refused, or has failed.";
     private static final ImmutableMap<String, Object> TEXT = ImmutableMap.of("type", "string");
@@ -46,6 +49,14 @@ final class OpenApi {
             "^(-?P([0-9]+W|(-?[0-9]+D)?(T(-?[0-9]+H)?(-?[0-9]+M)?(-?[0-9]+(\\.[0-9]{1,9})?S)?)?)"
                     + "|-?[0-9]+(\\.[0-9]{1,9})?(ms|s|m|h|d))$");
 
+    /** The data that a stream has beside the service's events and a problem, by the names of their components. */
+    private static final ImmutableMap<String, Object> GATEWAY_EVENTS = ImmutableMap.of(
+            "GatewayPosition", gatewayEvent("The event 'position'. Only its id counts."),
+            "GatewayGap",
+                    gatewayEvent("The event 'gap'. The events between these two numbers are lost.", "after", "next"),
+            "GatewayUndecoded",
+                    gatewayEvent("The bytes of an event whose version the gateway could not learn.", "undecoded"));
+
     private final HttpRoutes routes;
 
     /** The types that occur in a request's body. Only their exact numbers have two forms. */
@@ -69,6 +80,14 @@ final class OpenApi {
         if (type.form().isMessage() && requested.add(index)) {
             type.members().forEach(member -> addRequested(member.type()));
         }
+    }
+
+    /** The description of all services, for a caller whose gateway only relays. */
+    public static String of(ApiSchema schema) {
+        return of(
+                        new HttpRoutes(schema, entry -> !entry.service().equals(IdempotencyService.NAME)),
+                        /* needsToken= */ false)
+                .toStringUtf8();
     }
 
     /** The description as JSON. */
@@ -98,7 +117,9 @@ final class OpenApi {
                                         ImmutableMap.of("type", "boolean"),
                                         RetainedEventStream.OLDEST,
                                         TEXT)));
+        schemas.putAll(GATEWAY_EVENTS);
         Map<String, Object> paths = new TreeMap<>();
+        paths.put(GatewayApi.RENEWAL_PATH, ImmutableMap.of("post", renewal()));
         routes.byPath()
                 .forEach((path, entry) -> paths.put(
                         path, ImmutableMap.of(routes.takesGet(entry) ? "get" : "post", operation(path, entry))));
@@ -123,6 +144,33 @@ final class OpenApi {
                         ImmutableMap.of("token", ImmutableMap.of("type", "http", "scheme", "bearer"))));
     }
 
+    private static Map<String, Object> renewal() {
+        Map<String, Object> file = typed("string", "binary");
+        return ImmutableMap.of(
+                "operationId",
+                "renewReceipt",
+                "requestBody",
+                ImmutableMap.of("required", true, "content", content(HttpApi.RECEIPT, file)),
+                "responses",
+                ImmutableMap.of(
+                        "200",
+                        body("The receipt with the signatures of today's voters.", HttpApi.RECEIPT, file),
+                        "400",
+                        problem("The file is no receipt of this group."),
+                        "409",
+                        problem("Too few replicas have signed."),
+                        "default",
+                        problem(FAILED)));
+    }
+
+    private static Map<String, Object> gatewayEvent(String description, String... fields) {
+        return ImmutableMap.<String, Object>builder()
+                .put("description", description)
+                .putAll(object(Maps.toMap(List.of(fields), field -> TEXT), List.of(fields)))
+                .put("additionalProperties", false)
+                .buildOrThrow();
+    }
+
     /** The stream of several types of one service. */
     private Map<String, Object> stream(String path, Map<String, String> pathsByType) {
         List<Entry> events = pathsByType.values().stream().map(routes::at).toList();
@@ -138,8 +186,7 @@ final class OpenApi {
                 0,
                 ImmutableMap.of(
                         "name", HttpApi.TYPES, "in", "query", "required", true, "explode", false, "schema", types));
-        Map<String, Object> responses = streamResponses(ImmutableMap.of(
-                "anyOf", events.stream().map(event -> schema(event.type())).toList()));
+        Map<String, Object> responses = streamResponses(events);
         responses.put("default", problem(FAILED));
         return ImmutableMap.of(
                 "operationId",
@@ -172,13 +219,17 @@ final class OpenApi {
                 parameter(HttpApi.LAST_EVENT_ID, "header", false, position));
     }
 
-    private static Map<String, Object> streamResponses(Object data) {
+    private Map<String, Object> streamResponses(List<Entry> events) {
+        List<Object> data = new ArrayList<>();
+        events.forEach(event -> data.add(schema(event.type())));
+        GATEWAY_EVENTS.keySet().forEach(name -> data.add(reference(name)));
+        data.add(reference(PROBLEM));
         return new TreeMap<>(ImmutableMap.of(
                 "200",
                         body(
-                                "The data of each event, except for the gateway's own: position, gap and problem.",
+                                "The data of an event of the service, or of the gateway's own: position, gap or problem.",
                                 HttpApi.EVENT_STREAM,
-                                data),
+                                ImmutableMap.of("anyOf", data)),
                 "410", problem("The id is beyond the service's retention, or belongs to another history.")));
     }
 
@@ -198,7 +249,7 @@ final class OpenApi {
         responses.put("default", problem(FAILED));
         if (entry.kind() == Kind.EVENT) {
             operation.put("parameters", streamParameters());
-            responses.putAll(streamResponses(schema(entry.type())));
+            responses.putAll(streamResponses(List.of(entry)));
         } else {
             responses.put(
                     "200",
@@ -326,7 +377,7 @@ final class OpenApi {
         return requireNonNull(names.get(index));
     }
 
-    private Map<String, Object> definition(DataType type, boolean takesNumbers) {
+    private Map<String, Object> definition(DataType type, boolean isRequested) {
         if (type.form() == Form.ENUM) {
             return ImmutableMap.of("type", "string", "enum", Lists.transform(type.members(), Member::name));
         }
@@ -347,11 +398,12 @@ final class OpenApi {
                     "maxProperties",
                     1);
         }
-        type.members().forEach(field -> properties.put(field.name(), schema(field, takesNumbers)));
+        type.members().forEach(field -> properties.put(field.name(), schema(field, isRequested)));
+        // A request may leave out a list or a later field. An answer always has them.
         return object(
                 properties,
                 type.members().stream()
-                        .filter(field -> isRequired(type, field))
+                        .filter(field -> isRequested ? isRequired(type, field) : field.label() != Label.OPTIONAL)
                         .map(Member::name)
                         .toList());
     }

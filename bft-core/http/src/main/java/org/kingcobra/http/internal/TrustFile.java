@@ -4,11 +4,10 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
-import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -22,7 +21,7 @@ public final class TrustFile {
                 configuration.voters(),
                 voter -> hex(configuration.key(voter).orElseThrow().key()));
         Map<Integer, String> statuses = new TreeMap<>();
-        Arrays.stream(CoreStatus.values()).forEach(status -> statuses.put(status.code(), status.name()));
+        Statuses.known().forEach(status -> statuses.put(status.code(), status.name()));
         return JsonText.of(ImmutableMap.of(
                         "format", "kingcobra trust 1",
                         "group", hex(group.bytes()),

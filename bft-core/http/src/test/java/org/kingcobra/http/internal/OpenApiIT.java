@@ -24,10 +24,12 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -90,7 +92,17 @@ class OpenApiIT {
         }
     }
 
+    record Ring() implements Command<Rung> {}
+
+    record Rung(List<Long> tones) {}
+
     private static Object shop(Definition service) {
+        service.event(Rung.class);
+        service.command(Ring.class, (ring, call) -> {
+            Rung rung = new Rung(List.of());
+            call.publish(rung);
+            return rung;
+        });
         service.command(Id.class, (same, call) -> same);
         service.command(Next.class, (next, call) -> next.id() + 1);
         service.command(Price.class, (same, call) -> same);
@@ -133,7 +145,11 @@ class OpenApiIT {
 
     /** The violations of the schema at this place within a command's description. */
     private static List<?> violations(String name, String pointer, String json) throws IOException {
-        ObjectNode schema = api.at("/paths/~1shop~1" + name + "/post" + pointer).deepCopy();
+        return violations("/paths/~1shop~1" + name + "/post" + pointer, json);
+    }
+
+    private static List<?> violations(String pointer, String json) throws IOException {
+        ObjectNode schema = api.at(pointer).deepCopy();
         schema.set("components", api.get("components"));
         return VALIDATORS.getSchema(schema).validate(JSON.readTree(json));
     }
@@ -196,5 +212,28 @@ class OpenApiIT {
     void generatorsFindNoOneOfAndOneFormForANumberThatIsOnlyAnswered() throws Exception {
         assertFalse(api.toString().contains("oneOf"));
         assertNotEquals(List.of(), violations("Next", "/responses/200" + BODY, "2"));
+    }
+
+    @Test
+    void eachEventOfAStreamFitsTheDescription() throws Exception {
+        HttpRequest resuming =
+                to("/shop/events/Rung").header("Last-Event-ID", "999").build();
+        List<String> data = new ArrayList<>();
+        try (Stream<String> lines =
+                HTTP.send(resuming, HttpResponse.BodyHandlers.ofLines()).body()) {
+            post("Ring", "{}");
+            lines.filter(line -> line.startsWith("data: ")).limit(3).forEach(line -> data.add(line.substring(6)));
+        }
+        assertTrue(data.get(1).contains("next") && data.get(2).contains("tones"), data.toString());
+        data.add(post("Register", "{}"));
+        data.add(JsonDecoder.undecoded(ByteString.EMPTY));
+
+        for (String path : List.of("events", "events~1Rung")) {
+            String schema = "/paths/~1shop~1" + path + "/get/responses/200/content/text~1event-stream/schema";
+            for (String each : data) {
+                assertEquals(List.of(), violations(schema, each), each);
+            }
+            assertNotEquals(List.of(), violations(schema, "{\"tunes\":[]}"));
+        }
     }
 }

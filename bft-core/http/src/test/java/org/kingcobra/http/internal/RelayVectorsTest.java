@@ -5,15 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Option;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Command;
@@ -36,8 +41,8 @@ import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.execution.MerkleTree;
 import org.kingcobra.bft.internal.wire.Attestation;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.membership.Authority;
@@ -69,6 +74,21 @@ class RelayVectorsTest {
             Optional.of(replica(9).id()));
     private static final ConfigurationChain FIRST = ConfigurationChain.of(GENESIS);
 
+    /** Each line has a field of {@link Spelling}, and values of which a gateway refuses some. */
+    private static final String SPELLINGS = """
+            at "2030-01-01T01:00:00.1+01:00" "0000-02-29t00:00:00.00001z" "2016-12-31T23:59:60Z" "2100-02-29T00:00:00Z"
+            at "+1000000000-12-31T23:59:59.999999999Z" "-1000000000-01-01T00:00:00Z" "2030-01-01" 0
+            span "1.5m" "-0.5ms" "30d" "-P1W" "-PT60.5S" "P1DT-1H10S" "PT9223372036854775807S" "P1M" "PT" "0.0000001ms"
+            day "2028-02-29" "-0001-01-01" "2030-02-30"
+            price 19.9 1e-9 "-0.00" "0.0000010" "012.50e3" "much"
+            wei 7 "-01000000000000000000000" "1.5"
+            id "00000000-0000-4000-8000-00000000000A" "a"
+            ratio "NaN" "-Infinity" -0.0
+            single 0.1 3.4028235e38 "NaN" 1e39
+            tiny -128 128
+            generated {} {"value":{"value":"00FF"}}
+            """;
+
     public enum Colour {
         RED,
         BLUE
@@ -99,6 +119,19 @@ class RelayVectorsTest {
 
     public record Find(ClientId owner) implements Query<Long> {}
 
+    public record Spelling(
+            Optional<Instant> at,
+            Optional<Duration> span,
+            Optional<LocalDate> day,
+            Optional<BigDecimal> price,
+            Optional<BigInteger> wei,
+            Optional<UUID> id,
+            Optional<Double> ratio,
+            Optional<Float> single,
+            Optional<Byte> tiny,
+            Optional<Option> generated)
+            implements Command<Long> {}
+
     private final ObjectMapper json = new ObjectMapper();
     private final ObjectNode all = json.createObjectNode();
 
@@ -116,11 +149,13 @@ class RelayVectorsTest {
         Optional<RecordCodec<?>> answer = Optional.of(RecordCodec.of(Long.class));
         schema.add("samples", ApiSchema.Kind.COMMAND, 1, RecordCodec.of(Sample.class), answer);
         schema.add("samples", ApiSchema.Kind.QUERY, 1, RecordCodec.of(Find.class), answer);
+        schema.add("samples", ApiSchema.Kind.COMMAND, 1, RecordCodec.of(Spelling.class), answer);
         ObjectNode trust = (ObjectNode)
                 json.readTree(TrustFile.of(FIRST.groupId(), FIRST.groupId(), FIRST.newest(), schema.build()));
         trust.remove("statuses"); // A new status changes no vector.
         all.put("seed", hex(SEED)).put("result", hex(RESULT)).set("trust", trust);
         addReceipts(addRequests());
+        addSpellings(schema.build());
         ArrayNode roots = all.putArray("roots");
         IntStream.rangeClosed(1, 20)
                 .forEach(count ->
@@ -131,6 +166,33 @@ class RelayVectorsTest {
             Files.writeString(FILE, text);
         }
         assertEquals(json.readTree(text), json.readTree(FILE.toFile()), "Clients in other languages rely on " + FILE);
+    }
+
+    private void addSpellings(ApiSchema schema) throws IOException {
+        int type = schema.entries().stream()
+                .filter(entry -> entry.name().equals("Spelling"))
+                .findFirst()
+                .orElseThrow()
+                .type();
+        for (String line : SPELLINGS.lines().toList()) {
+            List<String> words = Splitter.on(' ').splitToList(line);
+            String field = words.get(0);
+            for (String given : words.subList(1, words.size())) {
+                ObjectNode vector = all.withArray("spellings")
+                        .addObject()
+                        .put("field", field)
+                        .put("given", given);
+                try {
+                    ByteString bytes =
+                            new JsonEncoder(schema, Map.of()).encode(type, "", "{\"" + field + "\":" + given + "}");
+                    String answer = new JsonDecoder(schema).decode(type, bytes);
+                    vector.put("bytes", hex(bytes))
+                            .put("answered", json.readTree(answer).path(field).toString());
+                } catch (IllegalArgumentException refused) {
+                    vector.putNull("bytes");
+                }
+            }
+        }
     }
 
     private static List<ByteString> entries(int count) {
@@ -180,11 +242,11 @@ class RelayVectorsTest {
         ObjectNode command = addValue(full(), """
                 {"flag":true,"count":-1,"amount":"-9223372036854775808","text":"\\ufeff\\ud83d\\udc0d","colour":"BLUE",
                  "data":"00","numbers":["0","9223372036854775807"],"words":["","a"],"maybe":0,
-                 "shape":{"Circle":{"radius":0.5}},"at":{"seconds":"-2","nanos":500000000},
-                 "span":{"seconds":"-1","nanos":-500000000},"price":"1.50","letter":"x"}""");
+                 "shape":{"Circle":{"radius":0.5}},"at":"1969-12-31T23:59:58.500Z",
+                 "span":"PT-1.5S","price":"1.50","letter":"x"}""");
         addValue(zero(), """
                 {"flag":false,"count":0,"amount":"0","text":"","colour":"RED","data":"","numbers":[],"words":[],
-                 "maybe":null,"shape":{"Dot":{}},"at":{"seconds":"0","nanos":0},"span":{"seconds":"0","nanos":0},
+                 "maybe":null,"shape":{"Dot":{}},"at":"1970-01-01T00:00:00Z","span":"PT0S",
                  "price":"0","letter":"\\u0000"}""");
         Find find = new Find(CALLER.id());
         ObjectNode query = addValue(find, "{\"owner\":\"" + hex(CALLER.id().key()) + "\"}");

@@ -14,14 +14,18 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
@@ -36,13 +40,14 @@ class TypeScriptClientIT {
     private static final Path SOURCES = Path.of("typescript");
     private static final String STORY = """
             without a permit: NoAnswerError, CLIENT_NOT_PERMITTED
-            own key: true, count 1
+            own key: true, party acme, count 1
             Java verifies the receipt: DONE
             change-request: NoAnswerError, INVALID_ENVELOPE; count 1, after a repeat 2
             change-answer: NoAnswerError, the receipt is invalid: a signature does not cover its answer; count 3, after a repeat 3
             replay-request: NoAnswerError, NUMBER_SPENT; count 4, after a repeat 4
             replay-answer: NoAnswerError, the receipt is invalid: it answers another request; count 4, after a repeat 5
             invent-refusal: NoAnswerError, NOT_YOURS; count 6, after a repeat 6
+            redirect: GatewayError
             stale query: NoAnswerError, the receipt is invalid: it answers another request
             lose-answer: count 7
             false-number: count 8
@@ -102,6 +107,43 @@ class TypeScriptClientIT {
     @Test
     void chromiumRefusesAllTampering() throws IOException {
         assertStory(program("chromium-headless-shell", "chromium", "chromium-browser"));
+    }
+
+    /** The program marks its mistakes, and the compiler fails if it overlooks one. */
+    @Test
+    @Tag("nightly")
+    void generatedTypesAdmitOnlyTheRightProgram(@TempDir Path project) throws IOException, InterruptedException {
+        Path archive = folder.resolve(
+                run(program("npm"), "pack", "--silent", "--ignore-scripts").strip());
+        run(
+                program("npm"),
+                "install",
+                "--prefix=" + project,
+                "--ignore-scripts",
+                "--no-audit",
+                "--no-fund",
+                archive.toString(),
+                "openapi-typescript@7.13.0",
+                "typescript@5.9.3");
+        String described = group.gateway(group.party("depot"), /* isRelay= */ false) + "/openapi.json";
+        run(project + "/node_modules/.bin/openapi-typescript", described, "-o", project + "/api.d.ts");
+        Path source = Files.copy(folder.resolve("test/typed.mts"), project.resolve("typed.mts"));
+        run(project + "/node_modules/.bin/tsc", "--strict", "--module", "nodenext", source.toString());
+
+        String seed = "07".repeat(32);
+        new GroupAuthority(group.party("depot"))
+                .permit(Identities.fromSeed(ByteString.fromHex(seed)).id());
+        String key =
+                Base64.getEncoder().encodeToString(HexFormat.of().parseHex("302e020100300506032b657004220420" + seed));
+        String pem = "-----BEGIN PRIVATE KEY-----\n" + key + "\n-----END PRIVATE KEY-----\n";
+        assertEquals(
+                "depot [\"hello\",\"1\"]\nNote HELLO\n",
+                run(
+                        program("node"),
+                        project + "/typed.mjs",
+                        gateway,
+                        Files.readString(folder.resolve("trust.json")),
+                        pem));
     }
 
     private void assertStory(String browser) throws IOException {
@@ -166,9 +208,10 @@ class TypeScriptClientIT {
         return process;
     }
 
-    private void run(String... command) throws IOException, InterruptedException {
+    private String run(String... command) throws IOException, InterruptedException {
         Process process = start(command);
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output + Files.readString(folder.resolve("errors")));
+        return output;
     }
 }

@@ -22,8 +22,11 @@ class HoleFillingTest {
 
     @Test
     void onlyBatchesThatLeadToTheOwnChainHeadCount() {
-        for (BatchRange wrong :
-                List.of(MadeHistory.batches("bank D").between(2, 10), TRUE.between(2, 9), TRUE.between(10, 10))) {
+        for (BatchRange wrong : List.of(
+                MadeHistory.batches("bank D").between(2, 10),
+                TRUE.between(2, 9),
+                TRUE.between(2, 11),
+                TRUE.between(10, 10))) {
             assertEquals(Optional.empty(), filling.onResponse(1, HOLE, MadeHistory.withDecisions(wrong), 0));
         }
         assertEquals(

@@ -29,6 +29,8 @@ import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.ReplicaLog.LogSettings;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.StateImage;
 
 /** A replica's log on real files, and damage to those files. */
 class FileStorageTest {
@@ -260,5 +262,28 @@ class FileStorageTest {
         try (FileStorage again = FileStorage.open(folder)) {
             assertEquals(Set.of(), Set.copyOf(again.files().tailSet("whole")));
         }
+    }
+
+    @Test
+    void aPageOfAnOpenSnapshotKeepsItsBytesWhenACompactionMovesIt() {
+        ByteString content = ByteString.copyFromUtf8("kept".repeat(100));
+        Page obsolete = log.pages().put(Page.of(ByteString.copyFrom(new byte[50_000])));
+        Page kept = log.pages().put(Page.of(content));
+        kept.readOnDemand();
+        log.keepPages(List.of(kept)::forEach);
+        Path first = file(LogFiles.PAGES);
+
+        for (long sequence = 10; sequence <= 50; sequence += 10) {
+            StateImage state =
+                    new StateImage(ByteString.EMPTY, sequence == 10 ? List.of(obsolete, kept) : List.of(kept));
+            assertEquals(
+                    Outcome.WRITTEN,
+                    log.checkpoint(new Recovered.Snapshot(snapshot(sequence).checkpoint(), state)));
+            while (log.wantsSync()) {
+                sync();
+            }
+            assertEquals(content, kept.bytes());
+        }
+        assertFalse(Files.exists(first), "expected a compaction");
     }
 }

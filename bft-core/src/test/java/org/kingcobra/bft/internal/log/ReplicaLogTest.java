@@ -12,6 +12,7 @@ import static org.kingcobra.bft.internal.log.Entries.stopped;
 import static org.kingcobra.bft.internal.log.Entries.wrote;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -213,5 +214,24 @@ class ReplicaLogTest extends LogScene {
         append(wrote(2), wrote(3));
         assertEquals(List.of(wrote(1), wrote(2), wrote(3)), recover().records());
         assertEquals(Damage.NOTHING, recover().damage());
+    }
+
+    /** After a crash, a reused file still has its old records behind the new ones. */
+    @Test
+    void oldRecordsOfEqualSizeDoNotReturnFromAReusedFile() {
+        live();
+        List<LogRecord> written = new ArrayList<>();
+        String first = last(LogFiles.SEGMENT);
+        int begin = storage.read(first).size();
+        while (last(LogFiles.SEGMENT).equals(first)) {
+            written.add(wrote(written.size() + 1));
+            append(wrote(written.size()));
+        }
+        syncAll();
+        storage.append(last(LogFiles.SEGMENT), storage.read(first).substring(begin));
+
+        Recovered recovered = recover();
+        assertEquals(written, recovered.records());
+        assertTrue(recovered.damage().isComplete(), recovered.reason());
     }
 }

@@ -103,6 +103,8 @@ class RunMapProperties {
         Iterator<Map.Entry<SortKey, ByteString>> cursor = copy.map.entries(bounds, isReversed);
         SortKey next = Iterables.getFirst(view.keySet(), null);
         for (; next != null; next = view.higherKey(next)) {
+            assertTrue(cursor.hasNext());
+            assertTrue(cursor.hasNext(), "a second question skips nothing");
             assertEquals(Map.entry(next, requireNonNull(model.get(next))), cursor.next());
             if (clears || random.nextInt(10) == 0) {
                 SortKey changed = clears ? next : key(random);

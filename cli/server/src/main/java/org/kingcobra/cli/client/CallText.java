@@ -156,13 +156,17 @@ final class CallText {
     }
 
     private Optional<String> decoded(ByteString bytes, ToIntFunction<ApiSchema.Entry> type) {
+        return decoded(bytes, type, new JsonDecoder(schema));
+    }
+
+    private Optional<String> decoded(ByteString bytes, ToIntFunction<ApiSchema.Entry> type, JsonDecoder decoder) {
         try {
             return schema.entries().stream()
                     .filter(entry -> entry.kind() != ApiSchema.Kind.EVENT && name().equals(Optional.of(entry.name())))
                     .filter(entry ->
                             bytes.size() <= DECODED_BYTES_MAX && typeMismatch().isEmpty())
                     .findFirst()
-                    .map(entry -> new JsonDecoder(schema).decode(type.applyAsInt(entry), bytes));
+                    .map(entry -> decoder.decode(type.applyAsInt(entry), bytes));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // The caller shows the bytes.
         }
@@ -207,6 +211,22 @@ final class CallText {
         }
         lines.addAll(isTransfer && (reply.isDone() || !reply.effective()) ? transfer() : List.of());
         return lines;
+    }
+
+    /** The payments that a service has put into its answer. They rest on that service's word. */
+    List<String> reportedPayments() {
+        RecordCodec<Payment> codec = RecordCodec.of(Payment.class);
+        List<String> lines = new ArrayList<>();
+        JsonDecoder finder = new JsonDecoder(schema, (type, bytes) -> {
+            if (type.name().equals(codec.name()) && lines.size() < TRANSFERS_SHOWN) {
+                codec.tryDecode(bytes).ifPresent(payment -> lines.add("The service reports that " + paid(payment)));
+            }
+        });
+        return reply.isDone()
+                        && decoded(reply.result(), entry -> entry.answer().orElseThrow(), finder)
+                                .isPresent()
+                ? lines
+                : List.of();
     }
 
     private <T> Optional<T> typed(Class<T> type) {

@@ -93,7 +93,7 @@ final class ProofReport {
             proves.add("The group " + (call.reply().effective() ? "executed it with an error" : "refused it") + " "
                     + when(call) + ": " + SafeText.line(Interpreter.reason(call.reply())));
         }
-        proves.addAll(meaning);
+        proves.addAll(meaning.isEmpty() ? text.reportedPayments() : meaning);
         call.underId().ifPresent(id -> explain(call, id));
         int f = call.signers().configuration().size().f();
         proves.add(signed(call.signers()) + " this." + quorum());

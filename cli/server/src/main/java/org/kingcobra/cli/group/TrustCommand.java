@@ -3,12 +3,15 @@ package org.kingcobra.cli.group;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Describe;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.http.HttpGateway;
+import org.kingcobra.http.internal.OpenApi;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -30,10 +33,14 @@ public final class TrustCommand implements Callable<Integer> {
     @Mixin
     private ReaderOptions reader;
 
+    @Option(names = "--openapi", description = "print the OpenAPI document instead, to generate types")
+    private boolean printsOpenApi;
+
     @Override
     public Integer call() throws UsageException {
         try (Client client = reader.connect(group.load(), Duration.ofMinutes(1))) {
-            spec.commandLine().getOut().print(HttpGateway.trustFile(client) + "\n");
+            String text = printsOpenApi ? OpenApi.of(Describe.ask(client)) : HttpGateway.trustFile(client);
+            spec.commandLine().getOut().print(text + "\n");
             return ExitCode.OK;
         }
     }

@@ -37,6 +37,7 @@ import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.Spend;
 
 /** The sentences with which {@code verify} explains an answer. */
@@ -54,6 +55,10 @@ class ProofReportTest {
     }
 
     record Unchecked(long amount) {}
+
+    record Buy() implements Command<Ticket> {}
+
+    record Ticket(int seat, Payment payment) {}
 
     @Namespace("bank")
     @SuppressWarnings("SameNameButDifferent") // Two releases have the same names.
@@ -288,5 +293,20 @@ class ProofReportTest {
                 "alice paid bob 1. The payer's own words, which the group has not checked: \"tea and 5000 for rent\".");
         assertFalse(
                 report(alice.receipt(new Money.Pay(BOB, 500, "rent")), LEDGER).contains("alice paid"));
+    }
+
+    @Test
+    void aPaymentWithinTheAnswerOfAServiceNamesItsPayee() {
+        Mount shop = Services.mount("shop", service -> {
+            service.command(Buy.class, (buy, call) -> new Ticket(7, call.call(new Money.Pay(BOB, 30, "seat 7"))));
+            return this;
+        });
+        ServiceHarness harness = ServiceHarness.with(LEDGER, shop);
+        harness.client("bob").call(new LedgerCommands.Mint(100, 1, ALICE));
+
+        assertSays(
+                report(harness.client("alice").receipt(new Buy()), shop),
+                "\"seat\":7",
+                "The service reports that alice paid bob 30 for seat 7.");
     }
 }
