@@ -7,6 +7,7 @@ import static org.kingcobra.request.MarketBench.BORIS;
 import static org.kingcobra.request.MarketBench.done;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
@@ -84,5 +85,26 @@ class SuggestionTest {
                 () -> bench.client(ServiceHarness.identity("author 0")).submit(new MakeSuggestion("one more")));
         done(authority.submit(new DecideSuggestion(1, false, "no")));
         done(bella.submit(new MakeSuggestion("one more")));
+    }
+
+    @Test
+    void eachPageBeginsTheWholeListAlsoAfterAPageWithoutAnOpenSuggestion() {
+        int count = MarketLimits.LISTED_SUGGESTIONS + 3;
+        for (int number = 1; number <= count; number++) {
+            bench.harness.client("bella").call(new MarketCommands.MakeSuggestion("number " + number));
+            if (number > 1 && number < count) {
+                bench.harness.client("authority").call(new MarketCommands.DecideSuggestion(number, true, "fine"));
+            }
+        }
+        for (int from = 1; from <= count; from++) {
+            assertEquals(
+                    LongStream.rangeClosed(from, count)
+                            .limit(MarketLimits.LISTED_SUGGESTIONS)
+                            .boxed()
+                            .toList(),
+                    bench.harness.client("bella").call(new MarketCommands.ListSuggestions(from)).stream()
+                            .map(Suggestion::number)
+                            .toList());
+        }
     }
 }
