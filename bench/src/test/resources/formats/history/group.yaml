@@ -1,8 +1,8 @@
 # A KingCobra group (docs/network.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 7d6d4c06b7053f33e9f57d87143f9b2ecce73cb0a7097ecf031d5590e1796d01
+group: 6c8ba82062fdded623af10eb663b092b71d3ee2b79885fabbb119edc41338a33
 replicas:
-  0: localhost:14001
+  0: localhost:11501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: e310084afcce54785df194243f576da27a43aae3ce2306d36880d104de203e9d
-  authority: 1e3ba22e6c6c7e7ad260217e963c70dc39ba3c5bd48320cee357dad60469d7f9
+  nonce: 4f97ebcbd82ba7813cbe9af2d0dcb5547a43aae3ce2306d36880d104de203e9d
+  authority: b86d4e44d87212106efdcdab95cd4394fa6b6b96553e5252a615808558b8b2af
   keys:
-    0: c29022999575bc98d39c258766fa38f97ee7ad2b150419ee4b51a2ee699ee818
+    0: 2afe988db26edacdbb31c1bd1b9cdd4d6148a99092f0850be8301ae55c6bf615
   parties: acme
   operators: acme
 rules:

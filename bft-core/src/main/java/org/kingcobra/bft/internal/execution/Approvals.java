@@ -208,7 +208,7 @@ final class Approvals {
 
     private void store(Proposal proposal) {
         Invariants.check(
-                Set.copyOf(proposal.approvers()).size() == proposal.approvals().size(),
+                proposal.approvers().stream().distinct().count() == proposal.approvals().size(),
                 "expected at most one approval of each key");
         if (!proposal.approvals().isEmpty()) {
             open.put(proposal.number(), proposal);
