@@ -1,10 +1,5 @@
 package org.kingcobra.bft.service;
 
-import org.kingcobra.bft.Command;
-import java.time.Duration;
-import org.kingcobra.bft.testing.ServiceHarness;
-import org.kingcobra.bft.Query;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -5,7 +5,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -208,7 +207,8 @@ final class Approvals {
 
     private void store(Proposal proposal) {
         Invariants.check(
-                proposal.approvers().stream().distinct().count() == proposal.approvals().size(),
+                proposal.approvers().stream().distinct().count()
+                        == proposal.approvals().size(),
                 "expected at most one approval of each key");
         if (!proposal.approvals().isEmpty()) {
             open.put(proposal.number(), proposal);

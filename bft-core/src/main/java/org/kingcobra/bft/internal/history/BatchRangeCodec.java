@@ -18,12 +18,12 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.HistoryBatchProto;
 import org.kingcobra.bft.internal.wire.HistoryBatchesProto;
 import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
 import org.kingcobra.bft.internal.wire.HistoryEntryProto;
-import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.model.Digest;
 

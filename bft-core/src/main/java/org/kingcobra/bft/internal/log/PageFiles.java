@@ -17,9 +17,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.PageStore;
+import org.kingcobra.bft.state.TileException;
 
 /**
  * The pages on a replica's disk, by their digests: those of its snapshots, of its maps and of a download. A file holds pages one

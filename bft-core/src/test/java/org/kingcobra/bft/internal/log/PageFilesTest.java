@@ -12,9 +12,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.internal.log.Storage.Outcome;
 import org.kingcobra.bft.internal.wire.StateSummary;
-import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.bft.state.TileException;
 
 /** The pages of maps, on a disk that rots and fills. */
 class PageFilesTest extends LogScene {

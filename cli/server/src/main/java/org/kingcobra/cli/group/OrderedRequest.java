@@ -19,8 +19,8 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.util.Wire;
-import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
+import org.kingcobra.bft.internal.wire.EnvelopeBody;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 
 /**

@@ -21,8 +21,8 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
-import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
+import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.RecallProto;
@@ -329,8 +329,8 @@ final class Reexecution implements Check, Order {
             boolean isOfReplica =
                     services.signedByReplicas().apply(envelope.bytes()).isPresent();
             try {
-                CoreCommandProto core =
-                        CoreCommandProto.parseFrom(envelope.operations().get(index).payload());
+                CoreCommandProto core = CoreCommandProto.parseFrom(
+                        envelope.operations().get(index).payload());
                 if (core.hasRecall() && actual.effective()) {
                     expectRecalled(envelope, core.getRecall());
                 } else if (core.getAuthority().hasErase() && actual.isDone()) {
