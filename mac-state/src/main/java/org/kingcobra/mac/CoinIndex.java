@@ -31,6 +31,7 @@ import org.kingcobra.mac.internal.ledger.Varints;
  *   <li>The {@link ChangeMaker} selects among the coins found, breaks at most one, and replaces worn ones.
  *   <li>It appends the change to the payer's list, and the paid coins to the payee's.
  *   <li>It merges the coins of a list that has become long, with the hops that are left of {@value #HOPS_MAX}.
+ *       A payment that is beyond those anyway merges all. Beyond {@value #LISTED_MAX} coins, the largest go to the arrivals.
  * </ol>
  *
  * <p><b>Invariants.</b> Between commands, each free coin is in its holder's list or arrivals; {@link Audit} checks that. Both may
@@ -114,10 +115,9 @@ final class CoinIndex {
 
     /**
      * Returns free coins worth at least an amount, which the caller must lock. They are worth less if that takes too many coins.
-     *
-     * @param stamp if present, a coin is broken rather than locking more than twice the amount
+     * It breaks a coin rather than locking more than twice the amount.
      */
-    List<Long> deposit(int holder, long amount, int coinsMax, Optional<Stamp> stamp) {
+    List<Long> deposit(int holder, long amount, int coinsMax, Stamp stamp) {
         Search search = new Search(holder, amount, /* toNewcomer= */ false, Integer.MAX_VALUE);
         search.run(free(holder, listed(holder)), coin -> true);
         List<Long> coins = new ArrayList<>();
@@ -134,11 +134,10 @@ final class CoinIndex {
         if (left == 0 || covering == 0 || coins.size() == coinsMax) {
             return coins;
         }
-        if (stamp.isPresent()
-                && state.value(covering) - left > amount
+        if (state.value(covering) - left > amount
                 && coins.size() + PIECES <= coinsMax
                 && state.configuration.denominations().get(0) == 1) {
-            ChangeMaker.Selection pieces = change.select(List.of(covering), left, stamp.get());
+            ChangeMaker.Selection pieces = change.select(List.of(covering), left, stamp);
             receive(holder, pieces.change(), Optional.empty());
             coins.addAll(pieces.coins().isEmpty() ? List.of(covering) : pieces.coins());
         } else {

@@ -65,7 +65,7 @@ final class EscrowCommands {
         List<Long> coins = Lists.transform(hold.coins(), CoinAt::serial);
         Escrow escrow =
                 new Escrow(state.participants.number(call.client()), hold.payee(), coins, hold.deadlineMicros());
-        require(hold(id, escrow, i -> hold.coins().get(i).hop(), Optional.of(stamp(call))), escrow);
+        require(hold(id, escrow, i -> hold.coins().get(i).hop(), stamp(call)), escrow);
         return id;
     }
 
@@ -92,7 +92,7 @@ final class EscrowCommands {
     }
 
     /** Handles a service's call, which takes the coins at their newest hops. */
-    LedgerStatus hold(EscrowId id, Escrow escrow, Optional<Stamp> stamp) {
+    LedgerStatus hold(EscrowId id, Escrow escrow, Stamp stamp) {
         return hold(id, escrow, newestHops(escrow.coins()), stamp);
     }
 
@@ -117,7 +117,7 @@ final class EscrowCommands {
         return LedgerStatus.DONE;
     }
 
-    private LedgerStatus hold(EscrowId id, Escrow escrow, IntUnaryOperator hops, Optional<Stamp> stamp) {
+    private LedgerStatus hold(EscrowId id, Escrow escrow, IntUnaryOperator hops, Stamp stamp) {
         List<Long> coins = escrow.coins();
         if (coins.isEmpty() || coins.size() > Escrows.COINS_MAX) {
             return LedgerStatus.COIN_COUNT_OUT_OF_RANGE;

@@ -101,7 +101,7 @@ final class Escrows {
      * Locks free coins of the payer until they are worth the amount. The result is worth
      * less if the payer lacks the coins, or if they do not fit into one escrow.
      */
-    List<Long> lockDeposit(Escrow escrow, long amount, Optional<Stamp> stamp) {
+    List<Long> lockDeposit(Escrow escrow, long amount, Stamp stamp) {
         List<Long> deposit =
                 index.deposit(escrow.payer(), amount, COINS_MAX - escrow.coins().size(), stamp);
         deposit.forEach(state.coins::escrow);

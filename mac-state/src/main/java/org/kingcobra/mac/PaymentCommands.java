@@ -166,7 +166,7 @@ final class PaymentCommands {
                 /* isManaged= */ true,
                 terms.reference(),
                 Places.NO_PARTY);
-        escrowCommands.require(escrowCommands.hold(id, escrow, Optional.of(stamp(call))), escrow);
+        escrowCommands.require(escrowCommands.hold(id, escrow, stamp(call)), escrow);
         return new Money.Held(id, state.value(coins), coins.size());
     }
 

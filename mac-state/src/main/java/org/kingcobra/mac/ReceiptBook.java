@@ -106,7 +106,7 @@ final class ReceiptBook {
             return false;
         }
         Escrow empty = new Escrow(issuer, goods.issuer(), List.of(), goods.expiryMicros());
-        Escrow deposit = empty.with(escrows.lockDeposit(empty, amount, Optional.of(LedgerState.stamp(call))));
+        Escrow deposit = empty.with(escrows.lockDeposit(empty, amount, LedgerState.stamp(call)));
         long locked = deposit.locked().map(coin -> state.value(coin)).sum();
         if (locked < amount || !escrows.admits(depositId(id), issuer, locked).isDone()) {
             return false;

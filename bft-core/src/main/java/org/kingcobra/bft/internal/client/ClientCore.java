@@ -50,16 +50,16 @@ import org.kingcobra.bft.model.Limits;
  *
  * <ol>
  *   <li>Operations wait in a queue. {@link #flush} numbers them and signs one envelope, when the window and {@link Gathering} allow it.
- *   <li>A small envelope goes to the leader alone, and names the replicas that are to answer. Others go to all.
+ *   <li>A small envelope usually goes to the leader alone, and names the replicas that are to answer. Others go to all.
  *   <li>If an answer is late or differs, or a link closes, all replicas get the envelope. It is repeated at growing intervals.
- *   <li>f+1 equal answers complete its callers. A signed answer that differs leads to an accusation.
+ *   <li>f+1 equal answers complete its callers. A signed answer that differs can lead to an accusation.
  *   <li>At the timeout, callers learn that the outcome is indeterminate. The envelope is kept for a {@link #retry}, as memory allows.
  * </ol>
  *
  * <p>Queries first try {@link UnorderedReads}, and join the queue if that fails.
  *
  * <p><b>Invariants.</b> A repeated operation keeps its number, by which the group knows it. It gets a new one only after the group has
- * answered that it never ran. Equal calls give equal effects.
+ * answered that it never ran. Equal calls, with equal results of its {@link ClientIo}, give equal effects.
  *
  * <p><b>Threads.</b> One thread calls it at a time, and performs the {@link #takeEffects() effects} after each call.
  *

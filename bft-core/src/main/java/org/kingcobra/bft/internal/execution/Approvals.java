@@ -27,16 +27,17 @@ import org.kingcobra.bft.state.StateSpace;
 /**
  * The open proposals of the authority, as replicated state.
  *
- * <p><b>Problem.</b> No party may change the group, or act for it, alone: a threshold of the authority's keys must agree. They
+ * <p><b>Problem.</b> To change the group, or to act for it, a threshold of the authority's keys must agree. They
  * answer at different times, and an old approval must not be usable for something that its sender no longer wants.
  *
- * <p><b>Steps.</b> For each command of one of those keys:
+ * <p><b>Steps.</b> For each approval by one of those keys:
  *
  * <ol>
  *   <li>It drops the approvals that have expired, or belong to an earlier configuration.
  *   <li>It finds the proposal with exactly this command, or opens one under the next number, and adds the sender's approval.
  *   <li>Below the threshold, it stores the proposal. A change of the group is first tried and undone, so a wrong one is refused early.
  *   <li>At the threshold, it executes the command and ends the proposal. A change of the group also ends all other proposed changes.
+ *       If the command is refused, the proposal stays open without the last approval.
  * </ol>
  *
  * <p><b>Invariants.</b> A stored proposal has at least one approval, and at most one of each key. A key has at most

@@ -84,7 +84,7 @@ import org.kingcobra.bft.state.WorkMeter;
  *
  * <p><b>Invariants.</b> Sequences have no gap. Equal batches give equal states, replies and digests, also after a {@link #restore}.
  * An operation executes at most once, and a {@link #read} changes nothing. Trouble of this host alone, such as a lost file, becomes
- * no answer: it is thrown, and the executor must then be thrown away.
+ * no answer: it is thrown, and the executor must then be thrown away. A stack overflow counts as common to all replicas.
  *
  * <p><b>Threads.</b> It is not thread-safe. Reads and snapshots come between two batches.
  */

@@ -35,15 +35,15 @@ import org.kingcobra.bft.model.Digest;
  *
  * <ol>
  *   <li>It reads each file, computes its first and last head, and collects checkpoints and configurations.
- *   <li>It takes a trusted head from a checkpoint that current keys have signed. For a lost group, it takes the head that the
- *       id of the successor group covers.
- *   <li>It walks back from that head, through files whose heads fit together. At a hole, it names the missing or altered batch.
+ *   <li>It takes a trusted head from a checkpoint that current keys have signed. For a group that a recovery has replaced, it takes
+ *       the head that was hashed into the id of its successor.
+ *   <li>It walks back from that head, through files whose heads fit together. At a hole, it names the missing or suspect batches.
  *   <li>It walks forward from the checkpoint for as long as current keys have signed each decision. A decision covers only the
- *       commands of its own batch.
+ *       commands of its own batch, and not their answers.
  * </ol>
  *
  * <p><b>Invariants.</b> The proven batches have no gap. A key that the trusted group.yaml knows as retired counts for nothing. A bad
- * file does no harm if another one has its batches.
+ * file does no harm before the trusted head, if another one has its batches.
  *
  * <p><b>Threads.</b> One thread calls it. It reads files and verifies decisions on the common fork-join pool.
  */

@@ -44,13 +44,13 @@ import org.kingcobra.bft.state.TileException;
  * <ol>
  *   <li>It appends the pages that no file has yet.
  *   <li>It copies its pages out of each older file that is two thirds obsolete, or is small and no larger than all newer data.
- *       After an erasure, it also leaves each file that may hold an erased value.
+ *       After an erasure, it does the same for each file that may hold an erased value.
  *   <li>It writes its head.
  *   <li>The log later drops old heads, and {@link #collect} names the files that nobody needs.
  * </ol>
  *
  * <p><b>Invariants.</b> A head comes after all its pages, so a crash or a full disk leaves only unused pages. No file is collected
- * while a kept head names it. One snapshot is written at a time. With enough space, the files from before the previous snapshot
+ * while a kept head names it. One snapshot is written at a time. With enough space, the older files that a new head names
  * are at most three times as large as the state.
  *
  * <p><b>Threads.</b> Only the replica's thread calls it. The {@link Storage} may write in the background.

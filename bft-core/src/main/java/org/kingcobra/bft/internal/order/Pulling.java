@@ -18,7 +18,7 @@ import org.kingcobra.bft.internal.pool.RequestPool;
 /**
  * Fetches the large messages that this replica lacks, by HAVE and WANT (rule 24).
  *
- * <p><b>Problem.</b> Several peers may hold the same <i>body</i>: an envelope, a proposal, a batch or a run of decisions. If all
+ * <p><b>Problem.</b> Several peers may hold the same <i>body</i>: a client's request, a proposal, a batch or a run of decisions. If all
  * sent it, the copies would fill a slow link. If we asked only one, a faulty one could withhold it.
  *
  * <p><b>Steps.</b>
@@ -28,11 +28,12 @@ import org.kingcobra.bft.internal.pool.RequestPool;
  *   <li>We wait briefly if a first copy may still be on its way, from the client or the leader.
  *   <li>We send WANT to the holder whose <i>rest</i> ends first. That opens a <i>pull</i>, whose time limit grows with the size.
  *   <li>If the body arrives, its holder rests for twice the time that it took. A resting holder is asked after the others.
- *   <li>If the limit passes, the holder rests for eight times as long, and is <i>doubted</i> meanwhile. We ask the next one.
+ *   <li>If the limit passes, the holder rests for eight times our wait, and we ask the next one. Meanwhile it is <i>doubted</i>:
+ *       a pull from it does not keep us from asking a holder that is less in doubt.
  * </ol>
  *
  * <p><b>Invariants.</b> We ask one holder for a body at a time, with two exceptions: the pull from a holder that has failed does
- * not keep a better holder waiting, and a leader asks all holders of an overdue envelope. Only a holder's own failures raise its
+ * not keep a better holder waiting, and a leader asks all holders of an overdue request. Only a holder's own failures raise its
  * time limit beyond the leader timeout. This class never accepts a body, so its choices affect only speed.
  *
  * <p><b>Threads.</b> It is part of the pure ordering step, which one thread calls.

@@ -247,7 +247,12 @@ final class Voting {
                 .envelopes()
                 .size();
         return state.settings.shortcuts().lastVoteWaitMicros()
-                * Math.min(WAITS_MAX, 1 + envelopes / ENVELOPES_PER_WAIT);
+                * waits(state.membership.size().f(), envelopes);
+    }
+
+    /** The multiple of the basic wait. A larger group awaits more votes, and saves more checks by them. */
+    static int waits(int f, int envelopes) {
+        return Math.min(WAITS_MAX, Math.max(1, 2 * f - 1) + envelopes / ENVELOPES_PER_WAIT);
     }
 
     private void verifyDecisive(VoteBox box) {

@@ -60,7 +60,7 @@ import org.kingcobra.bft.state.TileException;
  *
  * <p><b>Invariants.</b> With the default durability, no vote leaves before its record is on disk. Batches execute in sequence, and
  * wait while a file of the state is missing. The results of steps 3 to 5 return to ordering as queued events, so its step is never
- * entered twice. While the disk is full, the replica takes no message, and only retries its writes.
+ * entered twice. While the log finds no space, the replica takes no message, and only retries its writes.
  *
  * <p><b>Threads.</b> It is not thread-safe. The shell calls {@link #start}, and then one method at a time.
  */

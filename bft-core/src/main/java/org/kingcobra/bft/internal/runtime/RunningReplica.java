@@ -85,7 +85,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The shell of one replica, embedded or on the network.
  *
- * <p><b>Problem.</b> The {@link ReplicaNode} makes all decisions of the protocol, but is pure and not thread-safe. It needs a thread,
+ * <p><b>Problem.</b> The {@link ReplicaNode} makes all decisions of the protocol, but is passive and not thread-safe. It needs a thread,
  * a clock, a disk and links, and inputs arrive from many threads.
  *
  * <p><b>Steps.</b> Each start reads the disk, and creates a {@link Loop}. Its thread repeats this turn:
@@ -97,8 +97,8 @@ import org.slf4j.LoggerFactory;
  *   <li>It lets the node settle, so that a leader proposes, and updates the metrics.
  * </ol>
  *
- * <p><b>Invariants.</b> At most one loop is alive. The metrics, the proofs and the attached client outlast it. After a lost page, the
- * loop builds a new node from the disk. Any other failure stops this replica alone, with a {@link #stopReason}.
+ * <p><b>Invariants.</b> At most one loop is alive. The metrics, the proofs and the attached client outlast it. After a lost page or tile, the
+ * loop builds a new node from the disk. Any other uncaught failure stops this replica alone, with a {@link #stopReason}.
  *
  * <p><b>Threads.</b> All methods are thread-safe. Only the loop passes inputs to the node, under a lock that {@link #inspectNode} takes
  * too. The disk syncs on its own thread, and reports through the inbox.

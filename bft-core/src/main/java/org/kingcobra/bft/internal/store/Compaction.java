@@ -20,15 +20,15 @@ import org.kingcobra.bft.model.Invariants;
  * <ol>
  *   <li>It chooses each full buffer, and the largest others while all buffers together exceed their budget.
  *   <li>It adds the ranges that need a merge: those that are empty, small, largely obsolete, or marked by an erasure, and those
- *       whose newer runs have outgrown an older one. Ranges with the most runs come first.
- *   <li>It merges each buffer with the runs that are no larger than all newer data. Sizes then double from run to run.
+ *       whose newer runs are together as large as an older one. Ranges with the most runs come first.
+ *   <li>It merges each buffer with the runs that are no larger than all newer data. So sizes grow about twofold from run to run.
  *   <li>A merge of all runs also drops removed keys, splits a large range, and joins a small one with its neighbour.
  *   <li>Each merge spends <i>credit</i>. Without credit, a buffer just becomes a further run, which a later batch merges.
  * </ol>
  *
  * <p><b>Invariants.</b> No map gains or loses an entry. Each choice follows from the replicated state alone, so a replica that has
- * restored that state does the same. The credit is half the budget of all buffers, plus eight times the flushed bytes. The last
- * merge may overdraw it by two ranges.
+ * restored that state does the same. The credit of each batch is half the budget of all buffers, plus eight times the flushed bytes. The last
+ * merge may overdraw it by two ranges, and a range without runs needs none.
  *
  * <p><b>Threads.</b> The thread that executes batches calls it, when no change can be undone any more.
  */

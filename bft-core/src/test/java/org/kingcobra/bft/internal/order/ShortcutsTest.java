@@ -124,6 +124,12 @@ class ShortcutsTest {
         assertEquals(List.of("ACCEPT 0.1"), sent(node.tickAt(node.now + 1)));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 1", "2, 3", "3, 4", "16, 4"})
+    void theWaitGrowsWithTheGroupUpToTheSameBound(int f, int waits) {
+        assertEquals(waits, Voting.waits(f, 1));
+    }
+
     @Test
     void aBareQuorumWithAnInvalidSignatureLocksNothing() {
         follower.receive(0, propose(0, 1, ONE));
