@@ -2,8 +2,11 @@ package org.kingcobra.docs;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -111,5 +114,22 @@ class CliReferenceTest {
                 .replaceAll("[*<]", "\\\\$0")
                 .replaceAll("\\s+", " ")
                 .strip();
+    }
+
+    @Test
+    void theHelpOfClientListsItsVerbs() {
+        assertTrue(printed("client", "--help").contains("key NAME [PARTY]"));
+    }
+
+    @Test
+    void anInnerCommandHasHelpAndSaysWhereAnOuterOptionBelongs() {
+        assertTrue(printed("govern", "approve", "--help").startsWith("Usage: kingcobra govern approve NUMBER"));
+        assertTrue(printed("govern", "pending", "--timeout", "3").contains("put --timeout before 'pending'"));
+    }
+
+    private static String printed(String... arguments) {
+        StringWriter text = new StringWriter();
+        Launcher.COMMANDS.run(new PrintWriter(text), new PrintWriter(text), arguments);
+        return text.toString();
     }
 }

@@ -2,6 +2,7 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Throwables;
 import com.google.common.io.MoreFiles;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.UnrecoverableKeyException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -80,7 +82,10 @@ public record KeyFolder(Path path) {
             passwordWarning(name).ifPresent(LOG::warn);
             return identity;
         } catch (KeyFiles.KeyFileException | IOException e) {
-            throw new GroupStartException(String.valueOf(e.getMessage()), e);
+            boolean isLocked =
+                    Throwables.getCausalChain(e).stream().anyMatch(UnrecoverableKeyException.class::isInstance);
+            throw new GroupStartException(
+                    e.getMessage() + (isLocked ? ": pass it in " + GroupConfig.PASSWORD_VARIABLE : ""), e);
         }
     }
 

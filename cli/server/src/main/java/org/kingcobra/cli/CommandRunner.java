@@ -22,9 +22,11 @@ import org.kingcobra.bft.internal.text.SafeText;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Parses a command line, runs its subcommand, and turns a failure into one line and an exit status. */
 @Command(
@@ -127,12 +129,13 @@ public final class CommandRunner {
     /** A parser that knows the subcommand of these arguments, or else all. */
     public CommandLine parser(String... arguments) {
         CommandLine line = new CommandLine(this);
-        needed(arguments).forEach(line::addSubcommand);
+        // A class that is added as such would lose its model transformer.
+        needed(arguments).forEach(command -> line.addSubcommand(new CommandLine(command)));
         line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST_HEADING, help -> "");
         line.getHelpSectionMap().put(SECTION_KEY_COMMAND_LIST, this::listCommands);
         line.getHelpSectionMap().remove(SECTION_KEY_OPTION_LIST);
         line.getCommandSpec().usageMessage().width(HELP_COLUMNS);
-        failWithGroupFailed(line);
+        addDefaults(line);
         return line.registerConverter(int.class, CommandRunner::smallNumber)
                 .registerConverter(Integer.class, CommandRunner::smallNumber)
                 .registerConverter(long.class, text -> number(text, Long.MIN_VALUE, Long.MAX_VALUE))
@@ -181,9 +184,16 @@ public final class CommandRunner {
                         "expected a whole number from " + least + " to " + most + ", got " + SafeText.of(text)));
     }
 
-    private static void failWithGroupFailed(CommandLine line) {
+    private static void addDefaults(CommandLine line) {
         line.getCommandSpec().exitCodeOnExecutionException(ExitCode.GROUP_FAILED);
-        line.getSubcommands().values().forEach(CommandRunner::failWithGroupFailed);
+        if (line.getCommandSpec().findOption("--help") == null) {
+            line.getCommandSpec()
+                    .addOption(OptionSpec.builder("--help")
+                            .usageHelp(true)
+                            .hidden(true)
+                            .build());
+        }
+        line.getSubcommands().values().forEach(CommandRunner::addDefaults);
     }
 
     private static int explainUsage(ParameterException wrong, String[] arguments) {
@@ -197,6 +207,13 @@ public final class CommandRunner {
             return ExitCode.USAGE;
         }
         line.getErr().println("kingcobra: " + wrong.getMessage());
+        if (wrong instanceof UnmatchedArgumentException unmatched && line.getParent() != null) {
+            String option =
+                    unmatched.getUnmatched().stream().findFirst().orElse("").replaceFirst("=.*", "");
+            if (line.getParent().getCommandSpec().optionsMap().containsKey(option)) {
+                line.getErr().println("put " + option + " before '" + line.getCommandName() + "'");
+            }
+        }
         line.getErr().println("try: " + helpFor(line));
         return ExitCode.USAGE;
     }

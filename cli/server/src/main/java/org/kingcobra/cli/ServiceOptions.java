@@ -150,8 +150,8 @@ public final class ServiceOptions {
                         equals < 0 ? Optional.empty() : Optional.of(given.substring(0, equals)),
                         genesis);
             } catch (ClassNotFoundException | NoClassDefFoundError e) {
-                throw new UsageException(SafeText.line(
-                        "cannot load " + name + ": name its jars or folders with --class-path (" + e + ")"));
+                throw new UsageException(SafeText.line("cannot load " + name
+                        + ": check the name, and name its jars or folders with --class-path (" + e + ")"));
             } catch (LinkageError e) {
                 throw new UsageException(SafeText.line("cannot load " + name + ": " + Throwables.getRootCause(e)));
             } catch (IllegalArgumentException e) {

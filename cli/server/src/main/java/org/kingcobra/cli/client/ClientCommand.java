@@ -300,8 +300,9 @@ public final class ClientCommand implements Callable<Integer> {
             case REFUSED, NOT_YET, FAILED -> {
                 String recorded = CoreStatus.APPROVAL_RECORDED.name();
                 if (reply.kind() == TextReply.Kind.FAILED && reply.text().startsWith(recorded)) {
-                    err.println("kingcobra: nothing has changed yet:"
-                            + reply.text().substring(recorded.length()) + ". The others use kingcobra govern approve");
+                    err.println(
+                            "kingcobra: nothing has changed yet:" + reply.text().substring(recorded.length())
+                                    + ". The others use kingcobra govern approve NUMBER");
                     yield ExitCode.APPROVALS_NEEDED;
                 }
                 err.println("kingcobra: " + reply);

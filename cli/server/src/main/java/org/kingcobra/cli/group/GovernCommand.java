@@ -507,7 +507,7 @@ public final class GovernCommand implements Callable<Integer> {
                                     client, expected.map(authority::expecting).orElse(authority)) + "\n");
             return ExitCode.OK;
         } catch (GroupAuthority.MoreApprovalsNeededException e) {
-            warn("nothing has changed yet: " + e.getMessage() + ". The others use kingcobra govern approve");
+            warn("nothing has changed yet: " + e.getMessage() + ". The others use kingcobra govern approve NUMBER");
             return ExitCode.APPROVALS_NEEDED;
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
