@@ -312,6 +312,9 @@ final class SimReplica {
 
     /** To be called in an {@linkplain #offer input}. */
     void receive(int from, SimMessage message) {
+        if (node.isEmpty()) {
+            return; // Admitting the link has sent a message, at which a planned crash was due.
+        }
         costs.received(message);
         if (message instanceof SimMessage.Ordering ordering && group.isReplica(from)) {
             ReplicaNode receiver = node();

@@ -158,4 +158,16 @@ class RestartTest {
             run(Trial.of(seed, HARMLESS).restartsOfAll(3).scenario(seed), Set.of());
         }
     }
+
+    @Test
+    void aReplicaThatCrashesWhileItAdmitsALinkLosesThatMessage() {
+        String replay = "v2:5:-464411703944104921:counter:2.4.1.1048576.4.250000.125000.1250000+0.16384.0d16384:4.2"
+                + "5.16.500000+instances3:1500000:within.spare1:links,0-ever,0,50,0,10000,1000+pause,3,101608"
+                + "-1069968+client,3,102090-543040,FLOODING+crash,1,1104494,ASKS_FOR_STATE+restart,1,1108405,"
+                + "SYNCED_PREFIX+crash,1,1109341,ASKS_FOR_STATE+restart,1,1114820,SYNCED_PREFIX+oneway,353637"
+                + "-723969,0.1.3.4,0.1.2.3.4+part,73742-908736,0.1.3.4.5/2.6.7.8+part,908736-1265227,0.1.2.3."
+                + "5.6/4.7.8+part,1265227-1452662,0.1.2.4/3+part,1452662-2144684,2.4.5.6/0.1.2.3.7.8+part,751"
+                + "94-2289516,3.4/0.1.2+links,102575-127242,10000,100,0,500000,0";
+        run(Scenario.parse(replay), Set.of());
+    }
 }
