@@ -25,7 +25,7 @@ final class Listener {
     private final List<Object> heard = new ArrayList<>();
     private boolean refuses;
 
-    /** What the service does on an empty command. */
+    /** The service does this on an empty command. */
     Consumer<Invocation> next = call -> {};
 
     /** The command on which the service sends this request for its client. */
