@@ -127,6 +127,13 @@ class CliReferenceTest {
         assertTrue(printed("govern", "pending", "--timeout", "3").contains("put --timeout before 'pending'"));
     }
 
+    @Test
+    void aMisspeltCommandOrOptionGetsASuggestion() {
+        assertTrue(printed("staus").contains("Did you mean: kingcobra status"));
+        assertTrue(printed("govern", "aprove", "1").contains("Did you mean: govern approve"));
+        assertTrue(printed("init", "--dir", "unused", "--replica", "4").contains("Possible solutions: --replicas"));
+    }
+
     private static String printed(String... arguments) {
         StringWriter text = new StringWriter();
         Launcher.COMMANDS.run(new PrintWriter(text), new PrintWriter(text), arguments);

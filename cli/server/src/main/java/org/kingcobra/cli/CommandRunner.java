@@ -207,11 +207,14 @@ public final class CommandRunner {
             return ExitCode.USAGE;
         }
         line.getErr().println("kingcobra: " + wrong.getMessage());
-        if (wrong instanceof UnmatchedArgumentException unmatched && line.getParent() != null) {
+        if (wrong instanceof UnmatchedArgumentException unmatched) {
             String option =
                     unmatched.getUnmatched().stream().findFirst().orElse("").replaceFirst("=.*", "");
-            if (line.getParent().getCommandSpec().optionsMap().containsKey(option)) {
+            if (line.getParent() != null
+                    && line.getParent().getCommandSpec().optionsMap().containsKey(option)) {
                 line.getErr().println("put " + option + " before '" + line.getCommandName() + "'");
+            } else {
+                unmatched.printSuggestions(line.getErr());
             }
         }
         line.getErr().println("try: " + helpFor(line));
