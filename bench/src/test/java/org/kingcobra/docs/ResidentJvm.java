@@ -23,6 +23,7 @@ import org.kingcobra.server.KingCobra;
 final class ResidentJvm {
     private static final String SCRIPT = """
             #!/usr/bin/env bash
+            [[ " %s " != *" $1 "* ]] || exec bash '%s' "$@"
             jvm=~/jvm-$(cksum <<<"$PWD $KINGCOBRA_KEY_PASSWORD" | tr ' ' -)
             if mkfifo "$jvm" 2>/dev/null; then
                 java $KINGCOBRA_JAVA_OPTIONS -XX:MaxRAMPercentage=60 -cp ~/class-path.jar org.kingcobra.docs.ResidentJvm %d \\
@@ -32,6 +33,7 @@ final class ResidentJvm {
             call=$(mktemp -d ~/call-XXXXXX)
             printf '%%s\\n' "$@" >"$call/arguments"
             mkfifo "$call/status"
+            [ /dev/stdout -ef /dev/stderr ] && : >"$call/merged"
             trap 'echo "$call" >"$jvm"' TERM
             echo "$call" >"$jvm"
             cat "$call/status" >"$call/ended" &
@@ -43,10 +45,14 @@ final class ResidentJvm {
 
     private ResidentJvm() {}
 
-    static Path script(Path home) throws IOException {
+    /** @param asProcesses the commands that still get a JVM of their own, because the page kills them or reads their output early */
+    static Path script(Path home, String... asProcesses) throws IOException {
         return Files.writeString(
                 home.resolve("resident.sh"),
-                SCRIPT.formatted(ProcessHandle.current().pid()));
+                SCRIPT.formatted(
+                        String.join(" ", asProcesses),
+                        Installation.script(),
+                        ProcessHandle.current().pid()));
     }
 
     /** The JVMs outlive the scripts that started them, so the shell does not know them. */
@@ -80,7 +86,9 @@ final class ResidentJvm {
                 PrintWriter out = new PrintWriter(call + "/out", UTF_8);
                 PrintWriter err = new PrintWriter(call + "/err", UTF_8)) {
             status.println(KingCobra.COMMANDS.run(
-                    out, err, Files.readAllLines(call.resolve("arguments")).toArray(String[]::new)));
+                    out,
+                    Files.exists(call.resolve("merged")) ? out : err,
+                    Files.readAllLines(call.resolve("arguments")).toArray(String[]::new)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

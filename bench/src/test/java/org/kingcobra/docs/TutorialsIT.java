@@ -56,14 +56,21 @@ class TutorialsIT {
 
     @Test
     void aReaderGetsTheOutputThatTheTutorialsShow(@TempDir Path home) throws IOException {
-        follow(
-                List.of("first-service", "four-processes", "catch-a-faulty-node"),
-                home,
-                Installation.script(),
-                () -> {});
+        try {
+            follow(
+                    List.of("first-service", "four-processes", "catch-a-faulty-node"),
+                    home,
+                    ResidentJvm.script(home, "replica", "gateway", "console"),
+                    () -> {});
+        } finally {
+            ResidentJvm.killAll(home);
+        }
     }
 
-    /** The page with the simulator shrinks its failures, which takes long. {@code PlantedInventoryBugsIT} is its short form. */
+    /**
+     * Here each command is a process. The page with the simulator shrinks its failures, which takes long.
+     * {@code PlantedInventoryBugsIT} is its short form.
+     */
     @Test
     @Tag("nightly")
     void aReaderWhoAlsoTestsWithFaultsGetsThatOutputToo(@TempDir Path home) throws IOException {

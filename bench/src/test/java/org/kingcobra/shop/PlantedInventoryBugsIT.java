@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -44,6 +45,7 @@ class PlantedInventoryBugsIT {
     }
 
     @Test
+    @Tag("nightly") // DeterminismCheckTest is its short form.
     void aCounterInAPlainField() throws Exception {
         plant(FIELD, FIELD + " private long lastId;");
         plant("call.nextId()", "++lastId");

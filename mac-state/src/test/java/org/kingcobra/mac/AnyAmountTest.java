@@ -88,7 +88,7 @@ class AnyAmountTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("nightly")
     void noPaymentOfALongTradeWritesMoreThanAHundredHops() {
         trade(20_000);
     }

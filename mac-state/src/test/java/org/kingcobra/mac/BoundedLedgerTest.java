@@ -142,7 +142,7 @@ class BoundedLedgerTest {
     }
 
     @Test
-    @Tag("full")
+    @Tag("nightly") // The test above is its short form.
     void tenYearsOfAllCommandsAreNeverRefusedAndLeaveALevelState() {
         group.assumeHeap(8 << 20);
         SplittableRandom random = new SplittableRandom(61);
