@@ -66,15 +66,16 @@ class RoundTripsTest {
         assertEquals(passesOver, sent(node.tickAt(2)).contains("Suspect"));
     }
 
-    @Test
-    void aSilentLeaderHasThreeRoundTripsMoreToAnswer() {
-        measure(node, 300, 300, 300);
+    @ParameterizedTest
+    @CsvSource({"300, 900", "2, 0"})
+    void aSilentLeaderHasThreeRoundTripsMoreToAnswerExceptOnALan(long roundTripMillis, long moreMillis) {
+        measure(node, roundTripMillis, roundTripMillis, roundTripMillis);
         node.submit("one");
         long millis = 0;
         while (!sent(node.tickAt(1_000 * ++millis)).contains("Suspect")) {
             assertEquals(0, node.replica.replacedLeaders());
         }
-        assertEquals((83 + 900) * 1.25, (double) millis, 5);
+        assertEquals((83 + moreMillis) * 1.25, (double) millis, 5);
     }
 
     @Test
