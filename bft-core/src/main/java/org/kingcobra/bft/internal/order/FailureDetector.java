@@ -24,7 +24,7 @@ final class FailureDetector {
     /** A PONG may take this many round trips beside the ping timeout, so that TCP can repeat a lost packet. */
     private static final int ROUND_TRIPS_PER_PONG = 3;
 
-    /** The ping timeout is meant for a LAN, so it already covers a round trip of up to this length. */
+    /** The ping timeout is meant for a LAN. Unless it is very short, it already covers a round trip of this length. */
     private static final long LAN_ROUND_TRIP_MICROS = 2_000;
 
     /** One doubling of a ping timeout lasts this many leader timeouts, and a round of terms: only the leader is pinged. */
@@ -366,7 +366,8 @@ final class FailureDetector {
     /** A faulty leader gains nothing by stretching this, because it could also answer each PING. */
     private long travelMicros(int replicaId) {
         long roundTripMicros = state.roundTrips.toPeerMicros(replicaId);
-        return roundTripMicros <= LAN_ROUND_TRIP_MICROS ? 0 : ROUND_TRIPS_PER_PONG * roundTripMicros;
+        long coveredMicros = Math.min(LAN_ROUND_TRIP_MICROS, state.settings.pingTimeoutMicros() / PINGS_PER_TIMEOUT);
+        return roundTripMicros <= coveredMicros ? 0 : ROUND_TRIPS_PER_PONG * roundTripMicros;
     }
 
     /** Up to f closed links are believed for as long as they last. More point to this replica's own network. */

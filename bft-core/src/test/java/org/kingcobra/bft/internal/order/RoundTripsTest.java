@@ -67,7 +67,7 @@ class RoundTripsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"300, 900", "2, 0"})
+    @CsvSource({"300, 900", "3, 9", "2, 0"})
     void aSilentLeaderHasThreeRoundTripsMoreToAnswerExceptOnALan(long roundTripMillis, long moreMillis) {
         measure(node, roundTripMillis, roundTripMillis, roundTripMillis);
         node.submit("one");
