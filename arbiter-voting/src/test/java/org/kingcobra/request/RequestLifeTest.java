@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
@@ -80,6 +81,7 @@ class RequestLifeTest {
     }
 
     @Test
+    @Tag("full")
     void anOverdueRequestTakesNoReplyAndIsRefundedByALaterAdvance() {
         List<ServiceRequest> open = manyPaidRequests();
         bench.harness.advanceTo(START + HOUR);

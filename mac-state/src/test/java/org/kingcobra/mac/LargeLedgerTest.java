@@ -9,6 +9,7 @@ import static org.kingcobra.mac.Cast.spend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.mac.LedgerCommands.Mint;
@@ -59,6 +60,7 @@ class LargeLedgerTest {
     }
 
     @Test
+    @Tag("full")
     void aVeryLargeLedgerProvesOneTrailASecond() {
         for (long coins = 0; coins <= StateRootProofs.STEPS_MAX; coins += COINS_A_MINT) {
             ledger.execute(MINT.id(), new Mint(1, COINS_A_MINT, ALICE.id())).orThrow();

@@ -1,6 +1,7 @@
 package org.kingcobra.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -25,11 +26,12 @@ import org.kingcobra.planted.World;
 class PatchedClassesTest {
     static final List<PlantedBug> BUGS = PlantedBugs.ALL;
 
+    /** {@link PlantedBugsTest} compiles and runs twelve of them in this tier, and all of them each night. */
     @ParameterizedTest
     @FieldSource("BUGS")
-    void everyPatchFitsTheShippedSourceAndCompiles(PlantedBug bug) throws UsageException {
+    void everyPatchFitsTheShippedSource(PlantedBug bug) {
         var sources = bug.patched(ShippedSources::of);
-        assertTrue(PatchedCompiler.compile(sources).keySet().containsAll(sources.keySet()));
+        sources.forEach((type, source) -> assertNotEquals(ShippedSources.of(type), source, type));
     }
 
     @Test

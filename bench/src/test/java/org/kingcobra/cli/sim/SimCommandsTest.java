@@ -8,7 +8,9 @@ import com.google.common.base.Splitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,7 @@ import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.CrashPoint;
 import org.kingcobra.sim.fault.DiskOutcome;
+import org.kingcobra.sim.fault.FaultKind;
 import org.kingcobra.sim.fault.FaultKind.DiskFaultKind;
 import org.kingcobra.sim.scenario.Scenario;
 
@@ -37,11 +40,22 @@ class SimCommandsTest {
 
     @Test
     void schedulesDoNotDependOnHowManyThreadsRunThem() {
-        CommandRun one = CommandRun.of("sim", "run", "--schedules", "6", "--seed", "9", "--hashes", "--threads", "1");
-        CommandRun three = CommandRun.of("sim", "run", "--schedules", "6", "--seed", "9", "--hashes", "--threads", "3");
+        compareThreads("sim run --seed 9 --hashes --workload counter");
+    }
+
+    @Test
+    @Tag("nightly")
+    void drawnWorkloadsDoNotDependOnHowManyThreadsRunThem() {
+        compareThreads("sim run --seed 9 --hashes");
+    }
+
+    private static void compareThreads(String command) {
+        CommandRun one = CommandRun.of((command + " --schedules 6 --threads 1").split(" "));
+        CommandRun three = CommandRun.of((command + " --schedules 6 --threads 3").split(" "));
+
         assertEquals(7, one.lines().size());
         assertEquals(one.out(), three.out());
-        CommandRun part = CommandRun.of("sim", "run", "--schedules", "2", "--seed", "9", "--hashes", "--index", "2");
+        CommandRun part = CommandRun.of((command + " --schedules 2 --index 2").split(" "));
         assertEquals(one.lines().subList(4, 7), part.lines());
     }
 
@@ -152,11 +166,20 @@ class SimCommandsTest {
 
     @Test
     void withoutShrinkingAPlantedBugKeepsTheFaultsThatWereDrawn() {
-        CommandRun run =
-                CommandRun.of("sim", "planted", "--bug", "same-vote-counts-again", "--no-shrink", "--threads", "1");
+        CommandRun run = CommandRun.of(
+                "sim",
+                "planted",
+                "--bug",
+                "same-vote-counts-again",
+                "--no-shrink",
+                "--threads",
+                "1",
+                "--workload",
+                "counter");
         int tried = Integer.parseInt(
                 Splitter.on(' ').splitToList(run.lines().get(0)).get(2));
-        int drawn = Schedules.of(1, 4).scenario(tried - 1).plan().faults().size();
+        Schedules schedules = new Schedules(1, 4, EnumSet.allOf(FaultKind.class), Optional.of("counter"), 0, 0, "");
+        int drawn = schedules.scenario(tried - 1).plan().faults().size();
         assertEquals(
                 "found 1 of 1, median plan " + drawn + " faults", run.lines().get(1));
     }

@@ -139,6 +139,7 @@ class HonestSensorsTest {
 
     /** 144 rounds of 50 thermometers in one laboratory, in hundredths of a degree. */
     @Test
+    @Tag("full")
     void realThermometersThatNeverBrokeTheContractAreNotConvicted() throws IOException {
         List<Map<Integer, Interval>> rounds = thermometers(400);
         int sensors = 50;

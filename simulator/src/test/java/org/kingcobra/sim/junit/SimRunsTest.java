@@ -138,6 +138,7 @@ class SimRunsTest {
     }
 
     @Test
+    @Tag("full")
     void aServiceThatAnswersInTheOrderOfAHashTableIsCaught() {
         String message = failure(HashOrder::new);
         assertTrue(message.contains("is the first to differ"), message);

@@ -155,9 +155,10 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S5")
+    @Tag("scaled")
     void aNewLeaderThatShowsEachPeerOtherStopDatasDividesNobody() {
         int withDifferentSyncs = 0;
-        for (int seed = 0; seed < 10; seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(10) || (withDifferentSyncs < 3 && seed < 10); seed++) {
             TreeSet<Digest> syncs = new TreeSet<>();
             TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviours(1, Behaviour.FALSE_SYNC, Behaviour.EQUIVOCATOR)
@@ -201,7 +202,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S3")
-    @Tag("scaled")
+    @Tag("full")
     void aVoteWhoseSignatureIsInvalidForSomeDividesNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster.of(seed, 4)
@@ -223,7 +224,7 @@ class AgreementScenariosTest {
 
     @Test
     @Attack("S9")
-    @Tag("scaled")
+    @Tag("full")
     void thirdsOfSevenAndTenThatConspireDivideNobody() {
         int convicted = 0;
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {

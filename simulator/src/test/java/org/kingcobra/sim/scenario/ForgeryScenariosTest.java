@@ -74,7 +74,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack("S4")
-    @Tag("scaled")
+    @Tag("full")
     void anOrderedEnvelopeThatIsProposedAgainExecutesNoSecondTime() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster few =
@@ -186,7 +186,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack({"E2", "L1", "L4", "S11"})
-    @Tag("scaled")
+    @Tag("full")
     void bytesWithoutSenseFromALeaderOrAFollowerHaltNobody() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster leader = TestCluster.of(seed, 4).behaviours(0, Behaviour.GARBAGE);
@@ -288,7 +288,7 @@ class ForgeryScenariosTest {
 
     @Test
     @Attack("S10")
-    @Tag("scaled")
+    @Tag("full")
     void aClientBelievesNoFaultyReplicaHoweverManyAnswersItSends() {
         for (int seed = 0; seed < TestCluster.seeds(SEEDS); seed++) {
             TestCluster cluster = TestCluster.of(seed, 7)

@@ -55,11 +55,15 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack({"E9", "S7", "S8"})
+    @Tag("scaled")
     void aFaultyReplicaAmongTheDonorsCostsTimeAndNothingElse() {
         boolean hasGivenAManifest = false;
         boolean hasGivenAChunk = false;
         long decisions = 0;
         for (int seed = 0; seed < 16; seed++) {
+            if (seed >= TestCluster.seeds(16) && hasGivenAManifest && hasGivenAChunk && decisions > 0) {
+                break;
+            }
             int faulty = seed % 2; // Peers are asked in turn, so the first one is asked.
             TestCluster cluster = TestCluster.of(seed, 4)
                     .behaviours(faulty, Behaviour.FALSE_STATE)
@@ -123,6 +127,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L17")
+    @Tag("full")
     void aReplicaThatWasAwayForMinutesCatchesUp() {
         TestCluster cluster = new TestCluster(1, new TestCluster.Size(4, 4, 250))
                 .cutOff(2, 10_000, MINUTES_MICROS)
@@ -207,9 +212,10 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("E9")
+    @Tag("scaled")
     void aStateOfTheRightDigestUnderAnotherSequenceIsNotRestored() {
         long misplaced = 0;
-        for (int seed = 0; seed < 8; seed++) {
+        for (int seed = 0; seed < TestCluster.seeds(8) || (misplaced == 0 && seed < 8); seed++) {
             TestCluster cluster = TestCluster.of(seed, 4)
                     .rough()
                     .behaviours(2, Behaviour.FALSE_STATE)
@@ -229,6 +235,7 @@ class RecoveryScenariosTest {
 
     @Test
     @Attack("L22")
+    @Tag("full")
     void theLogIsCutAtEachCheckpointHoweverLongItRuns() {
         TestCluster cluster = new TestCluster(1, new TestCluster.Size(4, 4, 250)).survives();
         assertTrue(

@@ -39,6 +39,7 @@ class GeographyScenariosTest {
     }
 
     @Test
+    @Tag("full")
     void aFarReplicaDoesNotSlowTheNearOnes() {
         DistantRun run = measured(DistantRun.light("far-replica", 4, 40));
 
