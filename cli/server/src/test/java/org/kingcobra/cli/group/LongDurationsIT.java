@@ -34,7 +34,7 @@ class LongDurationsIT {
         for (String line : List.of(
                 "client --timeout=# schema",
                 "console --timeout=#",
-                "faults --timeout=#",
+                "convictions --timeout=#",
                 "status --timeout-ms=#000",
                 "replica --id=0 --leader-timeout-ms=#000")) {
             CommandRun run = run(line, file);
@@ -44,7 +44,7 @@ class LongDurationsIT {
             group.awaitReady();
             for (String line : List.of(
                     "status --wait=#",
-                    "reconfigure --timeout=# erase",
+                    "govern --timeout=# erase",
                     "backup --timeout=# --out=" + folder.resolve("backup"))) {
                 CommandRun run = run(line, file);
                 assertEquals(ExitCode.OK, run.status(), run.toString());
