@@ -71,11 +71,11 @@ class RoundTripsTest {
     void aSilentLeaderHasThreeRoundTripsMoreToAnswerExceptOnALan(long roundTripMillis, long moreMillis) {
         measure(node, roundTripMillis, roundTripMillis, roundTripMillis);
         node.submit("one");
-        long millis = 0;
-        while (!sent(node.tickAt(1_000 * ++millis)).contains("Suspect")) {
+        long ticks = 0;
+        while (!sent(node.tickAt(100 * ++ticks)).contains("Suspect")) {
             assertEquals(0, node.replica.replacedLeaders());
         }
-        assertEquals((83 + moreMillis) * 1.25, (double) millis, 5);
+        assertEquals((83 + moreMillis) * 1.25, ticks / 10.0, 2);
     }
 
     @Test
