@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.wire.Leaf;
@@ -121,7 +122,9 @@ final class MarketInvariants implements Check {
         Ledger ledger = event.executor().service(Ledger.class);
         for (Settled settled : known.model().takeSettled()) {
             Optional<ClientId> owner = ledger.owner(settled.coin()).or(() -> exchangedBy(settled.coin(), event));
-            if (!owner.equals(Optional.of(settled.owner())) && !dishonest.contains(settled.owner())) {
+            if (!owner.equals(Optional.of(settled.owner()))
+                    && !dishonest.contains(settled.owner())
+                    && !isTransferredOn(settled, event)) {
                 add(
                         "I20",
                         event,
@@ -149,12 +152,28 @@ final class MarketInvariants implements Check {
 
     /** The ledger merges the small coins of a payee that has many. The trail then shows who has handed the coin in. */
     private static Optional<ClientId> exchangedBy(CoinId coin, Executed event) {
+        return trail(coin, event).stream()
+                .findFirst()
+                .filter(step -> step.facts().kind() == HopKind.EXCHANGED)
+                .map(Trail.Step::holder);
+    }
+
+    /** The rightful owner may transfer a coin in the batch in which it got it. */
+    private static boolean isTransferredOn(Settled settled, Executed event) {
+        List<Trail.Step> steps = trail(settled.coin(), event);
+        return IntStream.range(1, steps.size())
+                .anyMatch(i -> steps.get(i).holder().equals(settled.owner())
+                        && steps.get(i - 1).facts().kind() == HopKind.TRANSFERRED
+                        && steps.get(i - 1).facts().sequence() == event.sequence());
+    }
+
+    /** The coin's latest holders, newest first. */
+    private static List<Trail.Step> trail(CoinId coin, Executed event) {
         LedgerQueries.TrailOf query = new LedgerQueries.TrailOf(coin, 0);
         return NamedRequest.answer(query, event.executor().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
                 .value()
-                .map(trail -> trail.steps().get(0))
-                .filter(step -> step.facts().kind() == HopKind.EXCHANGED)
-                .map(Trail.Step::holder);
+                .map(Trail::steps)
+                .orElse(List.of());
     }
 
     private void rounds(Executed event) {
