@@ -1,7 +1,6 @@
 package org.kingcobra.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,12 +25,11 @@ import org.kingcobra.planted.World;
 class PatchedClassesTest {
     static final List<PlantedBug> BUGS = PlantedBugs.ALL;
 
-    /** {@link PlantedBugsTest} compiles and runs twelve of them in this tier, and all of them each night. */
     @ParameterizedTest
     @FieldSource("BUGS")
-    void everyPatchFitsTheShippedSource(PlantedBug bug) {
+    void everyPatchFitsTheShippedSourceAndCompiles(PlantedBug bug) throws UsageException {
         var sources = bug.patched(ShippedSources::of);
-        sources.forEach((type, source) -> assertNotEquals(ShippedSources.of(type), source, type));
+        assertTrue(PatchedCompiler.compile(sources).keySet().containsAll(sources.keySet()));
     }
 
     @Test
