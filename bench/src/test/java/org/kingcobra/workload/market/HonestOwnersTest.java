@@ -45,6 +45,12 @@ class HonestOwnersTest {
 
     @Test
     @Tag("nightly")
+    void honestOwnersStayUnconvictedOverTwelveThousandActions() {
+        trade(12_000, 2_000);
+    }
+
+    @Test
+    @Tag("release")
     void honestOwnersStayUnconvictedOverAHundredThousandActions() {
         trade(100_000, 2_000);
     }

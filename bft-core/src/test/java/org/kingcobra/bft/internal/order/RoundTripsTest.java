@@ -69,13 +69,25 @@ class RoundTripsTest {
     @ParameterizedTest
     @CsvSource({"300, 900", "3, 9", "2, 0"})
     void aSilentLeaderHasThreeRoundTripsMoreToAnswerExceptOnALan(long roundTripMillis, long moreMillis) {
+        assertEquals((83 + moreMillis) * 1.25, millisUntilSuspicion(node, roundTripMillis), 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 0", "7, 6"})
+    void aShortPingTimeoutGetsTheRoundTripsEvenOnALan(long timeoutMillis, long moreMillis) {
+        TestReplica hasty = new TestReplica(
+                3, Incarnation.first(4), OrderSettings.DEFAULT.withPingTimeoutMicros(1_000 * timeoutMillis));
+        assertEquals((timeoutMillis + moreMillis) * 1.25, millisUntilSuspicion(hasty, 2), 2);
+    }
+
+    private static double millisUntilSuspicion(TestReplica node, long roundTripMillis) {
         measure(node, roundTripMillis, roundTripMillis, roundTripMillis);
         node.submit("one");
         long ticks = 0;
         while (!sent(node.tickAt(100 * ++ticks)).contains("Suspect")) {
             assertEquals(0, node.replica.replacedLeaders());
         }
-        assertEquals((83 + moreMillis) * 1.25, ticks / 10.0, 2);
+        return ticks / 10.0;
     }
 
     @Test
