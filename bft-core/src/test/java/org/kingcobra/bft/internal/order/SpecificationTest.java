@@ -59,9 +59,9 @@ class SpecificationTest {
             Files.writeString(folder.resolve(file), text.replace(HOLDS, flaw));
         }
         Path output = folder.resolve("output.txt");
-        Process checker = ChildJvm.plain("-XX:+UseSerialGC")
+        Process checker = ChildJvm.plain("-XX:+UseParallelGC")
                 .classPath(checkerPath())
-                .command("tlc2.TLC", "-config", "Model.cfg", "Model.tla")
+                .command("tlc2.TLC", "-workers", "auto", "-config", "Model.cfg", "Model.tla")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
