@@ -103,6 +103,7 @@ public record Boot(
                                 + SetAsideFolder.NAME
                                 + ", and asks its peers for the state. If 'kingcobra status' says that too few replicas vote, run 'kingcobra recover'")
                 : List.of();
+        storage.delete(FirstBoot.TOKEN); // It is still here if no files were moved.
         ReplicaLog log = ReplicaLog.open(storage, settings).log();
         boolean isWritten = durability == Durability.MEMORY
                 || log.beginIncarnation(amnesia.nonce().bytes(), durability) == Storage.Outcome.WRITTEN;

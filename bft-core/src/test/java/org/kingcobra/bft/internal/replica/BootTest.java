@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.internal.log.Recovered;
@@ -89,6 +91,21 @@ class BootTest {
             replica.disk.crash(percent);
             assertEquals(Digest.ZERO, startAgain().incarnation().nonce(), percent + " % of each file is there");
         }
+    }
+
+    /** An old copy of a folder can hold the token, and a peer shows a vote before the first start has removed it. */
+    @ParameterizedTest
+    @EnumSource(Durability.class)
+    void anAmnesiacNeverReturnsToItsFirstIncarnation(Durability durability) {
+        startAgain(durability);
+        Boot.Amnesia amnesia = new Boot.Amnesia(replica.nonce(), "its files lack its vote");
+        Boot start = Boot.amnesiac(replica.disk, replica.log(), durability, replica.config(), amnesia)
+                .orElseThrow();
+        assertTrue(start.barrier().isStarting(), "no message may leave before a sync");
+        replica.disk.sync();
+        replica.disk.crash(0);
+
+        assertNotEquals(Digest.ZERO, startAgain(durability).incarnation().nonce());
     }
 
     @Test
