@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Type;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
@@ -170,6 +171,21 @@ class RecordCodecProperties {
                     DynamicMessage.parseFrom(type.message(), bytes));
             assertTrue(bytes.equals(canonical) || bytes.size() >= canonical.size() + 2);
         }
+    }
+
+    record Wrapped(Type type) {}
+
+    /** Field 1 of a {@code Type} is a string, and field 5 is a message. */
+    @Example
+    void aGeneratedMessageMayHaveAZeroButNoOtherWireTypeAndNoPaddedLength() {
+        RecordCodec<Wrapped> codec = RecordCodec.of(Wrapped.class);
+        List<String> requests = List.of("0a020a00", "0a020800", "0a022a00", "0a032a8000");
+
+        assertEquals(
+                List.of("0a020a00", "0a022a00"),
+                requests.stream()
+                        .filter(hex -> failure(codec, ByteString.fromHex(hex)).isEmpty())
+                        .toList());
     }
 
     private static String failure(RecordCodec<?> codec, ByteString request) {

@@ -260,13 +260,19 @@ final class ValueReader {
                 return bytes;
             } else if (field.getType() == FieldDescriptor.Type.MESSAGE
                     && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-                to.writeBytes(field.getNumber(), withoutZeros(field.getMessageType(), from.readBytes()));
+                ByteString inner = from.readBytes();
+                if (from.getTotalBytesRead() - start != CodedOutputStream.computeBytesSize(field.getNumber(), inner)) {
+                    return bytes; // Writing it again would hide a padded tag or length.
+                }
+                to.writeBytes(field.getNumber(), withoutZeros(field.getMessageType(), inner));
                 continue;
             }
             int valueStart = from.getTotalBytesRead();
             from.skipField(tag);
             int end = from.getTotalBytesRead();
-            boolean isZero = IntStream.range(valueStart, end).allMatch(at -> bytes.byteAt(at) == 0);
+            boolean isZero =
+                    WireFormat.getTagWireType(tag) == field.getLiteType().getWireType()
+                            && IntStream.range(valueStart, end).allMatch(at -> bytes.byteAt(at) == 0);
             if (!isZero || field.hasPresence() || field.isRepeated()) {
                 to.writeRawBytes(bytes.substring(start, end));
             }
