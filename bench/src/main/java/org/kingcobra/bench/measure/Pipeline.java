@@ -76,10 +76,11 @@ public final class Pipeline implements Load {
 
         void keepBusy(int client) throws InterruptedException {
             Semaphore free = new Semaphore(shape.outstanding());
-            do { // at least one request, even if the thread started late
+            // The pipeline fills once, even if the thread started late.
+            for (long sent = 0; sent < shape.outstanding() || System.nanoTime() - startNanos < nanos; sent++) {
                 take(free, 1);
                 target.send(client, new Clock(free));
-            } while (System.nanoTime() - startNanos < nanos);
+            }
             take(free, shape.outstanding());
         }
 

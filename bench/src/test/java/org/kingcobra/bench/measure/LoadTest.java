@@ -74,6 +74,12 @@ class LoadTest {
     }
 
     @Test
+    void aPipelineFillsOnceAlthoughItsWindowIsOver() {
+        Pipeline pipeline = new Pipeline(new Pipeline.Shape(2, 4, 1), (client, receipt) -> receipt.answered());
+        assertEquals(8, pipeline.run(0).operations());
+    }
+
+    @Test
     void aRefusedRequestFailsThePipeline() {
         Pipeline pipeline = new Pipeline(new Pipeline.Shape(1, 2, 1), (client, receipt) -> receipt.failed("status 5"));
         assertEquals(
