@@ -46,9 +46,12 @@ class DrawnSchedulesTest {
             Mark.VERSION_SWITCHED, Mark.VERSION_ORDERED, Mark.RELEASE_ROLLED_BACK, Mark.STOPPED_WITHOUT_VERSION);
     private static final int RARE_WITHIN = 5_000;
 
-    /** The first seed draws batches of one envelope. The second draws clocks that pass days between two readings. */
+    /**
+     * The first seed draws batches of one envelope. The second draws clocks that pass days between two readings. In the
+     * third, such clocks are read at different times, and each reading makes the commands in flight miss their deadline.
+     */
     @ParameterizedTest
-    @CsvSource({"-1720966435334075438, 5", "-3259211009955499865, 4"})
+    @CsvSource({"-1720966435334075438, 5", "-3259211009955499865, 4", "9088628248709221340, 4"})
     @Tag("full")
     void theClocksOfADistantGroupFitItsCapacityAndItsChannels(long seed, int replicas) {
         Scenario scenario =

@@ -119,11 +119,12 @@ public final class Simulation {
         long clockMicros = random.pick(List.of(0L, 0L, 0L, 0L, rarely, rarely / 2));
         long often = swarm.healAtMicros() / READINGS_WHERE_TIME_IS_NEEDED;
         long periodMicros = workload.needsTime() ? often : clockMicros;
-        // A drawn batch may hold a single reading.
+        // A drawn batch may hold a single reading. Where time is needed, clocks may run so fast that each reading ends
+        // the life of all envelopes in flight, so an operation must also fit between the readings of two replicas.
         long leastMicros = ROUND_TRIPS_PER_READING
                 * geography.roundTripMicrosMax()
                 * swarm.replicas()
-                / swarm.settings().window();
+                / (workload.needsTime() ? 1 : swarm.settings().window());
         return new Deployment(
                 durability,
                 periodMicros == 0 ? 0 : Math.max(periodMicros, leastMicros),
