@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,10 +106,16 @@ class QuickstartIT {
     }
 
     @Test
-    void theReadmeIsShortAndShowsAServiceEarly() throws IOException {
-        List<String> readme = Files.readAllLines(README);
-        assertTrue(readme.size() <= 120, readme.size() + " lines");
-        assertTrue(readme.subList(0, 25).contains("```java"));
+    void theReadmeNamesEachModuleAndTheDependency() throws IOException {
+        String readme = Files.readString(README);
+        for (String module :
+                List.of("bft-core", "mac-state", "arbiter-voting", "brooks-iyengar", "simulator", "bench")) {
+            assertTrue(readme.contains("| [`" + module + "`](" + module + ") |"), module);
+        }
+        Matcher version =
+                Pattern.compile("<version>.*</version>").matcher(Files.readString(README.resolveSibling("pom.xml")));
+        assertTrue(version.find());
+        assertTrue(readme.replaceAll("\\s", "").contains("<artifactId>bft-core</artifactId>" + version.group()));
     }
 
     @Test

@@ -19,9 +19,12 @@ import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.docs.QuickstartIT.Guestbook;
+import org.kingcobra.shop.Inventory;
+import org.kingcobra.shop.Inventory.Restock;
 import org.kingcobra.sim.Simulation;
 import org.kingcobra.sim.fault.Behaviour;
 import org.kingcobra.sim.fault.ClientFaultKind;
+import org.kingcobra.sim.jqwik.CommandSequence;
 import org.kingcobra.sim.jqwik.FaultPlans;
 import org.kingcobra.sim.junit.Sim;
 import org.kingcobra.sim.junit.SimTest;
@@ -58,6 +61,21 @@ class SimulationTest {
     }
     // end
 
+    @net.jqwik.api.Tag("full")
+    // sequences
+    @Property(tries = 200)
+    void noGoodsAreOversold(@ForAll("sequences") CommandSequence sequence) {
+        sequence.check();
+    }
+
+    @Provide
+    Arbitrary<CommandSequence> sequences() {
+        return CommandSequence.of(sim -> sim.service(Inventory::new)
+                .setUp(new Restock("a", 20))
+                .always(shop -> assertTrue(shop.stockOf("a").free() >= 0)));
+    }
+    // end
+
     // faulty
     @Test
     void aFaultyReplicaIsNamed() {
@@ -83,6 +101,7 @@ class SimulationTest {
         assertEquals(tested(source, "simulation"), shown(behind));
         assertEquals(tested(source, "property"), shown(afterwards));
         assertEquals(tested(source, "faulty"), shown(afterNextBlock(afterwards)));
+        assertEquals(tested(source, "sequences"), shown(guide.subList(guide.indexOf("## Use jqwik"), guide.size())));
         assertTrue(shown(behind).size() <= 10, "ten lines are read");
     }
 

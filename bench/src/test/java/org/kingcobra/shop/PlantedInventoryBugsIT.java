@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -24,7 +23,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /**
  * Plants one bug at a time in the source of {@link Inventory}, and runs {@link InventorySimTest} on it. That test must fail
- * within its 100 schedules, with a report that names the record.
+ * in its first stage, with a report that names the record.
  */
 class PlantedInventoryBugsIT {
     private static final Path SOURCES = Path.of("../cli/tools/src/main/java/org/kingcobra/shop");
@@ -45,13 +44,11 @@ class PlantedInventoryBugsIT {
     }
 
     @Test
-    @Tag("nightly") // DeterminismCheckTest is its short form.
     void aCounterInAPlainField() throws Exception {
         plant(FIELD, FIELD + " private long lastId;");
         plant("call.nextId()", "++lastId");
 
-        assertReport(
-                "I6 [a-z-]+ at .*: Reserve\\[sku=.* is answered with Hold\\[id=\\d+, .* alone with Hold\\[id=\\d+, ");
+        assertReport("I6 .*\\nReserve\\[sku=.* is answered with Hold\\[id=\\d+, .* alone with Hold\\[id=\\d+, ");
     }
 
     /** The timer of a confirmed hold is not cancelled, and then finds no hold. */
@@ -60,7 +57,7 @@ class PlantedInventoryBugsIT {
         plant("call.cancel(hold.timer());", "");
 
         assertReport(
-                "I17 [a-z-]+ at .* threw java.util.NoSuchElementException: No value present in the timer Deadline\\[hold=\\d+]",
+                "I17 .*\\n.* threw java.util.NoSuchElementException: No value present in the timer Deadline\\[hold=\\d+]",
                 "at planted.Inventory.lambda.*\\(Inventory.java:\\d+\\)");
     }
 
@@ -69,8 +66,7 @@ class PlantedInventoryBugsIT {
     void aLostDeadline() throws Exception {
         plant(DEADLINE, "stockOf(reserve.sku()).held() > 0 ? new TimerId(0, 0) : " + DEADLINE);
 
-        assertReport(
-                "I21 [a-z-]+ at .*when all timers were due: expected: <0>", "inventory holds\\[\\d+] = Hold\\[id=");
+        assertReport("I21 .*\\n.*when all timers were due: expected: <0>", "inventory holds\\[\\d+] = Hold\\[id=");
     }
 
     @Test
@@ -79,8 +75,8 @@ class PlantedInventoryBugsIT {
         plant(DEADLINE, "call.at(java.time.Instant.now().plus(reserve.time()), new Deadline(id));");
 
         assertReport(
-                "I6 [a-z-]+ at .*: Reserve\\[sku=.* is answered with Hold\\[",
-                "only replica \\d has:\\s+inventory holds.*\\s+inventory timer at .*: Deadline\\[");
+                "I6 .*\\nReserve\\[sku=.* is answered with Hold\\[",
+                "only the replica has:\\s+inventory holds.*\\s+inventory timer at .*: Deadline\\[");
     }
 
     /** The hash codes of enum constants are equal within one class loader, so this needs a loader for each replica. */
@@ -92,7 +88,7 @@ class PlantedInventoryBugsIT {
                 "Refusal.OUT_OF_STOCK, \"one of \" + new java.util.HashSet<>(java.util.List.of(Refusal.values())));");
 
         assertReport(
-                "I6 [a-z-]+ at .*: Reserve\\[sku=.* is answered with refused as OUT_OF_STOCK \\(one of .* alone with refused");
+                "I6 .*\\nReserve\\[sku=.* is answered with refused as OUT_OF_STOCK \\(one of .* alone with refused");
     }
 
     @Test
@@ -104,7 +100,7 @@ class PlantedInventoryBugsIT {
                 "service.query(StockOf.class,",
                 "service.command(Discard.class, (discard, call) -> change(discard.sku(), 0, 0)); service.query(StockOf.class,");
 
-        assertReport("I23 [a-z-]+ at .*adds Discard \\(declare it after service.since\\(2\\)\\)");
+        assertReport("I23 .*\\n.*adds Discard \\(declare it after service.since\\(2\\)\\)");
     }
 
     private void exemptFromTheCheck() {
@@ -136,11 +132,7 @@ class PlantedInventoryBugsIT {
         compile();
         String report = failure();
         System.out.println(report); // The build keeps it with the test report.
-        assertTrue(
-                Pattern.compile("^schedule \\d+ of 100 violates")
-                        .matcher(report)
-                        .find(),
-                report);
+        assertTrue(Pattern.compile("^sequence \\d+ violates").matcher(report).find(), report);
         for (String pattern : patterns) {
             assertTrue(Pattern.compile(pattern).matcher(report).find(), () -> "expected " + pattern + " in " + report);
         }

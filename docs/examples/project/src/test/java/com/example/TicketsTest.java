@@ -8,7 +8,7 @@ import org.kingcobra.sim.junit.SimTest;
 
 class TicketsTest {
     /** Simulated clients draw commands about the shows "a", "b" and "c", while replicas crash or turn Byzantine. */
-    @SimTest(schedules = 10)
+    @SimTest
     void noShowIsOversold(Sim sim) {
         sim.service(Tickets::new)
                 .setUp(new Offer("a", 5))

@@ -1,6 +1,6 @@
 /**
- * Fault plans for jqwik properties, which shrink towards the plan without faults. The only package outside tests that imports jqwik;
- * open {@link org.kingcobra.sim.jqwik.FaultPlans} first.
+ * Generators for jqwik properties: {@link org.kingcobra.sim.jqwik.CommandSequence} for a typed service, and
+ * {@link org.kingcobra.sim.jqwik.FaultPlans} for the faults of a group. No other package outside tests imports jqwik.
  */
 @NullMarked
 package org.kingcobra.sim.jqwik;

@@ -1,8 +1,10 @@
 package org.kingcobra.sim.junit;
 
-import java.lang.reflect.Method;
+import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.Workload;
 
 /**
@@ -11,29 +13,49 @@ import org.kingcobra.sim.workload.Workload;
  * long as they hold nothing but constants.
  */
 final class Processes {
-    static final int NO_REPLICA = -1;
+    static final String STATIC_STATE =
+            "the service or its test has static fields that can change: a restart resets them";
+    static final String PASSES_WHEN_FRESH =
+            "It passes in fresh classes, so its replay will pass too. Look for a static field that an earlier run or test has filled.";
 
     private record Copy(SeparateClasses classes, Workload workload) {}
 
     private final SeparateClasses first;
-    private final Class<?> test;
-    private final Method method;
+    private final TestMethod method;
     private final List<Copy> byReplica = new ArrayList<>();
     private boolean hasReloaded;
 
-    /** @throws ReflectiveOperationException if the test cannot be loaded or called again */
-    Processes(Class<?> test, Method method, int replicas) throws ReflectiveOperationException {
-        this.first = new SeparateClasses(test);
-        this.test = test;
+    private Processes(Sim sim, TestMethod method) throws ReflectiveOperationException {
+        this.first = new SeparateClasses(method.testClass(), sim.serviceClasses());
         this.method = method;
-        while (byReplica.size() < replicas) {
-            byReplica.add(load());
+        byReplica.add(load());
+    }
+
+    /** Empty if the replicas share the test's classes. It warns if that is because the test cannot be called again. */
+    @SuppressWarnings("IllegalCatch") // The test's own code runs once more here.
+    static Optional<Processes> of(Sim sim, TestMethod method) {
+        try {
+            return sim.separatesClasses() ? Optional.of(new Processes(sim, method)) : Optional.empty();
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            Throwable why = e instanceof InvocationTargetException ? e.getCause() : e;
+            System.getLogger(Sim.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            method
+                                    + ": all replicas share the classes of the test, so a service with a static cache or with the"
+                                    + " order of a hash table may pass. For each replica, the method and its @BeforeAll and"
+                                    + " @BeforeEach run again on a new instance, and that ended with " + why);
+            return Optional.empty();
         }
     }
 
     private Copy load() throws ReflectiveOperationException {
         SeparateClasses classes = first.again();
-        return new Copy(classes, classes.workload(test, method));
+        Workload workload = method.callIn(classes).workload();
+        if (workload instanceof StateMachineWorkload plain) {
+            plain.machine().get().snapshot(); // Classes that do not fit together fail here.
+        }
+        return new Copy(classes, workload);
     }
 
     private Copy reload() {
@@ -44,19 +66,21 @@ final class Processes {
         }
     }
 
-    /** The workload for a replica that starts. With {@link #NO_REPLICA}, it is always {@link #fresh}. */
-    Workload start(int replicaId) {
-        if (replicaId == NO_REPLICA) {
-            return fresh();
-        }
-        while (byReplica.size() <= replicaId) { // A replay string may name more replicas than its annotation.
+    /** The workload in a replica's present classes, with all that their static fields hold. */
+    Workload current(int replicaId) {
+        while (byReplica.size() <= replicaId) {
             byReplica.add(reload());
         }
-        if (byReplica.get(replicaId).classes().haveStaticState()) {
+        return byReplica.get(replicaId).workload();
+    }
+
+    /** The workload for a replica that starts. */
+    Workload start(int replicaId) {
+        if (replicaId < byReplica.size() && byReplica.get(replicaId).classes().haveStaticState()) {
             hasReloaded = true;
             byReplica.set(replicaId, reload());
         }
-        return byReplica.get(replicaId).workload();
+        return current(replicaId);
     }
 
     /** The workload in classes that nothing has used yet. */

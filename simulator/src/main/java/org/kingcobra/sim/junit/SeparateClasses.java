@@ -1,16 +1,13 @@
 package org.kingcobra.sim.junit;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
+import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Constructor;
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,18 +15,26 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Supplier;
-import org.kingcobra.bft.Ordered;
-import org.kingcobra.bft.Reply;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kingcobra.bft.StateMachine;
-import org.kingcobra.sim.workload.StateMachineWorkload;
 import org.kingcobra.sim.workload.Workload;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Loads a test's own classes again, as another process would: with their own static fields, enum constants and hash
  * codes. A service that follows the order of a hash table then diverges between replicas, as it does in production.
- * This also holds for services in jars, and for their libraries. The JDK, KingCobra, its libraries and the test
- * frameworks are shared.
+ *
+ * <p>The project's classes are those in folders, and those whose package begins with the same two names as that of the test or of a
+ * service. The JDK, KingCobra and all libraries are shared.
  */
 final class SeparateClasses extends ClassLoader {
     static {
@@ -38,41 +43,36 @@ final class SeparateClasses extends ClassLoader {
 
     private static final Set<String> SHARED = ImmutableSet.of(originOf(StateMachine.class), originOf(Workload.class));
 
-    /** These packages are shared only if they come from a jar, because a test may have a package of the same name. */
-    private static final List<String> SHARED_PACKAGES = List.of(
-            "org.kingcobra.",
-            "com.google.protobuf.",
-            "com.google.common.",
-            "org.bouncycastle.",
-            "org.slf4j.",
-            "org.junit.",
-            "org.opentest4j.",
-            "net.jqwik.",
-            "org.mockito.",
-            "net.bytebuddy.");
-
-    /** @param isOfProject whether the class is the user's own, and not a library's */
-    private record Code(ByteString bytes, boolean isOfProject) {}
+    /** In a jar, these packages are shared although the project's package may begin alike. KingCobra's API names their types. */
+    private static final List<String> SHARED_PACKAGES =
+            List.of("org.kingcobra.", "com.google.protobuf.", "com.google.common.");
 
     private final String tests;
-    /** The first two names of the test's package, such as {@code com.example.}. */
-    private final String project;
+    /** Such as {@code com.example}. */
+    private final Set<String> projects;
     /** All loaders of a test share this cache. An entry is empty for a shared class. */
-    private final Map<String, Optional<Code>> codeByName;
-    /** The project's loaded classes that are not known to hold only constants. */
+    private final Map<String, Optional<ByteString>> codeByName;
+    /** The loaded classes that are not known to hold only constants. */
     private final Queue<Class<?>> unproven = new ConcurrentLinkedQueue<>();
 
-    SeparateClasses(Class<?> test) {
+    SeparateClasses(Class<?> test, List<Class<?>> services) {
         super(test.getClassLoader());
         this.tests = originOf(test);
-        this.project = test.getPackageName().replaceFirst("^([^.]+\\.[^.]+)\\..*", "$1") + ".";
+        this.projects = Stream.concat(Stream.of(test), services.stream())
+                .map(type -> projectOf(type.getName()))
+                .collect(Collectors.toSet());
         this.codeByName = new ConcurrentHashMap<>();
+    }
+
+    private static String projectOf(String className) {
+        List<String> names = Splitter.on('.').splitToList(className);
+        return String.join(".", names.subList(0, Math.min(2, names.size() - 1)));
     }
 
     private SeparateClasses(SeparateClasses other) {
         super(other.getParent());
         this.tests = other.tests;
-        this.project = other.project;
+        this.projects = other.projects;
         this.codeByName = other.codeByName;
     }
 
@@ -81,84 +81,12 @@ final class SeparateClasses extends ClassLoader {
         return new SeparateClasses(this);
     }
 
-    /** Whether a class of the project may have kept something. Libraries do not count, because most have harmless caches. */
+    /** Whether a class of the project may have kept something. */
     boolean haveStaticState() {
-        while (!unproven.isEmpty() && !run(() -> StaticFields.canChange(unproven.element()))) {
+        while (!unproven.isEmpty() && !StaticFields.canChange(unproven.element())) {
             unproven.remove();
         }
         return !unproven.isEmpty();
-    }
-
-    /**
-     * The test's workload with classes of its own. The test method is called again, on a new instance of its class.
-     *
-     * @throws ReflectiveOperationException if the class cannot be loaded or instantiated again
-     */
-    Workload workload(Class<?> test, Method method) throws ReflectiveOperationException {
-        checkArgument(method.getParameterCount() == 1, "expected a method whose only parameter is a Sim");
-        Method again = loadClass(method.getDeclaringClass().getName()).getDeclaredMethod(method.getName(), Sim.class);
-        again.setAccessible(true);
-        Workload workload = run(() -> {
-            Sim sim = new Sim();
-            again.invoke(instance(loadClass(test.getName())), sim);
-            return sim.workload();
-        });
-        if (!(workload instanceof StateMachineWorkload separate)) {
-            return workload;
-        }
-        Supplier<StateMachine> machine = () -> new Within(this, run(separate.machine()::get));
-        machine.get().snapshot(); // Classes that do not fit together fail here.
-        return new StateMachineWorkload(separate.name(), separate.size(), machine, separate.asks());
-    }
-
-    private interface Work<T, E extends Exception> {
-        T run() throws E;
-    }
-
-    /** Libraries look for providers of their services in the thread's class loader. */
-    private <T, E extends Exception> T run(Work<T, E> work) throws E {
-        Thread thread = Thread.currentThread();
-        ClassLoader usual = thread.getContextClassLoader();
-        thread.setContextClassLoader(this);
-        try {
-            return work.run();
-        } finally {
-            thread.setContextClassLoader(usual);
-        }
-    }
-
-    private record Within(SeparateClasses classes, StateMachine machine) implements StateMachine {
-        @Override
-        public Reply apply(Ordered command) {
-            return classes.run(() -> machine.apply(command));
-        }
-
-        @Override
-        public Reply read(ByteString query) {
-            return classes.run(() -> machine.read(query));
-        }
-
-        @Override
-        public ByteString snapshot() {
-            return classes.run(machine::snapshot);
-        }
-
-        @Override
-        public void restore(ByteString snapshot) {
-            classes.run(() -> {
-                machine.restore(snapshot);
-                return snapshot;
-            });
-        }
-    }
-
-    /** An instance of an inner class needs an instance of its outer class. */
-    private static Object instance(Class<?> type) throws ReflectiveOperationException {
-        boolean isInner = type.isMemberClass() && !Modifier.isStatic(type.getModifiers());
-        Constructor<?> constructor =
-                isInner ? type.getDeclaredConstructor(type.getDeclaringClass()) : type.getDeclaredConstructor();
-        constructor.setAccessible(true);
-        return isInner ? constructor.newInstance(instance(type.getDeclaringClass())) : constructor.newInstance();
     }
 
     /** The folder or archive that a class is from. */
@@ -178,11 +106,11 @@ final class SeparateClasses extends ClassLoader {
 
     private boolean isOwn(URL found, String name) {
         String origin = originOf(found, name);
-        boolean isShared = SHARED.contains(origin)
-                || found.getProtocol().equals("jrt")
-                || (!found.getProtocol().equals("file")
-                        && SHARED_PACKAGES.stream().anyMatch(name::startsWith));
-        return origin.equals(tests) || !isShared;
+        boolean isOfProject = found.getProtocol().equals("file")
+                || (found.getProtocol().equals("jar")
+                        && projects.contains(projectOf(name))
+                        && SHARED_PACKAGES.stream().noneMatch(name::startsWith));
+        return origin.equals(tests) || (isOfProject && !SHARED.contains(origin));
     }
 
     @Override
@@ -192,20 +120,18 @@ final class SeparateClasses extends ClassLoader {
             if (loaded != null) {
                 return loaded;
             }
-            Optional<Code> code = codeByName.computeIfAbsent(name, this::read);
+            Optional<ByteString> code = codeByName.computeIfAbsent(name, this::read);
             if (code.isEmpty()) {
                 return super.loadClass(name, resolve);
             }
-            byte[] bytes = code.get().bytes().toByteArray();
+            byte[] bytes = code.get().toByteArray();
             Class<?> defined = defineClass(name, bytes, 0, bytes.length);
-            if (code.get().isOfProject()) {
-                unproven.add(defined);
-            }
+            unproven.add(defined);
             return defined;
         }
     }
 
-    private Optional<Code> read(String name) {
+    private Optional<ByteString> read(String name) {
         boolean isOfPlatform =
                 getPlatformClassLoader().getResource(fileOf(name)) != null; // So are the classes of agents.
         URL found = isOfPlatform ? null : getParent().getResource(fileOf(name));
@@ -213,10 +139,41 @@ final class SeparateClasses extends ClassLoader {
             return Optional.empty();
         }
         try (InputStream code = found.openStream()) {
-            boolean isOfProject = found.getProtocol().equals("file") || name.startsWith(project);
-            return Optional.of(new Code(ByteString.readFrom(code), isOfProject));
+            return Optional.of(withOwnProviders(ByteString.readFrom(code)));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the class " + name, e);
         }
+    }
+
+    /**
+     * {@code ServiceLoader.load(type)} asks the thread's class loader, whose providers implement the original of a reloaded
+     * interface. All processes run on one thread, so this rewrites each such call to use the caller's own loader.
+     */
+    private static ByteString withOwnProviders(ByteString code) {
+        if (!code.toString(StandardCharsets.ISO_8859_1).contains("java/util/ServiceLoader")) {
+            return code;
+        }
+        ClassNode type = new ClassNode();
+        new ClassReader(code.toByteArray()).accept(type, 0);
+        for (MethodNode method : type.methods) {
+            for (AbstractInsnNode instruction : method.instructions.toArray()) {
+                if (instruction instanceof MethodInsnNode call
+                        && (call.owner + "." + call.name + call.desc)
+                                .startsWith("java/util/ServiceLoader.load(Ljava/lang/Class;)")) {
+                    method.instructions.insertBefore(call, new LdcInsnNode(Type.getObjectType(type.name)));
+                    method.instructions.insertBefore(
+                            call,
+                            new MethodInsnNode(
+                                    Opcodes.INVOKEVIRTUAL,
+                                    "java/lang/Class",
+                                    "getClassLoader",
+                                    "()Ljava/lang/ClassLoader;"));
+                    call.desc = call.desc.replace(")", "Ljava/lang/ClassLoader;)");
+                }
+            }
+        }
+        ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+        type.accept(writer);
+        return ByteString.copyFrom(writer.toByteArray());
     }
 }

@@ -13,6 +13,7 @@ import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +29,7 @@ final class StaticFields {
             String.class,
             BigDecimal.class,
             BigInteger.class,
+            UUID.class,
             Pattern.class,
             System.Logger.class,
             ByteString.class,
@@ -82,7 +84,7 @@ final class StaticFields {
                 .allMatch(field -> Modifier.isStatic(field.getModifiers()) || isConstant(field, value, depth + 1));
     }
 
-    private static boolean isValue(Class<?> type) {
+    static boolean isValue(Class<?> type) {
         return Primitives.isWrapperType(type)
                 || type.getPackageName().equals("java.time")
                 || CONSTANTS.stream().anyMatch(constant -> constant.isAssignableFrom(type));

@@ -1,6 +1,6 @@
 /**
- * Simulation in JUnit tests: a group of the user's own services under drawn faults, thousands of schedules a test. It
- * writes a page about each failure. Start with {@link org.kingcobra.sim.junit.SimTest}.
+ * Property-based tests with fault injection for JUnit: the user's own services under random requests and faults.
+ * Start with {@link org.kingcobra.sim.junit.SimTest}.
  */
 @NullMarked
 package org.kingcobra.sim.junit;

@@ -1,51 +1,39 @@
 package org.kingcobra.sim.service;
 
-import static com.google.common.base.Preconditions.checkState;
-
 import com.google.common.primitives.Primitives;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * A generator draws one client's next request from this. A generator must use no other source of chance and keep no state,
+ * A generator draws one client's next request from this. A generator must use no other source of randomness and keep no state,
  * so that a schedule can be replayed.
  */
 @API(status = API.Status.STABLE)
 public final class Draw {
-    /** Drawn values take parts from this many of the client's own last answers, and from as many of anybody's. */
-    private static final int RECENT_ANSWERS = 8;
+    /** Generated values reuse parts of this many of the client's own last calls, and of half as many of anybody's. */
+    private static final int RECENT_CALLS = 10;
 
     private final RandomStream random;
     private final int client;
+    private final GeneratorContext context;
     private final ServiceView group;
-    private final ServiceSim<?> test;
-    private final List<String> parties;
     private final List<Object> answers = new ArrayList<>();
-    /** All clients of the schedule share this list. */
-    private final List<Object> allAnswers;
-
+    private final List<List<ValuePart>> calls = new ArrayList<>();
+    private @Nullable Object lastOfAnyRequest;
     private int number;
 
-    Draw(
-            RandomStream random,
-            int client,
-            ServiceSim<?> test,
-            ServiceView group,
-            List<String> parties,
-            List<Object> allAnswers) {
+    Draw(RandomStream random, int client, GeneratorContext context) {
         this.random = random;
         this.client = client;
-        this.test = test;
-        this.group = group;
-        this.parties = parties;
-        this.allAnswers = allAnswers;
+        this.context = context;
+        this.group = context.group();
     }
 
     /** A number from 0 to {@code bound - 1}. */
@@ -90,7 +78,7 @@ public final class Draw {
 
     /** The names of all parties. In a schedule with few clients, the last parties have none. */
     public List<String> parties() {
-        return parties;
+        return context.parties();
     }
 
     /** How many requests this client has drawn before. */
@@ -115,8 +103,10 @@ public final class Draw {
 
     /** As {@link #earlier}, from the answers to all clients and to the set-up. So a buyer learns of an offer, and a rival of an id. */
     public <T> Optional<T> overheard(Class<T> type) {
-        return pickRecent(
-                allAnswers.stream().filter(type::isInstance).map(type::cast).toList());
+        return pickRecent(context.answers().stream()
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList());
     }
 
     private <T> Optional<T> pickRecent(List<T> all) {
@@ -126,9 +116,10 @@ public final class Draw {
     }
 
     /**
-     * A value of a type that {@link RecordCodec} lists. Its parts come from small domains and from recent answers to any
-     * client, so that requests meet. Texts are {@code a}, {@code b}, {@code c} or the {@link ServiceSim#parties named parties}, and
-     * most numbers are 1 to 5. {@link ServiceSim#values} replaces the domain of a type.
+     * A value of a type that {@link RecordCodec} lists. Many parts come from earlier successful requests and their answers.
+     * Other texts are {@code a}, {@code b}, {@code c} or the {@link ServiceSim#parties named parties}. Most numbers are 1 to 5, and
+     * some are boundary values. Decimals have cents. Dates lie around the agreed time, and at month ends.
+     * {@link ServiceSim#values} replaces the domain of a type.
      *
      * @throws IllegalArgumentException if a constructor refuses all such values
      */
@@ -142,25 +133,37 @@ public final class Draw {
      * @throws IllegalStateException if the service declares none
      */
     public Object anyRequest() {
-        List<RecordCodec<?>> requests = test.text().requestsOf(test.mount());
-        checkState(!requests.isEmpty(), "expected a service that declares a command or a query, or a generator");
-        return any(random.pick(requests));
+        lastOfAnyRequest = any(context.nextRequestType(random));
+        return lastOfAnyRequest;
     }
 
+    /** The generator prefers the last of these calls. Most often those are the client's own, so that it may act on what they name. */
     private Object any(RecordCodec<?> codec) {
-        List<Object> recent = Stream.of(answers, allAnswers)
-                .flatMap(all -> all.subList(Math.max(0, all.size() - RECENT_ANSWERS), all.size()).stream())
-                .toList();
-        return new SmallValues(random, clients(), nowMicros(), recent, test.listedValues(), test.furtherTexts())
-                .draw(codec.shape());
+        List<List<ValuePart>> all = context.calls();
+        List<List<ValuePart>> reused = new ArrayList<>();
+        if (!all.isEmpty()) {
+            reused.add(all.get(random.below(Math.min(RECENT_CALLS, all.size())))); // often one of the set-up
+            reused.add(random.pick(all));
+            reused.addAll(last(all, RECENT_CALLS / 2));
+        }
+        reused.addAll(random.below(3) == 0 ? 0 : reused.size(), last(calls, RECENT_CALLS));
+        return new ValueGenerator(random, context, reused).draw(codec.shape());
+    }
+
+    private static <T> List<T> last(List<T> all, int count) {
+        return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+
+    boolean isLastOfAnyRequest(Object request) {
+        return request.equals(lastOfAnyRequest);
     }
 
     void count() {
         number++;
     }
 
-    void remember(Object answer) {
-        answers.add(answer);
-        allAnswers.add(answer);
+    void remember(Object request, ValuePart answer) {
+        answers.add(answer.value());
+        calls.add(context.remember(request, answer));
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.Answer;
@@ -92,13 +93,23 @@ final class RecordText implements OperationText {
                         Answer.of(reply, RecordCodec.of(Answer.Done.class)).map(done -> done));
     }
 
+    private Optional<Object> value(RequestedOperation operation, Reply reply) {
+        return answerPart(operation, reply).map(ValuePart::value);
+    }
+
     /** The value of the answer to a typed request that was done. */
-    Optional<Object> value(RequestedOperation operation, Reply reply) {
-        return named(operation)
-                .filter(request -> reply.isDone())
-                .map(request -> requests.get(request.name()))
-                .flatMap(Declaration::result)
-                .flatMap(codec -> decode(codec, reply.result()));
+    Optional<ValuePart> answerPart(RequestedOperation operation, Reply reply) {
+        Optional<Declaration> declared =
+                named(operation).filter(request -> reply.isDone()).map(request -> requests.get(request.name()));
+        return declared.flatMap(Declaration::result)
+                .flatMap(codec -> decode(codec, reply.result())
+                        .map(value -> ValuePart.ofAnswer(declared.orElseThrow().name(), codec.shape(), value)));
+    }
+
+    /** Passes on a typed request that was done, with its answer. */
+    void ifDone(RequestedOperation operation, Reply reply, BiConsumer<Object, ValuePart> action) {
+        answerPart(operation, reply)
+                .ifPresent(answer -> action.accept(request(operation).orElse(operation), answer));
     }
 
     @Override

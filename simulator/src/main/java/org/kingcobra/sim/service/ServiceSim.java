@@ -1,6 +1,7 @@
 package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Lists;
@@ -129,8 +130,8 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * {@link Draw#any} and {@link Draw#anyRequest} take these values wherever they need this type, beside those of earlier
-     * answers. Use it for a type whose constructor refuses small values, such as an amount with its currency.
+     * {@link Draw#any} and {@link Draw#anyRequest} take these values wherever they need this type, beside ids from earlier
+     * answers. Use it for a type whose constructor rejects the default values, or to exclude extreme numbers.
      */
     @SafeVarargs
     @SuppressWarnings("varargs") // The list only reads them.
@@ -222,7 +223,7 @@ public final class ServiceSim<S> {
 
     /** The workload of the simulation. Later calls of the other methods change it too. */
     public Workload workload() {
-        return new ServiceWorkload(this, Size.USUAL);
+        return new ServiceWorkload(this, Size.USUAL, step -> {});
     }
 
     Mount mount() {
@@ -256,13 +257,12 @@ public final class ServiceSim<S> {
     }
 
     Object generate(Draw draw) {
-        return generator.apply(draw);
+        return requireNonNull(generator.apply(draw), "expected a request from the generator, got null");
     }
 
-    List<RequestedOperation> setUpOperations(List<ClientId> clients) {
+    List<Object> setUpRequests(List<ClientId> clients) {
         return setUp.stream()
-                .flatMap(step -> step.apply(clients).stream())
-                .map(ServiceWorkload::operationOf)
+                .<Object>flatMap(step -> step.apply(clients).stream())
                 .toList();
     }
 

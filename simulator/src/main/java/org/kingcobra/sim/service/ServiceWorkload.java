@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +43,9 @@ import org.kingcobra.sim.workload.Workload;
  * The clients of a {@link ServiceSim}.
  *
  * @param drawn the clients that draw requests; the operator follows them, and then the keys of the authority
+ * @param steps gets all that the oracle executes after the set-up, as the steps of a sequence
  */
-record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
+record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> steps) implements Workload {
     static final Identity OPERATOR = Identities.wellKnown("operator");
 
     /** A run takes some seconds of virtual time. Clocks run faster in some, so that timers of minutes or days fire too. */
@@ -69,6 +71,14 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
         return parties.isEmpty()
                 ? Authority.of(AUTHORITY_KEYS.get(0).get().id())
                 : new Authority(List.copyOf(names.keySet()), parties.size() / 2 + 1, names);
+    }
+
+    static ServiceSim<?> testOf(Workload workload) {
+        return ((ServiceWorkload) workload).test();
+    }
+
+    static Identity authorityKey(int party) {
+        return AUTHORITY_KEYS.get(party).get();
     }
 
     static Identity client(int number) {
@@ -151,7 +161,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
 
     @Override
     public Workload sized(Size size) {
-        return new ServiceWorkload(test, size);
+        return new ServiceWorkload(test, size, steps);
     }
 
     @Override
@@ -165,7 +175,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
         private final ServiceOracle oracle;
         private final Sender operator = new Sender();
         private final Map<ClientId, Draw> draws = new TreeMap<>();
-        private final List<Object> allAnswers = new ArrayList<>();
+        private final GeneratorContext context;
 
         Run(Setting setting) {
             List<ClientId> all = setting.clients();
@@ -175,6 +185,8 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
             clockSpeed = RandomStream.named(seed, "clock speed").pick(CLOCK_SPEEDS);
             parties = new Parties(setting.genesis(), all.subList(drawn.clients() + 1, all.size()), clients);
             oracle = new ServiceOracle(test, setting, clients, parties);
+            oracle.recordTo(steps);
+            context = new GeneratorContext(test, oracle.view(), parties.names(), seed);
             parties.permitClients(this::setUp);
         }
 
@@ -184,7 +196,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
                     .ifPresent(step -> operator.send(
                             List.of(step),
                             first -> parties.settle(step, first, last -> {
-                                test.text().value(step, last).ifPresent(allAnswers::add);
+                                test.text().ifDone(step, last, context::remember);
                                 setUp();
                             })));
         }
@@ -209,7 +221,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
             if (client >= drawn.clients()) {
                 return client == drawn.clients() ? operator : parties.key(client - drawn.clients() - 1);
             }
-            Draw draw = new Draw(random, client, test, oracle.view(), parties.names(), allAnswers);
+            Draw draw = new Draw(random, client, context);
             draws.put(draw.client(), draw);
             return new DrawingClient(draw, parties);
         }
@@ -224,12 +236,10 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
             Check readAnswers = event -> {
                 if (event instanceof Read read) {
                     Optional.ofNullable(draws.get(read.reader()))
-                            .ifPresent(draw -> test.text()
-                                    .value(read.operation(), read.reply())
-                                    .ifPresent(draw::remember));
+                            .ifPresent(draw -> test.text().ifDone(read.operation(), read.reply(), draw::remember));
                 }
             };
-            return List.of(oracle.reportingTo(findings), readAnswers);
+            return List.of(new OracleCheck(oracle, findings), readAnswers);
         }
     }
 
@@ -288,8 +298,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn) implements Workload {
         public void answered(List<Reply> replies) {
             for (Reply reply : replies) {
                 RequestedOperation command = unanswered.remove();
-                parties.settle(
-                        command, reply, last -> test.text().value(command, last).ifPresent(draw::remember));
+                parties.settle(command, reply, last -> test.text().ifDone(command, last, draw::remember));
             }
         }
 

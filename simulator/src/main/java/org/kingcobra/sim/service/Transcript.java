@@ -23,6 +23,7 @@ import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.sim.check.Violation;
 
 /** The oracle's executed commands, and the lines of a report that show them as records. Texts are made only for a report. */
 final class Transcript {
@@ -76,7 +77,8 @@ final class Transcript {
     List<String> difference(BatchExecutor alone, BatchExecutor replica, int replicaId) {
         Set<String> expected = entries(alone);
         Set<String> actual = entries(replica);
-        List<String> lines = section("only replica " + replicaId + " has:", Sets.difference(actual, expected));
+        String name = replicaId == Violation.NOWHERE ? "the replica" : "replica " + replicaId;
+        List<String> lines = section("only " + name + " has:", Sets.difference(actual, expected));
         lines.addAll(section("only the service alone has:", Sets.difference(expected, actual)));
         return lines;
     }

@@ -56,7 +56,7 @@ class MigrationSimTest {
         }
     }
 
-    @SimTest(schedules = 10)
+    @SimTest(sequences = 20, schedules = 10)
     void everyAmountIsConvertedOnceAndIndexed(Sim sim) {
         sim.values(Money.class, new Money("EUR", 7), new Money("USD", 7))
                 .service(BillsInCents::new)

@@ -162,7 +162,7 @@ class PartiesSimTest {
     }
 
     @Tag("full")
-    @SimTest(schedules = 5)
+    @SimTest(sequences = 20, schedules = 5)
     void aCorrectServicePassesUnderFaultsAndAnUpgrade(Sim sim) {
         Function<Definition, Licences> second = service -> {
             Licences licences = new Licences(service);
@@ -174,7 +174,7 @@ class PartiesSimTest {
     }
 
     @Tag("full")
-    @SimTest(schedules = 1)
+    @SimTest(sequences = 0, schedules = 1)
     void thePartiesOrderASwitchThatOneReplicaHoldsUp(Sim sim) {
         aCorrectServicePassesUnderFaultsAndAnUpgrade(sim.clients(2, 10).faults(FaultPlan.parse("byz,3,0-ever,SILENT")));
     }
@@ -349,17 +349,19 @@ class PartiesSimTest {
     void aRestartEmptiesAStaticCache() throws ReflectiveOperationException {
         Sim sim = new Sim();
         caching(sim);
-        Optional<Processes> processes =
-                Optional.of(new Processes(getClass(), getClass().getDeclaredMethod("caching", Sim.class), 4));
+        Optional<Processes> processes = Processes.of(
+                sim, new TestMethod(getClass(), getClass().getDeclaredMethod("caching", Sim.class), List.of(this)));
         Function<String, SimRuns> under =
                 faults -> new SimRuns(sim, processes, new Settings(1, CALM + faults), new ReportPage("page"), 0);
 
         assertHas(
-                String.valueOf(assertThrows(AssertionError.class, under.apply("none")::run)
+                String.valueOf(assertThrows(
+                                AssertionError.class,
+                                new SimRuns(sim, processes, new Settings(1, 0, "", ""), new ReportPage("page"), 0)::run)
                         .getMessage()),
-                "violates I1",
-                "a replica that has restarted has other answers",
-                "Assign[licence=1, to=b]");
+                "violates I",
+                "faults: a replica restarts from a snapshot",
+                "new PartiesSimTest.Assign(licence1.id(), \"b\")");
         String report = String.valueOf(
                 assertThrows(AssertionError.class, under.apply("crash,1,250000+restart,1,260000,KILLED")::run)
                         .getMessage());

@@ -47,7 +47,13 @@ class ProcessesTest {
     }
 
     private static Processes of(Class<?> test) throws ReflectiveOperationException {
-        return new Processes(test, Constants.class.getDeclaredMethod("test", Sim.class), 1);
+        Constants instance = (Constants) test.getDeclaredConstructor().newInstance();
+        Sim sim = new Sim();
+        instance.test(sim);
+        return Processes.of(
+                        sim,
+                        new TestMethod(test, Constants.class.getDeclaredMethod("test", Sim.class), List.of(instance)))
+                .orElseThrow();
     }
 
     @Test

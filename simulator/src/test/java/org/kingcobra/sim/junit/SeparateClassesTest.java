@@ -35,6 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
@@ -105,12 +106,7 @@ class SeparateClassesTest {
     /** As it comes from another module of a build. Its library finds a provider of its own, in each replica. */
     @Test
     void aServiceInAnArchiveThatFollowsTheHashCodesOfAnEnumIsFoundWithin30Schedules() throws Exception {
-        Path library = compiled("Votes", VOTES);
-        Path services = Files.createDirectories(library.resolve("META-INF/services"));
-        Files.writeString(services.resolve("com.example.Votes$Rule"), "com.example.Votes$OneEach");
-        Path archive = folder.resolve("votes.jar");
-        ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
-        assertEquals(0, jar.run(System.out, System.err, "-cf", archive.toString(), "-C", library.toString(), "."));
+        Path archive = archived("com.example.Votes", VOTES);
         Path tests = compiled("VotesTest", VOTES_TEST, archive);
         URL[] places = {archive.toUri().toURL(), tests.toUri().toURL()};
         try (URLClassLoader classes = new URLClassLoader(places, getClass().getClassLoader())) {
@@ -125,6 +121,70 @@ class SeparateClassesTest {
         }
     }
 
+    /** The library is shared, and asks the thread's class loader. The service's own jar has another package than its test. */
+    @Test
+    void aTypedServiceAndItsLibraryFindTheirProviders() throws Exception {
+        String provider = """
+                public interface Rule { long weight(); }
+                public static final class One implements Rule { public long weight() { return 1; } }
+                """;
+        Path library = archived("org.library.Rules", """
+                package org.library;
+                public class Rules {
+                    %s
+                    public static long weight() {
+                        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+                        return java.util.ServiceLoader.load(Rule.class, loader).iterator().next().weight();
+                    }
+                }
+                """.formatted(provider));
+        Path service = archived("net.shop.Shop", """
+                package net.shop;
+                @org.kingcobra.bft.DeterminismExemption("the simulator must find this")
+                public class Shop {
+                    %s
+                    public record Buy() implements org.kingcobra.bft.Command<Long> {}
+                    static final class Memo { static long first; }
+                    static long first(long id) { return Memo.first = Memo.first == 0 ? id : Memo.first; }
+                    public Shop(org.kingcobra.bft.service.Definition service, boolean caches) {
+                        service.command(Buy.class, (buy, call) -> org.library.Rules.weight()
+                                + java.util.ServiceLoader.load(Rule.class).iterator().next().weight()
+                                + (caches ? first(call.nextId()) : 0));
+                    }
+                }
+                """.formatted(provider), library);
+        Path tests = compiled("ShopTest", """
+                package com.example;
+                import org.kingcobra.sim.junit.*;
+                class ShopTest {
+                    @SimTest(sequences = 1, schedules = 1) void sound(Sim sim) { sim.service(s -> new net.shop.Shop(s, false)); }
+                    @SimTest(sequences = 1, schedules = 0) void caching(Sim sim) { sim.service(s -> new net.shop.Shop(s, true)); }
+                }
+                """, service);
+        URL[] places = {
+            library.toUri().toURL(), service.toUri().toURL(), tests.toUri().toURL()
+        };
+        try (URLClassLoader classes = new URLClassLoader(places, getClass().getClassLoader())) {
+            Thread.currentThread().setContextClassLoader(classes);
+            Class<?> test = classes.loadClass("com.example.ShopTest");
+            assertEquals("", failures(test, "sound"));
+            assertTrue(failures(test, "caching").contains("harness.restartReplica();"));
+        } finally {
+            Thread.currentThread().setContextClassLoader(getClass().getClassLoader());
+        }
+    }
+
+    /** A jar with one class, whose nested class One provides its nested interface Rule. */
+    private Path archived(String className, String source, Path... libraries) throws IOException {
+        Path classes = compiled(className.substring(className.lastIndexOf('.') + 1), source, libraries);
+        Path services = Files.createDirectories(classes.resolve("META-INF/services"));
+        Files.writeString(services.resolve(className + "$Rule"), className + "$One");
+        Path archive = folder.resolve(className + ".jar");
+        ToolProvider jar = ToolProvider.findFirst("jar").orElseThrow();
+        assertEquals(0, jar.run(System.out, System.err, "-cf", archive.toString(), "-C", classes.toString(), "."));
+        return archive;
+    }
+
     private static final String VOTES = """
             package com.example;
 
@@ -134,7 +194,7 @@ class SeparateClassesTest {
             @DeterminismExemption("the simulator must find this")
             public final class Votes extends org.kingcobra.sim.Counting {
                 public interface Rule { int weight(); }
-                public static final class OneEach implements Rule { public int weight() { return 1; } }
+                public static final class One implements Rule { public int weight() { return 1; } }
                 private enum Colour { RED, GREEN, BLUE, YELLOW }
 
                 private final Map<Colour, Integer> votes;
@@ -177,7 +237,7 @@ class SeparateClassesTest {
             }
             """;
 
-    /** The folder with the classes of a source in the package com.example. */
+    /** The folder with the classes of a source. */
     private Path compiled(String name, String source, Path... libraries) throws IOException {
         Path file = Files.writeString(folder.resolve(name + ".java"), source);
         Path classes = Files.createDirectory(folder.resolve(name));
@@ -365,13 +425,13 @@ class SeparateClassesTest {
         }
     }
 
-    /** Another instance of it has nothing to run. */
+    /** Only JUnit can call its set-up. */
     static class NeedsItsSetUp {
         private final TreeSet<String> names = new TreeSet<>();
 
         @BeforeEach
-        void fill() {
-            names.add("one");
+        void fill(TestInfo test) {
+            names.add(test.getDisplayName());
         }
 
         @SimTest(schedules = 3)

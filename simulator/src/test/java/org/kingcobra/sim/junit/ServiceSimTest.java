@@ -30,7 +30,6 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
-import org.kingcobra.sim.jqwik.RecordArbitrariesProperties.Everything;
 import org.kingcobra.sim.junit.SimRuns.ReportPage;
 import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.service.Draw;
@@ -139,7 +138,7 @@ class ServiceSimTest {
     }
 
     @Tag("full")
-    @SimTest(schedules = 6)
+    @SimTest(sequences = 20, schedules = 6)
     void twoServicesKeepTheirCommonInvariantUnderFaultsAndAnUpgrade(Sim sim) {
         lockers(sim, service -> service.since(2).command(Count.class, (count, call) -> call.nextId()), Draw::anyRequest)
                 .upgradingFrom(Lockers::new)

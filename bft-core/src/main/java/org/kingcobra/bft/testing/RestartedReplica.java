@@ -1,0 +1,29 @@
+package org.kingcobra.bft.testing;
+
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.model.ClientId;
+
+/** An executor that was restored from a snapshot of a harness. It repeats each later batch and read, and must get the same results. */
+record RestartedReplica(BatchExecutor original, BatchExecutor restored) {
+    void repeat(DecidedBatch batch) {
+        restored.apply(batch);
+        require(restored.chainHead().equals(original.chainHead()), "has another answer or event");
+        require(restored.stateRoots().equals(original.stateRoots()), "has another state");
+    }
+
+    void repeat(ClientId reader, RequestedOperation query, Reply expected) {
+        require(
+                restored.read(reader, query.service(), query.payload()).equals(expected),
+                "has another answer to this query");
+    }
+
+    private static void require(boolean agrees, String difference) {
+        if (!agrees) {
+            throw new AssertionError(
+                    "the restarted replica " + difference + ": keep all state of a service in its maps and cells");
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package org.kingcobra.sim.junit;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apiguardian.api.API;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.sim.service.Sequences;
+import org.kingcobra.sim.workload.Workload;
+
+/**
+ * The first stage of a test: its examples and its command sequences. {@code @SimTest} and jqwik both run them through this class.
+ *
+ * <p>The oracle uses the test's own classes, so that checks can reach the test's fields. Static fields there keep the contents of
+ * earlier sequences, and a failure that needs those would not replay. So if static fields can change, a failure is searched again and
+ * shrunk in fresh classes.
+ */
+@API(status = API.Status.INTERNAL)
+public final class SequenceStage {
+    static final String REPLAY_PREFIX = "sequence:";
+
+    private static final Pattern REPLAY = Pattern.compile(REPLAY_PREFIX + "(-?\\d{1,19}):(\\d{1,9})");
+    private static final int PROCESSES = 4;
+
+    /** Loading the classes again costs more than a sequence, so only some sequences reset static fields at each start. */
+    private static final int RELOADING_EVERY = 18;
+
+    private static final int FRESH_SEARCHES = 50;
+
+    private final Sim sim;
+    private final Optional<Processes> processes;
+    private final CommandTally tally;
+    private boolean isFinished;
+
+    SequenceStage(Sim sim, Optional<Processes> processes, CommandTally tally) {
+        this.sim = sim;
+        this.processes = processes;
+        this.tally = tally;
+    }
+
+    /**
+     * The stage of a test that JUnit Jupiter does not run. It checks determinism and runs the examples at once.
+     *
+     * @param method the code of the description, which each replica calls in its own classes
+     * @param instance the object of that method; empty if the method is static
+     */
+    public static SequenceStage of(Consumer<Sim> description, Method method, Optional<Object> instance) {
+        Sim sim = new Sim();
+        description.accept(sim);
+        checkArgument(sim.hasTypedService(), "expected a description that calls sim.service(...)");
+        sim.workload().checkServices();
+        SequenceStage stage = new SequenceStage(
+                sim,
+                Processes.of(
+                        sim,
+                        new TestMethod(
+                                instance.<Class<?>>map(Object::getClass).orElse(method.getDeclaringClass()),
+                                method,
+                                instance.stream().toList())),
+                new CommandTally(sim.workload().commands()));
+        stage.runExamples();
+        return stage;
+    }
+
+    /**
+     * Ends a test whose sequences have all passed, and warns of each request that never succeeded. Only the first call counts.
+     *
+     * @throws AssertionError if no command of the clients has succeeded
+     */
+    public void finish() {
+        if (!isFinished) {
+            isFinished = true;
+            tally.requireSuccess()
+                    .forEach(line -> System.getLogger(Sim.class.getName()).log(System.Logger.Level.WARNING, line));
+        }
+    }
+
+    void runExamples() {
+        int number = 0;
+        for (Sim.Example example : sim.examples()) {
+            fresh().runExample("example " + ++number, example.clients(), example.steps());
+        }
+    }
+
+    void replay(String replay) {
+        Matcher parts = REPLAY.matcher(replay);
+        checkArgument(parts.matches(), "expected a replay string such as sequence:1:7, got %s", replay);
+        long seed = Long.parseLong(parts.group(1));
+        int number = Integer.parseInt(parts.group(2));
+        check(fresh(), seed, number, "");
+        run(seed, number);
+    }
+
+    /**
+     * Runs one sequence.
+     *
+     * @param number from 1
+     * @throws AssertionError with the shrunk case, if the sequence violates an invariant
+     */
+    public void run(long seed, int number) {
+        Optional<Sequences.Failure> failure = find(reusing(number % RELOADING_EVERY == 1), seed, number);
+        if (failure.isEmpty()) {
+            return;
+        } else if (!hasStaticState()) {
+            throw error(failure.get(), seed, number, "");
+        }
+        for (int next = number; next < number + FRESH_SEARCHES; next++) {
+            check(fresh(), seed, next, "\n" + Processes.STATIC_STATE);
+        }
+        throw error(failure.get(), seed, number, "\n" + Processes.PASSES_WHEN_FRESH);
+    }
+
+    /** The report of a failing schedule as a shrunk sequence; empty if the failure needs the ordering protocol. */
+    Optional<String> explain(Scenario failing) {
+        return (hasStaticState() ? fresh() : reusing(false)).reproduce(failing).map(Sequences.Failure::shrink);
+    }
+
+    private void check(Sequences sequences, long seed, int number, String note) {
+        find(sequences, seed, number).ifPresent(failure -> {
+            throw error(failure, seed, number, note);
+        });
+    }
+
+    @SuppressWarnings("IllegalCatch") // The test's own code runs in there.
+    private Optional<Sequences.Failure> find(Sequences sequences, long seed, int number) {
+        try {
+            return sequences.run(seed, number, sim.size(), sim.faultKinds(), tally);
+        } catch (RuntimeException | Error e) {
+            throw new AssertionError("sequence " + number + " was stopped by " + e + replayLine(seed, number), e);
+        }
+    }
+
+    private static AssertionError error(Sequences.Failure failure, long seed, int number, String note) {
+        return new AssertionError("sequence " + number + " " + failure.shrink() + note + replayLine(seed, number));
+    }
+
+    private static String replayLine(long seed, int number) {
+        return "\nreplay: @SimTest(replay = \"" + REPLAY_PREFIX + seed + ":" + number + "\")";
+    }
+
+    private boolean hasStaticState() {
+        return processes.filter(Processes::haveStaticState).isPresent();
+    }
+
+    private Sequences reusing(boolean reloads) {
+        return new Sequences(
+                sim.workload(), new Sequences.Isolation(sim::workload, start -> process(start % PROCESSES, reloads)));
+    }
+
+    /** The oracle gets a process of its own, and no start sees what an earlier one has left in static fields. */
+    private Sequences fresh() {
+        return new Sequences(
+                sim.workload(),
+                new Sequences.Isolation(() -> process(PROCESSES, true), start -> process(start % PROCESSES, true)));
+    }
+
+    private Workload process(int id, boolean reloads) {
+        return processes.map(all -> reloads ? all.start(id) : all.current(id)).orElse(sim.workload());
+    }
+}

@@ -1,0 +1,147 @@
+package org.kingcobra.sim.service;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.chrono.ChronoLocalDate;
+import java.time.temporal.ChronoUnit;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape.Struct;
+
+/** Writes values as Java expressions, and collects the imports that they need. */
+final class JavaLiterals {
+    private final SortedSet<String> imports = new TreeSet<>();
+    private final List<ClientId> clients;
+
+    JavaLiterals(List<ClientId> clients) {
+        this.clients = clients;
+    }
+
+    List<String> imports() {
+        return imports.stream().map(name -> "import " + name + ";").toList();
+    }
+
+    /** @param variables expressions that replace parts of the value, by their {@link ValuePart#path} */
+    String of(ValuePart part, Map<String, String> variables) {
+        Object value = part.value();
+        String children =
+                part.children().stream().map(child -> of(child, variables)).collect(Collectors.joining(", ", "(", ")"));
+        if (variables.containsKey(part.path())) {
+            return variables.get(part.path());
+        } else if (value instanceof List<?>) {
+            return name(List.class) + ".of" + children;
+        } else if (value instanceof Optional<?> optional) {
+            return name(Optional.class) + (optional.isEmpty() ? ".empty" : ".of") + children;
+        } else if (value instanceof Duration duration) {
+            return name(Duration.class) + duration(duration);
+        } else if (value instanceof Instant || value instanceof ChronoLocalDate) {
+            return name(value.getClass()) + ".parse(\"" + value + "\")";
+        } else if (part.shape() instanceof Struct) {
+            return "new " + name(value.getClass()) + (value.getClass().getTypeParameters().length > 0 ? "<>" : "")
+                    + children;
+        }
+        return value instanceof Number number ? number(number) : scalar(value);
+    }
+
+    private String scalar(Object value) {
+        if (value instanceof String text) {
+            return quoted(text, '"');
+        } else if (value instanceof Character) {
+            return quoted(value.toString(), '\'');
+        } else if (value instanceof Enum<?> constant) {
+            return name(constant.getDeclaringClass()) + "." + constant.name();
+        } else if (value instanceof ByteString bytes) {
+            return bytes(bytes);
+        } else if (value instanceof UUID) {
+            return name(UUID.class) + ".fromString(\"" + value + "\")";
+        } else if (value instanceof Digest digest) {
+            return "new " + name(Digest.class) + "(" + bytes(digest.bytes()) + ")";
+        } else if (value instanceof ClientId client) {
+            return client(client);
+        } else if (value instanceof Message message) {
+            return name(RecordCodec.class) + ".of(" + name(value.getClass()) + ".class).readBack("
+                    + bytes(message.toByteString()) + ")";
+        }
+        return value.toString();
+    }
+
+    private String client(ClientId client) {
+        boolean isOperator = client.equals(ServiceWorkload.OPERATOR.id());
+        return isOperator || clients.contains(client)
+                ? "harness.client(\"" + (isOperator ? "operator" : "client " + clients.indexOf(client)) + "\").id()"
+                : "new " + name(ClientId.class) + "(" + bytes(client.key()) + ")";
+    }
+
+    private String number(Number number) {
+        String type = name(number.getClass());
+        if (number instanceof BigDecimal || number instanceof BigInteger) {
+            return "new " + type + "(\"" + number + "\")";
+        } else if (!Double.isFinite(number.doubleValue())) {
+            return type + ".valueOf(\"" + number + "\")";
+        } else if (number instanceof Byte || number instanceof Short) {
+            return "(" + Ascii.toLowerCase(type) + ") " + number;
+        }
+        return number + (number instanceof Long ? "L" : number instanceof Float ? "f" : "");
+    }
+
+    private static String duration(Duration duration) {
+        if (duration.isZero()) {
+            return ".ZERO";
+        }
+        for (ChronoUnit unit :
+                List.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS, ChronoUnit.MILLIS)) {
+            long count = TimeUnit.of(unit).convert(duration);
+            if (count == (int) count && Duration.of(count, unit).equals(duration)) {
+                return ".of" + unit + "(" + count + ")";
+            }
+        }
+        return ".parse(\"" + duration + "\")";
+    }
+
+    String bytes(ByteString bytes) {
+        return name(ByteString.class)
+                + (bytes.isValidUtf8()
+                        ? ".copyFromUtf8(" + quoted(bytes.toStringUtf8(), '"') + ")"
+                        : ".fromHex(\"" + HexFormat.of().formatHex(bytes.toByteArray()) + "\")");
+    }
+
+    private static String quoted(String text, char quote) {
+        StringBuilder literal = new StringBuilder().append(quote);
+        text.chars().forEach(c -> {
+            if (c < ' ' || c > '~') {
+                literal.append(String.format(Locale.ROOT, c < ' ' ? "\\%03o" : "\\u%04x", c));
+            } else {
+                literal.append(c == quote || c == '\\' ? "\\" : "").append((char) c);
+            }
+        });
+        return literal.append(quote).toString();
+    }
+
+    /** A nested type is named through its outer class, so that one import covers all requests of a service. */
+    String name(Class<?> type) {
+        if (type.isMemberClass()) {
+            return name(requireNonNull(type.getDeclaringClass())) + "." + type.getSimpleName();
+        } else if (!type.isLocalClass() && !List.of("", "java.lang").contains(type.getPackageName())) {
+            imports.add(type.getName());
+        }
+        return type.getSimpleName();
+    }
+}

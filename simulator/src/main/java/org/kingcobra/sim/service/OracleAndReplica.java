@@ -1,0 +1,132 @@
+package org.kingcobra.sim.service;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.internal.check.ServiceExceptions;
+
+/**
+ * Two instances of the shipped executor that get the same batches, without the ordering protocol. The oracle runs the test's checks
+ * and never restarts. The replica has its own classes, restarts and is upgraded. It must always agree with the oracle.
+ */
+final class OracleAndReplica {
+    /** The pages are small, so that maps reach the disk format in a short run. */
+    private static final ExecutionLimits LIMITS = new ExecutionLimits(1, 128, 1 << 13, 256L << 20, 1024);
+
+    /** Answers and events are compared after each batch. Hashing the state costs more. */
+    private static final int BATCHES_PER_STATE_COMPARISON = 64;
+
+    private final ServiceOracle oracle;
+    private final IntFunction<ServiceSim<?>> processes;
+    /** Null until the first start. */
+    private @Nullable BatchExecutor replica;
+
+    private int starts;
+    private boolean hasNewRelease;
+
+    /** @param processes gives the test in the classes of each start of the replica, by the number of that start */
+    OracleAndReplica(ServiceOracle oracle, IntFunction<ServiceSim<?>> processes, boolean isUpgraded) {
+        this.oracle = oracle;
+        this.processes = processes;
+        hasNewRelease = !isUpgraded;
+        oracle.start(LIMITS);
+    }
+
+    /** Starts the replica, before the first batch. Without this call the oracle runs alone, at less than half the cost. */
+    void startReplica() {
+        replica = start();
+    }
+
+    boolean hasReplica() {
+        return replica != null;
+    }
+
+    private BatchExecutor replica() {
+        return requireNonNull(replica, "expected a started replica");
+    }
+
+    private BatchExecutor start() {
+        ServiceSim<?> process = processes.apply(starts++);
+        return oracle.newExecutor(hasNewRelease ? process.mounts() : process.earlierMounts(), LIMITS);
+    }
+
+    /** The command that activates the versions of the replica's release. */
+    ByteString announcement() {
+        return replica().announcement();
+    }
+
+    void execute(List<ByteString> envelopes) {
+        DecidedBatch batch = new DecidedBatch(oracle.executor().sequence() + 1, envelopes);
+        Optional<Execution> expected = oracle.hasFailed() ? Optional.empty() : oracle.apply(batch);
+        if (oracle.hasFailed() || replica == null) {
+            return;
+        }
+        Execution actual = replica.apply(batch);
+        if (!actual.chainHead().equals(expected.orElseThrow().chainHead())) {
+            diverged(oracle.transcript().firstDifference(expected.get(), actual));
+        } else if (hasNewRelease && actual.steps() != expected.get().steps()) {
+            compareStates();
+            oracle.fail(
+                    "I1",
+                    "the replica counts " + actual.steps() + " steps of work instead of "
+                            + expected.get().steps(),
+                    List.of(
+                            ServiceOracle.ADVICE,
+                            "A cache also changes the counted work, which decides where a batch ends."));
+        } else if (batch.sequence() % BATCHES_PER_STATE_COMPARISON == 0) {
+            compareStates();
+        }
+    }
+
+    Reply read(ClientId reader, RequestedOperation query) {
+        Reply expected = oracle.read(oracle.executor(), reader, query);
+        oracle.checkRead(oracle.executor(), reader, query, expected);
+        Reply actual = replica == null ? expected : replica.read(reader, query.service(), query.payload());
+        if (!actual.equals(expected)) {
+            diverged(Optional.of(oracle.wrongRead(reader, query, actual, expected)));
+        }
+        return expected;
+    }
+
+    void compareStates() {
+        if (!oracle.hasFailed()
+                && replica != null
+                && !replica.stateRoots().equals(oracle.executor().stateRoots())) {
+            diverged(Optional.empty());
+        }
+    }
+
+    private void diverged(Optional<String> answer) {
+        oracle.diverged(answer, oracle.executor(), replica(), Violation.NOWHERE);
+    }
+
+    void restart() {
+        BatchExecutor next = start();
+        next.tiles().keepIn(replica().tiles().store());
+        try {
+            next.restore(replica().snapshot().copy());
+            replica = next;
+        } catch (MalformedStateException e) {
+            oracle.fail(
+                    "I1", "the services cannot restore their own state: " + e.getMessage(), ServiceExceptions.stack(e));
+        }
+    }
+
+    void installNewRelease() {
+        hasNewRelease = true;
+        restart();
+    }
+}

@@ -1,0 +1,130 @@
+package org.kingcobra.sim.service;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.SimEvent;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.Violations;
+
+/** Gives a simulated group's batches to the {@link ServiceOracle}, and compares the correct replicas and the clients' reads with it. */
+final class OracleCheck implements Check {
+    /** The oracle after a batch. */
+    private record Outcome(Execution execution, SortedMap<String, Digest> roots, StateImage state) {}
+
+    private final ServiceOracle oracle;
+    private final Violations findings;
+    /** Batches that a replica has executed and the oracle has not, because an earlier one is missing. */
+    private final TreeMap<Long, List<ByteString>> pending = new TreeMap<>();
+
+    private final TreeMap<Long, Outcome> outcomes = new TreeMap<>();
+    /** By virtual time, the newest batch of which a client has had an answer. */
+    private final TreeMap<Long, Long> acknowledged = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
+
+    /** Null before the first batch. */
+    private @Nullable StateImage firstState;
+
+    OracleCheck(ServiceOracle oracle, Violations findings) {
+        this.oracle = oracle;
+        this.findings = findings;
+    }
+
+    @Override
+    public void on(SimEvent event) {
+        if (oracle.hasFailed()) {
+            return;
+        } else if (event instanceof SimEvent.Executed executed) {
+            onExecuted(executed);
+        } else if (event instanceof SimEvent.Answered answered) {
+            long sequence =
+                    oracle.sequenceOf(answered.operation(answered.replies().size() - 1));
+            acknowledged.put(
+                    event.atMicros(),
+                    Math.max(sequence, acknowledged.lastEntry().getValue()));
+        } else if (event instanceof SimEvent.Read read && firstState != null && pending.isEmpty()) {
+            onRead(read);
+        } else if (event instanceof SimEvent.RunEnded ended
+                && firstState != null
+                && ended.unanswered().isEmpty()) {
+            oracle.finish(oracle::advanceTo);
+        }
+        if (oracle.hasFailed()) {
+            Violation found = oracle.violation().orElseThrow();
+            List<String> details = new ArrayList<>(found.details());
+            details.addAll(oracle.transcript().stepsUpTo(found.sequence()));
+            findings.add(new Violation(
+                    found.invariant(), event.atMicros(), found.node(), found.sequence(), found.what(), details));
+        }
+    }
+
+    private void onExecuted(SimEvent.Executed event) {
+        if (firstState == null) {
+            oracle.start(event.executor().rules());
+            firstState = oracle.executor().snapshot();
+        }
+        BatchExecutor alone = oracle.executor();
+        if (event.sequence() > alone.sequence()) {
+            pending.putIfAbsent(event.sequence(), event.envelopes());
+        }
+        while (!oracle.hasFailed() && pending.containsKey(alone.sequence() + 1)) {
+            long next = alone.sequence() + 1;
+            oracle.apply(new DecidedBatch(next, requireNonNull(pending.remove(next))))
+                    .ifPresent(execution ->
+                            outcomes.put(next, new Outcome(execution, alone.stateRoots(), alone.snapshot())));
+        }
+        Outcome expected = outcomes.get(event.sequence());
+        if (!oracle.hasFailed() && expected != null) {
+            Optional<String> answer = oracle.transcript().firstDifference(expected.execution(), event.execution());
+            if (answer.isPresent() || !event.executor().stateRoots().equals(expected.roots())) {
+                oracle.diverged(answer, oracleAfter(event.sequence()), event.executor(), event.replicaId());
+            }
+        }
+    }
+
+    private BatchExecutor oracleAfter(long sequence) {
+        if (sequence == oracle.executor().sequence()) {
+            return oracle.executor();
+        }
+        return oracle.restore(
+                sequence == 0
+                        ? requireNonNull(firstState)
+                        : requireNonNull(outcomes.get(sequence)).state());
+    }
+
+    /** A read must have the oracle's answer after some batch, from the last one that was acknowledged when it began. */
+    private void onRead(SimEvent.Read event) {
+        RequestedOperation query = event.operation();
+        long oldest = acknowledged.lowerEntry(event.askedMicros()).getValue();
+        if (oracle.sequenceOfOrderedRead(event.reader(), query, event.reply()) >= oldest) {
+            return;
+        }
+        Reply newest = null;
+        for (long sequence = oracle.executor().sequence(); sequence >= oldest; sequence--) {
+            BatchExecutor then = oracleAfter(sequence);
+            Reply reply = oracle.read(then, event.reader(), query);
+            if (reply.equals(event.reply())) {
+                oracle.checkRead(then, event.reader(), query, reply);
+                return;
+            }
+            newest = newest == null ? reply : newest;
+        }
+        String what = oracle.wrongRead(event.reader(), query, event.reply(), requireNonNull(newest));
+        oracle.fail(new Violation(
+                "I6", 0, event.node(), oracle.executor().sequence(), what, List.of(ServiceOracle.ADVICE)));
+    }
+}

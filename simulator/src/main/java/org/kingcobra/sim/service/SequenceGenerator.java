@@ -1,0 +1,205 @@
+package org.kingcobra.sim.service;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.math.LongMath;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.chrono.ChronoLocalDate;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Query;
+import org.kingcobra.sim.fault.FaultKind;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.service.SequenceStep.Advance;
+import org.kingcobra.sim.service.SequenceStep.Lifecycle;
+import org.kingcobra.sim.service.SequenceStep.Send;
+import org.kingcobra.sim.workload.Size;
+
+/**
+ * Generates the steps of one command sequence while it runs, so that each request can use earlier answers. Between requests it
+ * injects what a service sees of faults: delayed and duplicated requests, jumps of time, restarts and the upgrade.
+ */
+final class SequenceGenerator {
+    private static final List<Integer> CLIENTS = List.of(1, 2, 2, 2, 3, 4, 5);
+    private static final List<Integer> LENGTHS = List.of(20, 30, 40, 50, 80);
+
+    /** A few sequences are long, for bugs that need a second page of results or a large id. */
+    private static final int LONG_EVERY = 50;
+
+    private static final int LONG_LENGTH = 1_400;
+    private static final int MIX_LENGTH_MAX = 100;
+    private static final int RESTARTS = 5;
+    private static final int ONE_IN_DELAYED = 8;
+    private static final int ONE_IN_DUPLICATED = 12;
+    private static final int SAMPLES = 300;
+
+    /** A timer that is due later stands for "never". */
+    private static final long JUMP_MICROS_MAX = 3_650 * Scalars.DAY_MICROS;
+
+    private final ServiceSim<?> test;
+    private final SequenceRun run;
+    private final RandomStream random;
+    private final GeneratorContext context;
+    private final List<Draw> draws = new ArrayList<>();
+    /** By client, a request that is still on its way while other clients go on. */
+    private final Map<Integer, Object> delayed = new TreeMap<>();
+
+    private final List<Send> commands = new ArrayList<>();
+
+    /** Continues a run, and knows all answers that it has had. */
+    SequenceGenerator(ServiceSim<?> test, SequenceRun run, long seed) {
+        this.test = test;
+        this.run = run;
+        random = RandomStream.named(seed, "steps");
+        context = new GeneratorContext(test, run.view(), test.partyNames(), seed);
+        while (draws.size() < run.view().clients().size()) {
+            draws.add(new Draw(random, draws.size(), context));
+        }
+        run.results().forEach(this::remember);
+    }
+
+    /** The clients and the length of a test's sequence with this number, from 1. */
+    static Size sizeOf(long seed, int number) {
+        RandomStream random = RandomStream.named(seed, "size");
+        int clients = random.pick(CLIENTS);
+        return new Size(clients, (number % LONG_EVERY == 0 ? LONG_LENGTH : random.pick(LENGTHS)) / clients, 1);
+    }
+
+    void generate(int requestsEach, Set<FaultKind> faults) {
+        int length = requestsEach * draws.size();
+        int upgradeAt = test.isUpgraded() ? random.below(Math.max(1, length)) : -1;
+        int mixLength = random.pick(List.of(0, length, length / 3));
+        mixLength = length > MIX_LENGTH_MAX ? MIX_LENGTH_MAX : mixLength;
+        int oneInJumps = random.pick(List.of(4, 10, 20, 50));
+        Draw active = random.pick(draws);
+        boolean jumpsFar = random.below(2) == 0;
+        for (int turn = 0; turn < length && !run.hasFailed(); turn++) {
+            if (mixLength > 0 && turn % mixLength == 0) {
+                context.varyRequestMix();
+            }
+            if (turn == upgradeAt) {
+                run.apply(Lifecycle.UPGRADE);
+            } else if (run.hasReplica() && faults.contains(FaultKind.RESTART) && random.below(length) < RESTARTS) {
+                run.apply(Lifecycle.RESTART);
+            }
+            if (random.below(oneInJumps) == 0) {
+                jump(jumpsFar);
+            }
+            if (active.number() == requestsEach || random.below(3) == 0) {
+                active = random.pick(draws.stream()
+                        .filter(draw -> draw.number() < requestsEach)
+                        .toList());
+            }
+            request(active);
+            if (faults.contains(FaultKind.CLIENT) && random.below(ONE_IN_DUPLICATED) == 0) {
+                duplicate();
+            }
+        }
+        delayed.forEach(this::send);
+    }
+
+    /** Each client's own requests keep their order, as in a group. */
+    private void request(Draw draw) {
+        int client = draw.clientNumber();
+        Optional.ofNullable(delayed.remove(client)).ifPresent(late -> send(client, late));
+        if (run.hasFailed()) {
+            return;
+        }
+        Object request = test.generate(draw);
+        draw.count();
+        if (random.below(ONE_IN_DELAYED) == 0) {
+            delayed.put(client, request);
+        } else {
+            send(client, request);
+        }
+    }
+
+    private void duplicate() {
+        if (!commands.isEmpty()) {
+            Send earlier = random.below(2) == 0 ? Iterables.getLast(commands) : random.pick(commands);
+            send(
+                    test.partyNames().isEmpty() && random.below(4) == 0 ? Send.OUTSIDER : earlier.client(),
+                    earlier.request());
+        }
+    }
+
+    private void send(int client, Object request) {
+        Send step = new Send(run.steps().size(), client, request, Map.of());
+        run.apply(step);
+        if (!run.hasFailed()) {
+            remember(run.resultOf(step));
+        }
+        if (!(request instanceof Query<?>)) {
+            commands.add(step);
+        }
+    }
+
+    private void remember(SequenceRun.Result result) {
+        Send step = result.step();
+        result.answer().ifPresent(answer -> {
+            if (step.client() >= 0) {
+                draws.get(step.client()).remember(step.request(), answer);
+            } else {
+                context.remember(step.request(), answer);
+            }
+        });
+    }
+
+    /** Bugs gather at deadlines, so many jumps end exactly on one, or a microsecond beside it. */
+    private void jump(boolean isFar) {
+        Scalars scalars = new Scalars(random, Scalars.Magnitude.SMALL);
+        long now = run.view().nowMicros();
+        long target = switch (random.below(isFar ? 8 : 4)) {
+            case 0 -> LongMath.saturatedAdd(run.nextDueMicros(), scalars.offByOne());
+            case 1 -> LongMath.saturatedAdd(recentMomentMicros(), scalars.offByOne());
+            case 2, 3 -> now;
+            case 4 -> micros(scalars.midnight(now).toInstant());
+            default -> now + scalars.longMicros();
+        };
+        boolean isReachable = target > now && target - now <= JUMP_MICROS_MAX;
+        run.apply(new Advance(isReachable ? target : now + Math.max(1, scalars.durationMicros())));
+    }
+
+    /** An instant or a date that one of the last calls has mentioned; 0 if there is none. */
+    private long recentMomentMicros() {
+        List<Instant> moments = new ArrayList<>();
+        for (ValuePart part : Iterables.concat(Iterables.limit(Lists.reverse(context.calls()), 8))) {
+            if (part.value() instanceof Instant instant) {
+                moments.add(instant);
+            } else if (part.value() instanceof ChronoLocalDate date) {
+                moments.add(Instant.EPOCH.plus(date.toEpochDay() + random.below(2), ChronoUnit.DAYS));
+            }
+        }
+        return moments.isEmpty() ? 0 : micros(random.pick(moments));
+    }
+
+    private static long micros(Instant instant) {
+        return TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, instant));
+    }
+
+    /** Asks the generator for further requests without sending them, to learn which values it can produce. */
+    @SuppressWarnings("IllegalCatch") // A user's generator may throw anything.
+    ValueSimplifier sample() {
+        List<Object> requests = new ArrayList<>();
+        Iterables.filter(run.steps(), Send.class).forEach(step -> requests.add(step.request()));
+        boolean isUnconstrained = test.listedValues().isEmpty();
+        try {
+            for (int i = 0; i < SAMPLES; i++) {
+                Draw draw = draws.get(i % draws.size());
+                requests.add(test.generate(draw));
+                isUnconstrained &= draw.isLastOfAnyRequest(Iterables.getLast(requests));
+                draw.count();
+            }
+        } catch (RuntimeException | AssertionError exhausted) {
+            isUnconstrained = false; // A generator need not work after a failure, or beyond the test's size.
+        }
+        return new ValueSimplifier(requests, isUnconstrained);
+    }
+}

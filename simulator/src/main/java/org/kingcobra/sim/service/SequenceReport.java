@@ -1,0 +1,190 @@
+package org.kingcobra.sim.service;
+
+import com.google.common.base.CaseFormat;
+import com.google.common.collect.Iterables;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Request;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.service.SequenceStep.Advance;
+import org.kingcobra.sim.service.SequenceStep.Lifecycle;
+import org.kingcobra.sim.service.SequenceStep.Reference;
+import org.kingcobra.sim.service.SequenceStep.Send;
+
+/** Describes a failed command sequence: its violation, the faults that it needs, and all its steps as Java. */
+final class SequenceReport {
+    private static final String INDENT = "    ";
+
+    /** This many equal statements in a row become a loop. */
+    private static final int LOOP_MIN = 4;
+
+    private static final int FINAL_ADVANCES_SHOWN = 10;
+
+    private record Statement(String code, String comment) {}
+
+    private final SequenceRun run;
+    private final RecordText text;
+    private final JavaLiterals java;
+    /** The variables that hold answers, by the id of their step. */
+    private final Map<Integer, String> variables = new TreeMap<>();
+
+    SequenceReport(SequenceRun run, RecordText text) {
+        this.run = run;
+        this.text = text;
+        java = new JavaLiterals(run.view().clients());
+    }
+
+    /** The lines of a violation. The first one continues a sentence whose subject is the sequence. */
+    static List<String> describe(Violation violation) {
+        List<String> lines = new ArrayList<>();
+        lines.add("violates " + violation.label() + ": " + violation.statement());
+        lines.add(violation.what());
+        lines.addAll(violation.details());
+        return lines;
+    }
+
+    List<String> lines(SequenceRun original) {
+        List<String> lines = describe(run.violation().orElseThrow());
+        lines.add("faults: " + faults());
+        lines.add("requests after the set-up: " + requests(run) + ", shrunk from " + requests(original));
+        lines.add("to keep this case as a regression test, add it at the end of the test:");
+        lines.add("sim.example(/* clients= */ " + run.view().clients().size() + ", harness -> {");
+        lines.addAll(folded(statements()));
+        lines.add("});");
+        if (!java.imports().isEmpty()) {
+            lines.add("it needs: " + String.join(" ", java.imports()));
+        }
+        return lines;
+    }
+
+    private static int requests(SequenceRun run) {
+        return run.results().size() - run.setUp().size();
+    }
+
+    private String faults() {
+        List<String> faults = new ArrayList<>();
+        if (run.steps().contains(Lifecycle.RESTART)) {
+            faults.add("a replica restarts from a snapshot");
+        }
+        if (run.steps().contains(Lifecycle.UPGRADE)) {
+            faults.add("the group is upgraded");
+        } else if (run.awaitsUpgrade()) {
+            faults.add("a replica still runs the earlier release");
+        }
+        return faults.isEmpty() ? "none" : String.join(", and ", faults);
+    }
+
+    private List<Statement> statements() {
+        for (SequenceRun.Result result : run.results()) {
+            for (Reference reference : result.step().references().values()) {
+                run.find(reference)
+                        .filter(part -> !part.needsCast())
+                        .ifPresent(part -> variables.put(reference.step(), ""));
+            }
+        }
+        List<Statement> statements = new ArrayList<>();
+        for (SequenceStep step : Iterables.concat(
+                run.setUp(), run.steps(), Iterables.limit(run.finalAdvances(), FINAL_ADVANCES_SHOWN))) {
+            if (step instanceof Send send) {
+                statements.add(statement(run.resultOf(send)));
+            } else if (step instanceof Advance advance) {
+                statements.add(statement(advance));
+            } else {
+                statements.add(new Statement(
+                        step == Lifecycle.RESTART ? "harness.restartReplica();" : "harness.upgrade();", ""));
+            }
+        }
+        return statements;
+    }
+
+    private Statement statement(Advance advance) {
+        List<String> timers = run.timersFiredBy(advance).stream()
+                .map(timer -> text.show(timer.value()))
+                .toList();
+        return new Statement(
+                String.format(Locale.ROOT, "harness.advanceTo(%,dL);", advance.epochMicros())
+                        .replace(',', '_'),
+                Instant.EPOCH.plus(advance.epochMicros(), ChronoUnit.MICROS)
+                        + (timers.isEmpty() ? "" : ", fires " + text.show(String.join(", ", timers))));
+    }
+
+    /** It calls {@code submit} where it can, so that the case passes if the fixed service refuses a request. */
+    private Statement statement(SequenceRun.Result result) {
+        Send send = result.step();
+        String client = "harness.client(\"" + send.clientName() + "\")";
+        String comment = text.answer(result.operation(), result.reply());
+        boolean isOrderedQuery = send.request() instanceof Query<?> && send.client() == Send.OPERATOR;
+        if (!(send.request() instanceof Request<?>) || isOrderedQuery) {
+            variables.remove(send.id());
+            String payload = java.bytes(result.operation().payload());
+            return new Statement(
+                    (result.isGoverned()
+                                    ? "harness.govern("
+                                    : client + ".execute(" + result.operation().service() + ", ")
+                            + payload + ");",
+                    text.operation(result.operation()) + " -> " + comment);
+        }
+        Map<String, String> ids = new TreeMap<>();
+        send.references().forEach((path, reference) -> {
+            if (variables.containsKey(reference.step())
+                    && !run.find(reference).orElseThrow().needsCast()) {
+                ids.put(path, variables.get(reference.step()) + reference.path());
+            }
+        });
+        String request = "(" + java.of(ValuePart.ofRequest(send.request()), ids) + ")";
+        if (!variables.containsKey(send.id())) {
+            return new Statement(
+                    (result.isGoverned() ? "harness.govern" : client + ".submit") + request + ";", comment);
+        }
+        String call = result.isGoverned() ? "harness.govern" + request + ".orThrow()" : client + ".call" + request;
+        return new Statement("var " + declareVariable(result) + " = " + call + ";", comment);
+    }
+
+    private String declareVariable(SequenceRun.Result result) {
+        Object answer = result.answer().orElseThrow().value();
+        String noun = answer instanceof Record
+                ? CaseFormat.UPPER_CAMEL.to(
+                        CaseFormat.LOWER_CAMEL, answer.getClass().getSimpleName())
+                : "answer";
+        String name = noun
+                + (1
+                        + variables.values().stream()
+                                .filter(other -> other.startsWith(noun))
+                                .count());
+        variables.put(result.step().id(), name);
+        return name;
+    }
+
+    private static List<String> folded(List<Statement> statements) {
+        List<String> lines = new ArrayList<>();
+        int at = 0;
+        while (at < statements.size()) {
+            Statement first = statements.get(at);
+            int equal = (int) statements.stream()
+                    .skip(at)
+                    .takeWhile(next -> next.code().equals(first.code()))
+                    .count();
+            if (equal >= LOOP_MIN) {
+                lines.add(INDENT + "for (int i = 0; i < " + equal + "; i++) {");
+                lines.add(INDENT + INDENT + first.code());
+                lines.add(INDENT + "}");
+                at += equal;
+            } else {
+                // Java reads a Unicode escape even in a comment.
+                lines.add(INDENT
+                        + first.code()
+                        + (first.comment().isEmpty()
+                                ? ""
+                                : " // " + first.comment().replace("\\", "\\\\")));
+                at++;
+            }
+        }
+        return lines;
+    }
+}

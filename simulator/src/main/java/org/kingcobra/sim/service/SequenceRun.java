@@ -1,0 +1,334 @@
+package org.kingcobra.sim.service;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.Charter;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.StateEntry;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.service.SequenceStep.Advance;
+import org.kingcobra.sim.service.SequenceStep.Lifecycle;
+import org.kingcobra.sim.service.SequenceStep.Reference;
+import org.kingcobra.sim.service.SequenceStep.Send;
+import org.kingcobra.sim.workload.Setting;
+
+/**
+ * One execution of a command sequence: the set-up, the steps, the remaining timers, and the final checks. It turns each step into
+ * batches for an {@link OracleAndReplica}, and records the results. After the first violation it ignores all steps.
+ */
+final class SequenceRun {
+    /**
+     * An executed request.
+     *
+     * @param step with the ids that this run has generated
+     * @param isGoverned whether the parties have approved it
+     */
+    record Result(
+            Send step, RequestedOperation operation, Reply reply, Optional<ValuePart> answer, boolean isGoverned) {}
+
+    private static final Identity REPLICA = ServiceHarness.identity("replica 0");
+    private static final Identity OUTSIDER = ServiceHarness.identity("outsider");
+
+    private final ServiceSim<?> test;
+    private final Genesis genesis;
+    private final List<Identity> authority;
+    private final Parties parties;
+    private final ServiceOracle oracle;
+    private final OracleAndReplica executors;
+    private final Map<ClientId, Long> operationCounts = new TreeMap<>();
+    private final List<Send> setUp = new ArrayList<>();
+    private final List<SequenceStep> steps = new ArrayList<>();
+    private final List<Advance> finalAdvances = new ArrayList<>();
+    private final Map<Integer, Result> results = new LinkedHashMap<>();
+    private final Map<Long, List<StateEntry>> firedTimers = new TreeMap<>();
+    private BiConsumer<Identity, RequestedOperation> ordering = this::orderUnsigned;
+
+    /** @param test in the classes of the steps' requests */
+    SequenceRun(ServiceSim<?> test, Sequences.Isolation classes, int clientCount) {
+        this.test = test;
+        List<ClientId> clients = IntStream.range(0, clientCount)
+                .mapToObj(number -> ServiceWorkload.client(number).id())
+                .toList();
+        authority = IntStream.range(0, Math.max(1, test.partyNames().size()))
+                .mapToObj(ServiceWorkload::authorityKey)
+                .toList();
+        genesis = genesisOf(test.partyNames());
+        parties = new Parties(genesis, Lists.transform(authority, Identity::id), clients);
+        Setting setting = new Setting(genesis, clients, (signer, message, signature) -> true);
+        oracle = new ServiceOracle(ServiceWorkload.testOf(classes.oracle().get()), setting, clients, parties);
+        executors = new OracleAndReplica(
+                oracle, start -> ServiceWorkload.testOf(classes.replica().apply(start)), test.isUpgraded());
+    }
+
+    private static Genesis genesisOf(List<String> parties) {
+        Authority authority = ServiceWorkload.authorityOf(parties);
+        return new Genesis(
+                        ServiceHarness.genesis().nonce(),
+                        List.of(REPLICA.id()),
+                        authority.keys(),
+                        authority.threshold())
+                .withCharter(new Charter(
+                        authority.parties(), parties.stream().limit(1).toList(), new TreeMap<>(), Optional.empty()));
+    }
+
+    /** Adds the replica, before the set-up. Restarts and the upgrade need it. */
+    SequenceRun withReplica() {
+        executors.startReplica();
+        return this;
+    }
+
+    boolean hasReplica() {
+        return executors.hasReplica();
+    }
+
+    /** Whether the replica runs the earlier release of an upgrade. */
+    boolean awaitsUpgrade() {
+        return test.isUpgraded() && !steps.contains(Lifecycle.UPGRADE);
+    }
+
+    /** Runs the set-up. Its steps have negative ids. */
+    SequenceRun begin() {
+        foundGroup();
+        for (Object request : test.setUpRequests(view().clients())) {
+            if (!hasFailed()) {
+                setUp.add(send(new Send(-1 - setUp.size(), Send.OPERATOR, request, Map.of())));
+            }
+        }
+        return this;
+    }
+
+    private void foundGroup() {
+        if (test.isUpgraded()) {
+            orderAsReplica(executors.announcement());
+        }
+        parties.permitClients(() -> {});
+        orderCommandsOfParties();
+    }
+
+    void apply(SequenceStep step) {
+        if (hasFailed()) {
+            return;
+        }
+        steps.add(step instanceof Send send ? send(resolve(send)) : step);
+        if (step instanceof Advance advance) {
+            advanceTo(advance.epochMicros());
+        } else if (step == Lifecycle.RESTART) {
+            executors.restart();
+        } else if (step == Lifecycle.UPGRADE) {
+            executors.installNewRelease();
+            orderAsReplica(executors.announcement());
+        }
+    }
+
+    /** Fires the remaining timers, and runs the checks of {@link ServiceSim#atEnd}. */
+    SequenceRun finish() {
+        executors.compareStates();
+        oracle.finish(micros -> {
+            finalAdvances.add(new Advance(micros));
+            advanceTo(micros);
+        });
+        executors.compareStates();
+        return this;
+    }
+
+    /** Lets a user's code take the place of the set-up and the steps. The first violation ends it with an error. */
+    void runExample(Consumer<ServiceHarness> example, Function<Violation, AssertionError> error) {
+        Runnable check = () -> violation().ifPresent(found -> {
+            throw error.apply(found);
+        });
+        ServiceHarness harness =
+                ServiceHarness.observed(genesis, authority, test.mounts(), new Mirror(executors, check));
+        ordering = (key, operation) -> harness.execute(key, operation.service(), operation.payload());
+        foundGroup();
+        example.accept(harness);
+        oracle.nextSetUp()
+                .ifPresent(missing -> oracle.fail(
+                        "I21",
+                        "the example lacks the set-up " + test.text().operation(missing)
+                                + ": send it first, as \"operator\"",
+                        List.of()));
+        finish();
+        check.run();
+    }
+
+    /** Fills in the ids of this run. If the step that generated an id is gone, the request keeps the old value. */
+    private Send resolve(Send send) {
+        Send resolved = send;
+        Map<String, Reference> kept = new TreeMap<>();
+        for (Map.Entry<String, Reference> entry : send.references().entrySet()) {
+            Optional<ValuePart> source = find(entry.getValue());
+            if (source.isPresent()) {
+                resolved = resolved.replacing(entry.getKey(), source.get().value());
+                kept.put(entry.getKey(), entry.getValue());
+            }
+        }
+        return new Send(send.id(), send.client(), resolved.request(), kept);
+    }
+
+    Optional<ValuePart> find(Reference reference) {
+        return Optional.ofNullable(results.get(reference.step()))
+                .flatMap(Result::answer)
+                .flatMap(answer -> answer.find(reference.path()));
+    }
+
+    private Send send(Send step) {
+        Identity key = switch (step.client()) {
+            case Send.OPERATOR -> ServiceWorkload.OPERATOR;
+            case Send.OUTSIDER -> OUTSIDER;
+            default -> ServiceWorkload.client(step.client());
+        };
+        RequestedOperation operation = ServiceWorkload.operationOf(step.request());
+        boolean isRead = step.request() instanceof Query<?> && step.client() != Send.OPERATOR;
+        Reply reply = isRead ? executors.read(key.id(), operation) : order(key, operation);
+        boolean isGoverned = !isRead && !hasFailed() && parties.takeUp(operation, reply);
+        if (isGoverned) {
+            parties.settle(operation, reply, last -> {});
+            orderCommandsOfParties();
+            reply = oracle.lastReply();
+        }
+        results.put(
+                step.id(), new Result(step, operation, reply, test.text().answerPart(operation, reply), isGoverned));
+        return step;
+    }
+
+    /** Time stands still meanwhile, so no approval expires, and each party needs one turn. */
+    private void orderCommandsOfParties() {
+        for (int party = 0; party < authority.size(); party++) {
+            List<Reply> replies = new ArrayList<>();
+            for (RequestedOperation operation : parties.key(party).next()) {
+                replies.add(order(authority.get(party), operation));
+            }
+            if (!replies.isEmpty() && !hasFailed()) {
+                parties.key(party).answered(replies);
+            }
+        }
+    }
+
+    private void advanceTo(long micros) {
+        if (micros > view().nowMicros()) {
+            orderAsReplica(CoreCommands.clockReading(micros));
+            firedTimers.put(micros, oracle.lastFiredTimers());
+        }
+    }
+
+    private void orderAsReplica(ByteString command) {
+        ordering.accept(REPLICA, new RequestedOperation(CoreCommands.TAG, command));
+    }
+
+    private Reply order(Identity key, RequestedOperation operation) {
+        ordering.accept(key, operation);
+        return oracle.lastReply();
+    }
+
+    private void orderUnsigned(Identity key, RequestedOperation operation) {
+        long number = operationCounts.merge(key.id(), 1L, Long::sum);
+        Digest group = oracle.executor().configurations().groupId();
+        executors.execute(List.of(new EnvelopeSigner(group, new Unsigned(key.id()))
+                .at(view().nowMicros())
+                .sign(number, number, List.of(operation))));
+    }
+
+    ServiceView view() {
+        return oracle.view();
+    }
+
+    /** The time of the next timer or deadline; {@link Long#MAX_VALUE} if there is none. */
+    long nextDueMicros() {
+        return oracle.executor().nextDueMicros();
+    }
+
+    boolean hasFailed() {
+        return oracle.hasFailed();
+    }
+
+    Optional<Violation> violation() {
+        return oracle.violation();
+    }
+
+    List<Send> setUp() {
+        return setUp;
+    }
+
+    /** The steps after the set-up, up to the violation. */
+    List<SequenceStep> steps() {
+        return steps;
+    }
+
+    /** The jumps of time that {@link #finish} has added. */
+    List<Advance> finalAdvances() {
+        return finalAdvances;
+    }
+
+    /** All requests in their order, including the set-up. */
+    Collection<Result> results() {
+        return results.values();
+    }
+
+    Result resultOf(Send step) {
+        return requireNonNull(results.get(step.id()));
+    }
+
+    List<StateEntry> timersFiredBy(Advance step) {
+        return firedTimers.getOrDefault(step.epochMicros(), List.of());
+    }
+
+    /** Nobody forges an envelope here, and a signature would cost more than the command. */
+    private record Unsigned(ClientId id) implements Identity {
+        private static final ByteString SIGNATURE = ByteString.copyFrom(new byte[64]);
+
+        @Override
+        public ByteString sign(ByteString message) {
+            return SIGNATURE;
+        }
+    }
+
+    /** Repeats on the executors all that an example does with its harness. */
+    private record Mirror(OracleAndReplica executors, Runnable check) implements ServiceHarness.Observer {
+        @Override
+        public void beforeBatch(List<ByteString> envelopes) {
+            executors.execute(envelopes);
+            check.run();
+        }
+
+        @Override
+        public void beforeRead(ClientId reader, RequestedOperation query) {
+            executors.read(reader, query);
+            check.run();
+        }
+
+        @Override
+        public void beforeRestart() {
+            executors.restart();
+            check.run();
+        }
+
+        @Override
+        public void beforeUpgrade() {
+            executors.installNewRelease();
+            check.run();
+        }
+    }
+}

@@ -1,0 +1,316 @@
+package org.kingcobra.sim.service;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.service.SequenceStep.Advance;
+import org.kingcobra.sim.service.SequenceStep.Send;
+
+/**
+ * Shrinks a failing command sequence for as long as it fails in the same way. It deletes steps (ddmin; Zeller and Hildebrandt,
+ * "Simplifying and isolating failure-inducing input", TSE 2002), and then simplifies clients, values and times. It repeats this until
+ * nothing helps or its budget is spent. {@link GeneratedIds} lets later requests follow when a deletion changes an id.
+ */
+final class SequenceShrinker {
+    /** The budget counts executed steps and not seconds, so that a failure reads the same on every machine. */
+    private static final int STEPS_MAX = 120_000;
+
+    /** Starting the executors costs about as much as this many steps. */
+    private static final int STEPS_PER_START = 30;
+
+    /** Only a sequence up to this length gets the passes that try each pair of steps, or each value of each step. */
+    private static final int SHORT_LENGTH = 24;
+
+    private static final List<Long> TIME_UNITS_MICROS =
+            List.of(Scalars.DAY_MICROS, 3_600_000_000L, 60_000_000L, 1_000_000L, 1_000L);
+
+    private final IntFunction<SequenceRun> newRun;
+    private final ValueSimplifier values;
+    private final String symptom;
+    private final Set<List<?>> tried = new LinkedHashSet<>();
+    private SequenceRun smallest;
+    private int stepsLeft = STEPS_MAX;
+    private boolean hasImproved;
+
+    /** @param newRun begins a run with this many clients */
+    SequenceShrinker(SequenceRun failing, IntFunction<SequenceRun> newRun, ValueSimplifier values) {
+        this.smallest = failing;
+        this.newRun = newRun;
+        this.values = values;
+        symptom = symptomOf(failing.violation().orElseThrow());
+    }
+
+    /** The invariant, with the stack of the check or exception. A wrong answer and a wrong state count as one symptom. */
+    static String symptomOf(Violation violation) {
+        return violation.invariant().replace("I6", "I1")
+                + violation.details().stream()
+                        .takeWhile(line -> line.startsWith("    at "))
+                        .toList();
+    }
+
+    SequenceRun shrink() {
+        accepts(GeneratedIds.link(smallest, /* isShrunk= */ false));
+        do {
+            hasImproved = false;
+            deleteKinds();
+            simplifyClients();
+            if (steps().size() > SHORT_LENGTH) {
+                deleteRanges(SHORT_LENGTH / 4);
+                simplifyValues(); // A sequence that must be long reads better with equal steps.
+            }
+            deleteRanges(1);
+            if (steps().size() <= SHORT_LENGTH) {
+                deletePairs();
+                deleteAndRenumber();
+                simplifyValues();
+                simplifyTimes();
+                accepts(GeneratedIds.link(smallest, /* isShrunk= */ true));
+            }
+        } while (hasImproved && stepsLeft > 0);
+        return smallest;
+    }
+
+    private List<SequenceStep> steps() {
+        return smallest.steps();
+    }
+
+    private List<Send> sends() {
+        return ImmutableList.copyOf(Iterables.filter(steps(), Send.class));
+    }
+
+    private int clients() {
+        return smallest.view().clients().size();
+    }
+
+    private boolean accepts(List<SequenceStep> candidate) {
+        return !candidate.equals(steps()) && accepts(clients(), candidate);
+    }
+
+    /** Adopts the candidate if it still fails. */
+    private boolean accepts(int clients, List<SequenceStep> candidate) {
+        if (stepsLeft <= 0 || !tried.add(List.of(clients, candidate))) {
+            return false;
+        }
+        SequenceRun run = newRun.apply(clients);
+        candidate.forEach(run::apply);
+        boolean fails =
+                run.finish().violation().map(SequenceShrinker::symptomOf).equals(Optional.of(symptom));
+        stepsLeft -= STEPS_PER_START
+                + run.setUp().size()
+                + run.steps().size()
+                + run.finalAdvances().size();
+        if (fails) {
+            smallest = run;
+            hasImproved = true;
+        }
+        return fails;
+    }
+
+    private static List<SequenceStep> changed(List<SequenceStep> steps, UnaryOperator<Send> change) {
+        return steps.stream()
+                .map(step -> step instanceof Send send ? change.apply(send) : step)
+                .toList();
+    }
+
+    private static List<SequenceStep> without(List<SequenceStep> steps, int from, int to) {
+        List<SequenceStep> fewer = new ArrayList<>(steps);
+        fewer.subList(from, to).clear();
+        return fewer;
+    }
+
+    /** Deletes all refused requests at once, and then all steps of each type. The last step stays, because it most often fails. */
+    private void deleteKinds() {
+        deleteAll(step ->
+                step instanceof Send send && !smallest.resultOf(send).reply().effective());
+        for (Object kind :
+                steps().stream().map(SequenceShrinker::kindOf).distinct().toList()) {
+            deleteAll(step -> kindOf(step).equals(kind));
+        }
+    }
+
+    private static Object kindOf(SequenceStep step) {
+        return step instanceof Send send ? send.request().getClass() : step instanceof Advance ? Advance.class : step;
+    }
+
+    private void deleteAll(Predicate<SequenceStep> isNeedless) {
+        List<SequenceStep> fewer = new ArrayList<>(steps());
+        fewer.subList(0, Math.max(0, fewer.size() - 1)).removeIf(isNeedless);
+        accepts(fewer);
+    }
+
+    private void deleteRanges(int lengthMin) {
+        for (int length = Integer.highestOneBit(steps().size()); length >= lengthMin; length /= 2) {
+            for (int to = steps().size(); to > 0; to = Math.min(to - length, steps().size())) {
+                accepts(without(steps(), Math.max(0, to - length), to));
+            }
+        }
+    }
+
+    /** Two steps may cancel each other out, or do what one does with the sum of their amounts. */
+    private void deletePairs() {
+        for (int first = 0; first < steps().size(); first++) {
+            for (int second = first + 1; second < steps().size(); second++) {
+                if (!accepts(without(without(steps(), second, second + 1), first, first + 1))
+                        && steps().get(first) instanceof Send one
+                        && steps().get(second) instanceof Send other
+                        && kindOf(one).equals(kindOf(other))
+                        && !merges(one, other)) {
+                    merges(other, one);
+                }
+            }
+        }
+    }
+
+    private boolean merges(Send deleted, Send kept) {
+        List<SequenceStep> fewer =
+                steps().stream().filter(step -> !step.equals(deleted)).toList();
+        for (ValuePart part : literalsOf(kept)) {
+            Optional<Send> merged = ValuePart.ofRequest(deleted.request())
+                    .find(part.path())
+                    .flatMap(other -> values.sum(part, other.value()))
+                    .map(sum -> kept.replacing(part.path(), sum));
+            if (merged.isPresent() && accepts(changed(fewer, send -> send.equals(kept) ? merged.get() : send))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A client may use an id that no answer has shown. If a deleted command has taken an earlier id, it becomes one less. */
+    private void deleteAndRenumber() {
+        for (int at = steps().size() - 2; at >= 0; at = Math.min(at - 1, steps().size() - 2)) {
+            List<SequenceStep> fewer = without(steps(), at, at + 1);
+            for (ValuePart part :
+                    sends().stream().flatMap(send -> literalsOf(send).stream()).toList()) {
+                if (part.value() instanceof Long id
+                        && values.simpler(part).contains(id - 1)
+                        && accepts(changed(
+                                fewer,
+                                send -> replacing(send, other -> other.value().equals(id), id - 1)))) {
+                    break;
+                }
+            }
+        }
+    }
+
+    private void simplifyClients() {
+        accepts(changed(steps(), send -> send.from(0)));
+        for (int client : sends().stream().map(Send::client).distinct().toList()) {
+            for (int lower = 0; lower < (client < 0 ? clients() : client); lower++) {
+                int other = lower;
+                accepts(changed(steps(), send -> send.client() == client ? send.from(other) : send));
+            }
+        }
+        for (Send one : steps().size() <= SHORT_LENGTH ? sends() : List.<Send>of()) {
+            accepts(changed(steps(), send -> send.id() == one.id() ? send.from(0) : send));
+        }
+        int needed = clients();
+        while (needed > 1 && !isMentioned(needed - 1)) {
+            needed--;
+        }
+        if (needed < clients()) {
+            accepts(needed, steps());
+        }
+    }
+
+    private boolean isMentioned(int client) {
+        ClientId id = ServiceWorkload.client(client).id();
+        return sends().stream()
+                .anyMatch(send -> send.client() == client
+                        || send.parts().stream().anyMatch(part -> part.value().equals(id)));
+    }
+
+    private void simplifyValues() {
+        Set<ValuePart.Label> fields = new LinkedHashSet<>();
+        for (int at = 0; at < steps().size() && stepsLeft > 0; at++) {
+            int index = 0;
+            while (at < steps().size()
+                    && steps().get(at) instanceof Send send
+                    && index < literalsOf(send).size()) {
+                ValuePart part = literalsOf(send).get(index);
+                List<Object> simpler = values.simpler(part);
+                if (simpler.isEmpty()
+                        || !((fields.add(part.label()) && simplifiesField(part, simpler.get(0)))
+                                || simplifies(send, part, simpler))) {
+                    index++;
+                }
+            }
+        }
+    }
+
+    /** Gives a field one value in all requests. */
+    private boolean simplifiesField(ValuePart part, Object simplest) {
+        Predicate<ValuePart> isField =
+                other -> other.label().equals(part.label()) && other.value().getClass() == simplest.getClass();
+        return !(simplest instanceof List<?>) && accepts(changed(steps(), send -> replacing(send, isField, simplest)));
+    }
+
+    /** A name must often change in all requests that use it, and an amount only in one. */
+    private boolean simplifies(Send step, ValuePart part, List<Object> simpler) {
+        for (Object value : steps().size() <= SHORT_LENGTH ? simpler : List.of()) {
+            Predicate<ValuePart> isEqual = other ->
+                    other.value().equals(part.value()) && values.simpler(other).contains(value);
+            if (accepts(changed(steps(), send -> replacing(send, isEqual, value)))
+                    || accepts(
+                            changed(steps(), send -> send.equals(step) ? send.replacing(part.path(), value) : send))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The parts of a request that no answer supplies. */
+    private static List<ValuePart> literalsOf(Send send) {
+        return send.parts().stream()
+                .skip(1)
+                .filter(part -> send.references().keySet().stream().noneMatch(part.path()::startsWith))
+                .toList();
+    }
+
+    private static Send replacing(Send send, Predicate<ValuePart> isReplaced, Object value) {
+        Send changed = send;
+        for (ValuePart part : literalsOf(send)) {
+            changed = isReplaced.test(part) ? changed.replacing(part.path(), value) : changed;
+        }
+        return changed;
+    }
+
+    /** Shortens each jump to one unit of time, or halves it, or rounds it down. */
+    private void simplifyTimes() {
+        long previous = 0;
+        for (int at = 0; at < steps().size(); at++) {
+            if (steps().get(at) instanceof Advance advance) {
+                previous = simplifyTime(at, previous, advance.epochMicros());
+            }
+        }
+    }
+
+    private long simplifyTime(int at, long previous, long micros) {
+        long jump = micros - previous;
+        long unit = TIME_UNITS_MICROS.stream()
+                .filter(each -> each <= jump)
+                .findFirst()
+                .orElse(1L);
+        SortedSet<Long> shorter = new TreeSet<>(TIME_UNITS_MICROS);
+        shorter.addAll(List.of(jump / 2 / unit * unit, jump / unit * unit));
+        for (long candidate : shorter.subSet(Math.min(Scalars.SECOND_MICROS, jump), jump)) {
+            List<SequenceStep> earlier = new ArrayList<>(steps());
+            earlier.set(at, new Advance(previous + candidate));
+            if (accepts(earlier)) {
+                return previous + candidate;
+            }
+        }
+        return micros;
+    }
+}

@@ -1,0 +1,260 @@
+package org.kingcobra.sim.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.internal.util.TestEffort;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.junit.Orders.Bug;
+import org.kingcobra.sim.junit.SimRuns.ReportPage;
+import org.kingcobra.sim.scenario.Scenario;
+
+/** Command sequences find ordinary bugs, shrink them, and print Java that fails in the same way. */
+class SequenceStageTest {
+    private static final Settings SEQUENCES = new Settings(200, 0, "", "");
+    private static final Settings EXAMPLES_ONLY = new Settings(0, 0, "", "");
+
+    record Store(Everything value, String text) implements Command<Long> {}
+
+    @TempDir
+    private Path folder;
+
+    /** Each simulated process gets a copy of this field. */
+    private String bugName = Bug.NONE.name();
+
+    void describe(Sim sim) {
+        Orders.describe(sim, Bug.valueOf(bugName));
+    }
+
+    private SimRuns runs(Bug bug, Settings settings, Consumer<Sim> more) throws NoSuchMethodException {
+        bugName = bug.name();
+        Sim sim = new Sim();
+        describe(sim);
+        more.accept(sim);
+        TestMethod method =
+                new TestMethod(getClass(), getClass().getDeclaredMethod("describe", Sim.class), List.of(this));
+        return new SimRuns(sim, Processes.of(sim, method), settings, new ReportPage("page"), 0);
+    }
+
+    private static SimRuns runs(Sim sim, Settings settings) {
+        return new SimRuns(sim, Optional.empty(), settings, new ReportPage("page"), 0);
+    }
+
+    private static String failure(SimRuns runs) {
+        return String.valueOf(assertThrows(AssertionError.class, runs::run).getMessage());
+    }
+
+    private String report(Bug bug) throws NoSuchMethodException {
+        return failure(runs(bug, SEQUENCES, sim -> {}));
+    }
+
+    @Test
+    void aReportShowsOnlyTheNeededCommandsAndTheirIdsFollow() throws NoSuchMethodException {
+        assertHas(report(Bug.REFUNDS_TWICE).replaceAll(" // .*", ""), """
+                sim.example(/* clients= */ 1, harness -> {
+                    var order1 = harness.client("client 0").call(new Orders.Open("a", 1));
+                    harness.client("client 0").submit(new Orders.Pay(order1.id()));
+                    harness.client("client 0").submit(new Orders.Refund(order1.id()));
+                    harness.client("client 0").submit(new Orders.Refund(order1.id()));
+                });
+                """);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            REFUNDS_TWICE             | 4 | none                 | the till is short
+            ANYBODY_PAYS              | 2 | none                 | harness.client("client 1")
+            KEEPS_THE_TIMER           | 2 | none                 | fires Expiry[order=1007]
+            NEVER_EXPIRES             | 1 | none                 | an unpaid order is left
+            COUNTS_IN_A_FIELD         | 2 | a replica restarts   | harness.restartReplica();
+            CACHES_STATICALLY         | 2 | a replica restarts   | has static fields
+            LOSES_A_CENT              | 1 | none                 | new BigDecimal("0.01")
+            ASSUMES_EQUAL_MONTHS      | 1 | none                 | DateTimeException: Invalid date
+            OVERFLOWS                 | 2 | none                 | Open("a", 1073741824)
+            FORGETS_A_WRITE_OFF       | 2 | none                 | harness.govern(new Orders.WriteOff(order1.id()));
+            CHANGES_WITHOUT_A_VERSION | 2 | a replica still runs | mark every change with its version
+            BREAKS_IN_VERSION_2       | 1 | the group is upgraded | harness.upgrade();
+            """)
+    void thePastedCaseIsMinimalAndFailsUntilTheBugIsFixed(Bug bug, int requests, String faults, String detail)
+            throws Exception {
+        String report = report(bug);
+        assertHas(report, "requests after the set-up: " + requests + ",", "faults: " + faults, detail);
+
+        Consumer<Sim> pasted = compiled(report, bug.name());
+        assertHas(
+                failure(runs(bug, EXAMPLES_ONLY, pasted)),
+                "example 1 " + report.substring(report.indexOf("violates"), report.indexOf('\n')));
+        assertEquals(List.of(), runs(Bug.NONE, EXAMPLES_ONLY, pasted).run());
+    }
+
+    @Tag("full")
+    @Test
+    void everyTypeIsPrintedAsJavaThatGivesAnEqualValue() throws Exception {
+        Set<Store> distinct = new LinkedHashSet<>();
+        List<Store> sent = new ArrayList<>();
+        Sim sim = new Sim().noFaults().clients(1, 5);
+        sim.service(storing(), draw -> new Store(draw.any(Everything.class), "\"\\u \n\t ü"))
+                .after(Store.class, call -> distinct.add(call.request()));
+        runs(sim, new Settings(10, 0, "", "")).run();
+        Sim failing = new Sim();
+        failing.service(storing()).setUp(distinct.toArray()).always(service -> assertEquals(1, 2));
+        Sim pasted = new Sim();
+        pasted.service(storing()).after(Store.class, call -> sent.add(call.request()));
+
+        compiled(failure(runs(failing, SEQUENCES)), "Everything").accept(pasted);
+        runs(pasted, EXAMPLES_ONLY).run();
+
+        assertEquals(50, distinct.size());
+        assertEquals(List.copyOf(distinct), sent);
+    }
+
+    private static Function<Definition, Object> storing() {
+        return service -> {
+            service.command(Store.class, (store, call) -> call.nextId());
+            return new Object();
+        };
+    }
+
+    @Tag("full")
+    @Test
+    void aCorrectServicePassesWithMoreThanTenThousandRequests() {
+        AtomicLong requests = new AtomicLong();
+        Sim sim = new Sim();
+        sim.service(service -> new Orders(service, Bug.NONE))
+                .afterEach(call -> requests.addAndGet(call.caller().party().isPresent() ? 1 : 0));
+
+        assertEquals(List.of(), runs(sim, SEQUENCES).run());
+        assertTrue(requests.get() > 10_000, requests::toString);
+    }
+
+    @Test
+    void theReplayStringGivesTheSameReport() throws NoSuchMethodException {
+        String report = report(Bug.KEEPS_THE_TIMER);
+        String replay = report.substring(report.lastIndexOf("sequence:"), report.lastIndexOf('"'));
+
+        assertEquals(report, failure(runs(Bug.KEEPS_THE_TIMER, new Settings(1, replay), sim -> {})));
+    }
+
+    @Tag("full")
+    @Test
+    void aFailingScheduleIsShrunkAsASequence() {
+        Sim sim = new Sim();
+        Orders.describe(sim, Bug.NEVER_EXPIRES);
+        Scenario failing = Simulation.generate(1, 4, sim.workload());
+
+        String report = new SequenceStage(sim, Optional.empty(), new CommandTally(List.of()))
+                .explain(failing)
+                .orElseThrow();
+
+        assertFalse(failing.plan().faults().isEmpty());
+        assertHas(report, "faults: none", "requests after the set-up: 1,");
+    }
+
+    @Test
+    void shrinkingKeepsToTheValuesOfTheTestsOwnGenerator() {
+        Sim sim = new Sim();
+        sim.service(
+                        service -> new Orders(service, Bug.NONE),
+                        draw -> new Orders.Open("tea", 100 * (3 + draw.below(20))))
+                .afterEach(call -> assertFalse(call.answer().isDone()));
+
+        assertHas(failure(runs(sim, SEQUENCES)), "new Orders.Open(\"tea\", 300)");
+    }
+
+    @Test
+    void anExampleWithoutTheSetUpFailsBecauseItWouldSkipTheInvariants() {
+        Sim sim = new Sim();
+        sim.service(service -> new Orders(service, Bug.NONE)).setUp(new Orders.Open("a", 1));
+
+        assertHas(
+                failure(runs(sim.example(1, harness -> {}), EXAMPLES_ONLY)), "lacks the set-up Open[note=a, units=1]");
+    }
+
+    @Test
+    void aPlainHarnessFindsStateInAFieldAfterARestart() {
+        ServiceHarness harness =
+                ServiceHarness.with(Services.mount(service -> new Orders(service, Bug.COUNTS_IN_A_FIELD)));
+        harness.restartReplica();
+        harness.client("alice").call(new Orders.Open("a", 1));
+        harness.restartReplica();
+
+        assertThrows(AssertionError.class, () -> harness.client("alice").call(new Orders.Open("a", 1)));
+    }
+
+    @Test
+    void systemPropertiesSetTheSeedAndTheEffort() {
+        assertEquals(requestsWith("7", "1"), requestsWith("7", "1"));
+        assertNotEquals(requestsWith("7", "1"), requestsWith("8", "1"));
+        assertEquals(25, requestsWith("random", "2.5").size());
+    }
+
+    private static List<Object> requestsWith(String seed, String effort) {
+        List<Object> requests = new ArrayList<>();
+        Sim sim = new Sim().noFaults().clients(1, 5);
+        sim.service(storing()).afterEach(call -> requests.add(call.request()));
+        Properties before = (Properties) System.getProperties().clone();
+        System.getProperties().putAll(Map.of(TestEffort.SEED, seed, TestEffort.EFFORT, effort));
+        try {
+            runs(sim, new Settings(2, 0, "", "")).run();
+        } finally {
+            System.setProperties(before);
+        }
+        return requests;
+    }
+
+    @SuppressWarnings("unchecked") // The source below declares this type.
+    private Consumer<Sim> compiled(String report, String suffix) throws IOException, ReflectiveOperationException {
+        Matcher java = Pattern.compile("(?s)(sim\\.example.*\n}\\);)\nit needs: ([^\n]*)")
+                .matcher(report);
+        assertTrue(java.find(), report);
+        String name = "Pasted" + suffix;
+        Path source =
+                Files.writeString(folder.resolve(name + ".java"), """
+                package org.kingcobra.sim.junit;
+                %s
+                class %s implements java.util.function.Consumer<Sim> {
+                    public void accept(Sim sim) { %s }
+                }
+                """.formatted(java.group(2), name, java.group(1)));
+        String[] options = {"-proc:none", "-cp", System.getProperty("java.class.path"), source.toString()};
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options), report);
+        Class<?> type = MethodHandles.lookup().defineClass(Files.readAllBytes(folder.resolve(name + ".class")));
+        return (Consumer<Sim>) type.getDeclaredConstructor().newInstance();
+    }
+
+    private static void assertHas(String text, String... parts) {
+        for (String part : parts) {
+            assertTrue(text.contains(part), () -> "expected '" + part + "' in " + text);
+        }
+    }
+}
