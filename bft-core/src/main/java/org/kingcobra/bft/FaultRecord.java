@@ -25,7 +25,7 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
         VOTER,
         /** It votes when it has caught up. */
         LEARNER,
-        /** It follows the group, and votes when it replaces a convicted voter. */
+        /** It follows the group, and votes when it replaces a convicted voter of its own party. */
         STANDBY
     }
 
@@ -112,6 +112,18 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
                 .toList();
     }
 
+    /** The standbys whose party has a convicted voter. */
+    private List<Integer> eligibleStandbys() {
+        List<String> parties = replicas.stream()
+                .filter(each -> each.role == Role.VOTER && each.isConvicted)
+                .map(Entry::party)
+                .toList();
+        return replicas.stream()
+                .filter(each -> each.role == Role.STANDBY && !each.isConvicted && parties.contains(each.party))
+                .map(Entry::id)
+                .toList();
+    }
+
     /** The situation and the operator's next step, in a few sentences. It is empty while no voter is convicted. */
     public Optional<String> advice() {
         List<Integer> convicted = convictedVoters();
@@ -131,14 +143,15 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
                             + ". Follow " + Split.PAGE
                             + " first. Then run 'kingcobra govern lift ID REASON' for each sound"
                             + " replica, and 'kingcobra govern resume' to let standbys replace the others.");
-        } else if (replacementsLeft == 0 && !standbys().isEmpty()) {
+        } else if (replacementsLeft == 0 && !eligibleStandbys().isEmpty()) {
             return Optional.of(subject + "The standbys wait for the authority. Run 'kingcobra govern resume' to let"
                     + " a standby take over, or 'lift' if the cause is mended.");
-        } else if (standbys().isEmpty()) {
-            return Optional.of(subject + "The group has no standby. Run 'kingcobra govern replace',"
+        } else if (eligibleStandbys().isEmpty()) {
+            return Optional.of(subject + "The group has no standby"
+                    + (standbys().isEmpty() ? "" : " of the same party") + ". Run 'kingcobra govern replace',"
                     + " or 'lift' if the cause is mended. For a bad release, see " + Split.PAGE + ".");
         }
-        return Optional.of(subject + "One of the standbys " + standbys()
+        return Optional.of(subject + "One of the standbys " + eligibleStandbys()
                 + " takes over when it has caught up. If that does not happen, check that they run.");
     }
 }

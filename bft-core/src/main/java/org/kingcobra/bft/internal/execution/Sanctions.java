@@ -160,21 +160,37 @@ final class Sanctions {
         return Reply.DONE;
     }
 
-    /** If this standby may take over now: how many go before it, by their attendance and then by their ids. */
+    /**
+     * The first skipped voter of this member's party. So a take-over never changes how many votes a party has. In a group
+     * of one owner, all members have the same, empty party.
+     */
+    private Optional<Integer> voterToReplace(ClientId member) {
+        return skipped().stream()
+                .filter(voter -> partyOf(voter).equals(partyOf(newest().replicaIdOf(member))))
+                .findFirst();
+    }
+
+    private Optional<String> partyOf(int replicaId) {
+        return newest().holder(replicaId).map(Configuration.Member::party);
+    }
+
+    /** If this standby may take over now: how many of its party go before it, by their attendance and then by their ids. */
     OptionalInt rankToTakeOver(ClientId standby) {
-        if (skipped().isEmpty() || configurations.isProposed() || replacementsLeft() == 0) {
+        Optional<Integer> voter = voterToReplace(standby);
+        if (voter.isEmpty() || configurations.isProposed() || replacementsLeft() == 0) {
             return OptionalInt.empty();
         }
         int rank = newest().members().values().stream()
                 .filter(holder -> holder.isStandby() && !sanctioned().contains(holder.key()))
                 .map(Configuration.Member::key)
+                .filter(key -> voterToReplace(key).equals(voter))
                 .sorted(Comparator.comparingInt(key -> -attendance.of(key).present()))
                 .toList()
                 .indexOf(standby);
         return rank < 0 ? OptionalInt.empty() : OptionalInt.of(rank);
     }
 
-    /** On a standby's command, if it has caught up and may take over: propose that it replaces the first convicted voter. */
+    /** On a standby's command, if it has caught up and may take over: propose that it replaces its party's convicted voter. */
     Reply takeOver(Ordered command, long executed) {
         Optional<String> refusal = Optional.empty();
         if (rankToTakeOver(command.client()).isEmpty()) {
@@ -183,7 +199,7 @@ final class Sanctions {
             refusal = Optional.of("the standby has not caught up");
         }
         return refusal.map(reason -> Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, reason))
-                .orElseGet(
-                        () -> configurations.proposeTakeOver(skipped().get(0), newest().replicaIdOf(command.client())));
+                .orElseGet(() -> configurations.proposeTakeOver(
+                        voterToReplace(command.client()).orElseThrow(), newest().replicaIdOf(command.client())));
     }
 }

@@ -31,7 +31,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 final class GovernedExecutor {
     static final int WINDOW = 3;
     static final Identity AUTHORITY = ServiceHarness.identity("authority");
-    static final List<Identity> KEYS = IntStream.range(0, 7)
+    static final List<Identity> KEYS = IntStream.range(0, 10)
             .mapToObj(replicaId -> ServiceHarness.identity("replica " + replicaId))
             .toList();
     static final Genesis GENESIS = new Genesis(

@@ -177,11 +177,19 @@ final class ModelConvictions {
         return isPaused ? 0 : Math.max(0, ModelMembers.faultsOf(members.newest()) - used);
     }
 
-    /** The standbys that may take over now, the most available first. */
-    private List<ClientId> candidates() {
-        return toSkip().isEmpty() || members.isProposed() || replacementsLeft() == 0
+    private List<Integer> skippedOf(String party) {
+        return toSkip().stream()
+                .filter(voter ->
+                        members.newest().holder(voter).orElseThrow().party().equals(party))
+                .toList();
+    }
+
+    /** The standbys of a party that may take over now, the most available first. */
+    private List<ClientId> candidates(String party) {
+        return skippedOf(party).isEmpty() || members.isProposed() || replacementsLeft() == 0
                 ? List.of()
                 : members.newest().members().values().stream()
+                        .filter(member -> member.party().equals(party))
                         .filter(member -> member.isStandby() && !sanctioned.contains(member.key()))
                         .map(Member::key)
                         .sorted(Comparator.comparing(key -> attendance.of(key).present(), Comparator.reverseOrder()))
@@ -189,9 +197,11 @@ final class ModelConvictions {
     }
 
     void takeOver(CoreModel.Step step, long executed) {
-        require(candidates().contains(step.sender()), CoreRefusal.TAKE_OVER_NOT_AWAITED);
+        require(members.isMember(step.sender()), CoreRefusal.TAKE_OVER_NOT_AWAITED);
+        String party = members.partyOf(step.sender());
+        require(candidates(party).contains(step.sender()), CoreRefusal.TAKE_OVER_NOT_AWAITED);
         require(executed >= step.sequence() - STANDBY_LAG_BATCHES_MAX, CoreRefusal.STANDBY_LAGS);
-        members.takeOver(toSkip().get(0), step.sender());
+        members.takeOver(skippedOf(party).get(0), step.sender());
     }
 
     private List<ClientId> convictedMembers() {
@@ -241,7 +251,6 @@ final class ModelConvictions {
         found.expect("the record of replicas", expected.replicas(), actual.replicas());
         found.expect("the number of replacements left", expected.replacementsLeft(), actual.replacementsLeft());
         List<ClientId> convicted = convictedMembers();
-        List<ClientId> candidates = candidates();
         ByteString confirmation = CoreCommandProto.newBuilder()
                 .setConfirmConvicted(ByteString.copyFrom(Lists.transform(convicted, ClientId::key)))
                 .build()
@@ -255,7 +264,7 @@ final class ModelConvictions {
                     executor.toConfirm(member.key()));
             found.expect(
                     "a standby's rank to take over",
-                    candidates.indexOf(member.key()),
+                    candidates(member.party()).indexOf(member.key()),
                     executor.rankToTakeOver(member.key()).orElse(-1));
         }
     }

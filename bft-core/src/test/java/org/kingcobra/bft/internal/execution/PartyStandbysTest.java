@@ -1,0 +1,111 @@
+package org.kingcobra.bft.internal.execution;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.WINDOW;
+import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.model.Charter;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.testing.ServiceHarness;
+
+/** Seven parties run the voters 0 to 6. Party b also runs the standby 7, and party c the standbys 8 and 9. */
+class PartyStandbysTest {
+    private static final List<String> OPERATORS = List.of("a", "b", "c", "d", "e", "f", "g", "b", "c", "c");
+    private static final List<ClientId> IDS = Lists.transform(KEYS, Identity::id);
+
+    private final GovernedExecutor group = new GovernedExecutor(genesis());
+
+    private static Genesis genesis() {
+        Authority parties = Authority.ofParties(
+                Maps.toMap(OPERATORS, name -> ServiceHarness.identity(name).id()), 5);
+        return new Genesis(Digest.ZERO.bytes(), IDS.subList(0, 7), parties.keys(), 5)
+                .withStandbys(IDS.subList(7, 10))
+                .withCharter(new Charter(parties.parties(), OPERATORS, new TreeMap<>(), Optional.empty()));
+    }
+
+    private void sanction(int... replicas) {
+        ByteString keys =
+                Sanctions.encode(IntStream.of(replicas).mapToObj(IDS::get).toList());
+        KEYS.subList(0, 7)
+                .forEach(voter ->
+                        group.order(voter, CoreCommands.confirmConvicted(keys)).orThrow());
+        group.idle(WINDOW + 1);
+    }
+
+    private Reply takeOver(int standby) {
+        Reply reply = group.order(KEYS.get(standby), CoreCommands.takeOver(group.executor.sequence()));
+        group.endorseAll();
+        return reply;
+    }
+
+    @Test
+    void aStandbyDoesNotReplaceTheVoterOfAnotherParty() {
+        sanction(0);
+        assertEquals(OptionalInt.empty(), group.executor.rankToTakeOver(IDS.get(7)));
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(7));
+        group.order(KEYS.get(7), CoreCommands.rejoin(Digest.of(ByteString.EMPTY).bytes()))
+                .orThrow();
+        group.endorseAll();
+        assertEquals(
+                List.of(0, 1, 2, 3, 4, 5, 6), group.executor.configuration().voters());
+    }
+
+    @Test
+    void aConvictedVoterWithoutAStandbyDoesNotBlockTheNextOne() {
+        sanction(0, 2);
+        takeOver(8).orThrow();
+        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(9));
+        assertEquals(
+                List.of(0, 1, 3, 4, 5, 6, 8), group.executor.configuration().voters());
+    }
+
+    @Test
+    void aStandbyWaitsOnlyForThoseOfItsOwnParty() {
+        sanction(1, 2);
+        assertEquals(
+                List.of(OptionalInt.of(0), OptionalInt.of(0), OptionalInt.of(1)),
+                Lists.transform(IDS.subList(7, 10), group.executor::rankToTakeOver));
+        takeOver(9).orThrow();
+        takeOver(7).orThrow();
+        assertEquals(
+                List.of(0, 3, 4, 5, 6, 7, 9), group.executor.configuration().voters());
+    }
+
+    @Test
+    void theAdviceNamesOnlyStandbysThatMayTakeOver() {
+        assertTrue(adviceFor(0).contains("no standby of the same party"), adviceFor(0));
+        assertTrue(adviceFor(2).contains("standbys [8, 9]"), adviceFor(2));
+    }
+
+    private String adviceFor(int convicted) {
+        List<FaultRecord.Entry> replicas = Lists.transform(
+                group.executor.faultRecord().replicas(),
+                each -> new FaultRecord.Entry(
+                        each.id(),
+                        each.key(),
+                        each.party(),
+                        each.role(),
+                        each.id() == convicted,
+                        each.id() == convicted,
+                        each.availability()));
+        return new FaultRecord(replicas, List.of(), 2).advice().orElseThrow();
+    }
+}
