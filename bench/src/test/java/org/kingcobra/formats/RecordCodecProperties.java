@@ -273,7 +273,7 @@ class RecordCodecProperties {
             newer.forEach(service::event);
             return this;
         });
-        ServiceHarness group = ServiceHarness.with(mount);
+        ServiceHarness group = ServiceHarness.withOnly(mount);
         ApiSchema newest = Describe.ask(group.client("alice"));
         group.switchTo(mount.tag(), 1);
 

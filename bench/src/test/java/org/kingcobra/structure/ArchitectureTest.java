@@ -104,7 +104,7 @@ class ArchitectureTest {
             log: bft message order state wire
             execution: bft crypto membership message order pool schema state store typed wire
             client: bft crypto execution membership message typed wire
-            testing: bft crypto execution history membership message schema service state verify wire
+            testing: bft crypto execution history idempotency membership message schema service state verify wire
             replica: bft crypto execution log membership message order pool state transfer wire
             backup: bft crypto execution log membership message state transfer wire
             verify: backup bft crypto execution idempotency log membership message schema wire

@@ -86,7 +86,7 @@ public final class CostTable {
 
     /** @param batchNanos the fastest run of each batch so far */
     private static Cost run(ServiceCosts.Case command, long[] batchNanos) {
-        ServiceHarness replica = ServiceHarness.with(command.mounts().toArray(Mount[]::new));
+        ServiceHarness replica = ServiceHarness.withOnly(command.mounts().toArray(Mount[]::new));
         ServiceCosts.Asked asked = command.worstCase().apply(replica);
         ByteString envelope = envelope(replica, asked);
         long bytesBefore = stateBytes(replica);

@@ -39,6 +39,7 @@ import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.typed.ReadEvents.Outcome;
 import org.kingcobra.bft.internal.typed.ReadEvents.Position;
 import org.kingcobra.bft.internal.typed.ReadEvents.Start;
+import org.kingcobra.bft.internal.util.VirtualTime;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,7 +87,7 @@ public final class EventFollower<E> implements AutoCloseable {
     private @Nullable CompletableFuture<Reply> reading;
 
     /** The time of the next read, unless a push comes earlier. */
-    private long dueNanos = System.nanoTime();
+    private long dueNanos;
 
     private boolean hasReadSinceSeek;
     private boolean hasSubscribed;
@@ -96,6 +97,7 @@ public final class EventFollower<E> implements AutoCloseable {
     private EventFollower(Client client, String service, String subject, List<EventType<E>> types) {
         this.client = client;
         this.service = service;
+        dueNanos = nanoTime();
         types.forEach(type -> typesByTopic.put(subject.isEmpty() ? type.name() : type.name() + "/" + subject, type));
         query = new ReadEvents(
                 Start.POSITION,
@@ -179,7 +181,7 @@ public final class EventFollower<E> implements AutoCloseable {
         query = new ReadEvents(start, after, query.topics(), query.hashes());
         reading = null;
         hasReadSinceSeek = false;
-        dueNanos = System.nanoTime();
+        dueNanos = nanoTime();
     }
 
     /**
@@ -209,7 +211,7 @@ public final class EventFollower<E> implements AutoCloseable {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        long deadlineNanos = System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        long deadlineNanos = nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
         Optional<EventPage<E>> page = Optional.empty();
         while (page.isEmpty() && (reading != null || awaitTurn(deadlineNanos))) {
             try {
@@ -223,15 +225,26 @@ public final class EventFollower<E> implements AutoCloseable {
 
     /** Waits until the next read is due or an event is pushed. Returns false if the deadline comes first. */
     private boolean awaitTurn(long deadlineNanos) throws InterruptedException {
-        long now = System.nanoTime();
+        long now = nanoTime();
         long untilDue = dueNanos - now;
         long untilDeadline = Math.max(0, deadlineNanos - now);
         if (untilDue > 0 && !hasSubscribed && !isFailing) {
             subscribe();
             return true; // An event may have been published before the subscription began.
         }
-        return pushes.poll(Math.min(untilDue, untilDeadline), TimeUnit.NANOSECONDS) != null
-                || untilDue <= untilDeadline;
+        return awaitPush(Math.min(untilDue, untilDeadline)) || untilDue <= untilDeadline;
+    }
+
+    private boolean awaitPush(long nanos) throws InterruptedException {
+        if (client instanceof VirtualTime time) {
+            time.await(() -> !pushes.isEmpty(), nanos);
+            return pushes.poll() != null;
+        }
+        return pushes.poll(nanos, TimeUnit.NANOSECONDS) != null;
+    }
+
+    private long nanoTime() {
+        return client instanceof VirtualTime time ? time.nanoTime() : System.nanoTime();
     }
 
     /** A push only ends the pause early. So a lost push delays an event, and a false one costs a read. */
@@ -258,7 +271,7 @@ public final class EventFollower<E> implements AutoCloseable {
                 reading = client.submitRead(
                         NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(service), body).encode());
             }
-            Reply reply = reading.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            Reply reply = reading.get(deadlineNanos - nanoTime(), TimeUnit.NANOSECONDS);
             reading = null;
             if (isFailing) {
                 LOG.info("the follower of {} reaches the group again", service);
@@ -291,7 +304,7 @@ public final class EventFollower<E> implements AutoCloseable {
                     failure.getMessage());
         }
         isFailing = true;
-        dueNanos = System.nanoTime() + PAUSE_NANOS;
+        dueNanos = nanoTime() + PAUSE_NANOS;
     }
 
     /** Moves to the end of a page, and returns the page unless it brings nothing new. */
@@ -303,7 +316,7 @@ public final class EventFollower<E> implements AutoCloseable {
         boolean isCaughtUp = page.outcome() == Outcome.CAUGHT_UP;
         query = new ReadEvents(Start.POSITION, page.position(), query.topics(), query.hashes());
         hasReadSinceSeek = true;
-        dueNanos = System.nanoTime() + (isCaughtUp ? PAUSE_NANOS : 0);
+        dueNanos = nanoTime() + (isCaughtUp ? PAUSE_NANOS : 0);
         return isNew ? Optional.of(new EventPage<>(events, positionOf(page.position()), isCaughtUp)) : Optional.empty();
     }
 

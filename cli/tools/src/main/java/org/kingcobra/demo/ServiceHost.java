@@ -54,7 +54,7 @@ record ServiceHost(
     }
 
     static ServiceHost inThisThread(Mount... mounts) {
-        ServiceHarness harness = ServiceHarness.with(mounts);
+        ServiceHarness harness = ServiceHarness.withOnly(mounts);
         harness.advanceTo(START_MICROS);
         return new ServiceHost(
                 Optional.empty(),

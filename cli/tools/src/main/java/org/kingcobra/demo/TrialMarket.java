@@ -180,7 +180,7 @@ final class TrialMarket {
         disputeCredit = random.below(MILLE);
         numbers = random.below(MILLE);
         ClientId authority = identity(AUTHORITY).id();
-        group = ServiceHarness.with(Court.withMarket(
+        group = ServiceHarness.withOnly(Court.withMarket(
                 CourtRules.usual(authority, List.of()), LedgerConfiguration.usual(authority, Integer.MAX_VALUE)));
         group.advanceTo(ServiceHost.epochMicros(Duration.ZERO));
         player(AUTHORITY).defines(SQUARES, WINDOW);

@@ -49,7 +49,7 @@ class GoldenBytesTest {
 
     @Test
     void aSignedReplyTheChainAndTheRoots() {
-        ServiceHarness harness = ServiceHarness.with(Register.MOUNT);
+        ServiceHarness harness = ServiceHarness.withOnly(Register.MOUNT);
         harness.execute(ALICE, Register.TAG, ByteString.copyFromUtf8("hello"));
         assertEquals(golden("chain head"), harness.chainHead().toString());
         assertEquals(golden("state roots"), harness.stateRoots().toString());

@@ -1,0 +1,436 @@
+package org.kingcobra.bft.testing;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Throwables;
+import com.google.protobuf.ByteString;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.GroupClosedException;
+import org.kingcobra.bft.IndeterminateOutcomeException;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.OperationId;
+import org.kingcobra.bft.Receipt;
+import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.util.VirtualTime;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+
+/**
+ * One client instance of an {@link UnreliableNetwork}.
+ *
+ * <p>A real client resends until its timeout, so a caller never notices a single lost message. This class therefore models a call or
+ * a retry as one trip. The first trip that arrives executes the operation, and every later one gets the same reply.
+ */
+final class LossyClient implements Client, VirtualTime {
+    /** It ends an endless loop. It is below {@link Limits#WINDOW_OPERATIONS}, so every operation stays open for a retry. */
+    private static final int REQUESTS_MAX = 10_000;
+
+    private static final int PAYLOAD_BYTES_MAX = Limits.ENVELOPE_BYTES_MAX - Limits.ENVELOPE_OVERHEAD_BYTES;
+    private static final long RESEND_MICROS = 1_000_000;
+
+    private enum Mode {
+        COMMAND,
+        READ,
+        RECEIPT
+    }
+
+    private final ServiceHarness harness;
+    private final HarnessScheduler scheduler;
+    private final NetworkFaults faults;
+    private final String name;
+    private final Client direct;
+    private final ClientInstance self;
+    private final EnvelopeSigner signer;
+    private final long timeoutMicros;
+
+    /** By number: the operations that are in flight, or have timed out. */
+    private final TreeMap<Long, Call> calls = new TreeMap<>();
+
+    private long nextNumber;
+    private boolean isConnected;
+    private boolean isClosed;
+
+    LossyClient(
+            ServiceHarness harness, HarnessScheduler scheduler, NetworkFaults faults, String name, Identity identity) {
+        this.harness = harness;
+        this.scheduler = scheduler;
+        this.faults = faults;
+        this.name = name;
+        this.direct = harness.client(identity);
+        this.self = new ClientInstance(identity.id(), harness.newInstance());
+        this.signer = new EnvelopeSigner(direct.groupId(), identity, self.id());
+        this.timeoutMicros = faults.settings().timeoutMicros();
+        this.nextNumber = Limits.freshOperation(harness.sequence());
+    }
+
+    @Override
+    public ClientId id() {
+        return direct.id();
+    }
+
+    @Override
+    public Digest groupId() {
+        return direct.groupId();
+    }
+
+    @Override
+    public void awaitConnected() {
+        synchronized (scheduler) {
+            checkOpen();
+            if (!connects()) {
+                throw notConnected();
+            }
+        }
+    }
+
+    /** Only the first connection can fail. Afterwards a real client reports an outage as timeouts. */
+    private boolean connects() {
+        if (!isConnected && faults.failsToConnect(name)) {
+            scheduler.advance(timeoutMicros);
+            return false;
+        }
+        isConnected = true;
+        return true;
+    }
+
+    private NotSentException notConnected() {
+        return new NotSentException(
+                "no quorum answered within " + TimeUnit.MICROSECONDS.toMillis(timeoutMicros) + " ms");
+    }
+
+    private void checkOpen() {
+        if (isClosed) {
+            throw new GroupClosedException();
+        }
+    }
+
+    @Override
+    public CompletableFuture<Reply> submit(int service, ByteString payload) {
+        return handOut(start(service, payload, Mode.COMMAND).future);
+    }
+
+    @Override
+    public CompletableFuture<Reply> submitRead(int service, ByteString query) {
+        return handOut(start(service, query, Mode.READ).future);
+    }
+
+    @Override
+    public Reply execute(int service, ByteString payload) {
+        return requireNonNull(finish(service, payload, Mode.COMMAND).reply);
+    }
+
+    @Override
+    public Reply read(int service, ByteString query) {
+        return requireNonNull(finish(service, query, Mode.READ).reply);
+    }
+
+    @Override
+    public Receipt<ByteString> receipt(int service, ByteString payload) {
+        return requireNonNull(finish(service, payload, Mode.RECEIPT).receipt);
+    }
+
+    @Override
+    public Receipt<ByteString> readReceipt(int service, ByteString query) {
+        return receipt(CoreCommands.TAG, CoreCommands.read(service, query));
+    }
+
+    private CompletableFuture<Reply> handOut(CompletableFuture<Reply> future) {
+        if (!faults.settings().hasPendingFutures()) {
+            scheduler.await(future);
+        }
+        return future;
+    }
+
+    private CompletableFuture<Reply> newFuture() {
+        return faults.settings().hasPendingFutures() ? scheduler.newFuture() : new CompletableFuture<>();
+    }
+
+    private Call finish(int service, ByteString payload, Mode mode) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new NotSentException("the thread was interrupted before the operation was sent");
+        }
+        Call call = start(service, payload, mode);
+        scheduler.await(call.future);
+        try {
+            call.future.join();
+            return call;
+        } catch (CompletionException e) {
+            Throwables.throwIfUnchecked(requireNonNull(e.getCause()));
+            throw e;
+        }
+    }
+
+    private Call start(int service, ByteString payload, Mode mode) {
+        checkArgument(
+                payload.size() <= PAYLOAD_BYTES_MAX,
+                "expected a payload of at most %s bytes, got %s",
+                PAYLOAD_BYTES_MAX,
+                payload.size());
+        synchronized (scheduler) {
+            checkOpen();
+            boolean isSent = connects();
+            Call call = new Call(new OperationId(self, nextNumber++), new RequestedOperation(service, payload), mode);
+            if (isSent) {
+                calls.put(call.id.number(), call);
+                call.send();
+            } else {
+                call.future.completeExceptionally(notConnected());
+            }
+            return call;
+        }
+    }
+
+    @Override
+    public CompletableFuture<Reply> retry(OperationId operation) {
+        checkArgument(
+                operation.sender().equals(self),
+                "expected an operation of %s, got one of %s: only a request id can be retried by another instance",
+                self,
+                operation.sender());
+        synchronized (scheduler) {
+            Call call = calls.get(operation.number());
+            if (call == null || !call.isAnswered) {
+                checkOpen();
+            }
+            if (call == null) {
+                throw new IllegalArgumentException(
+                        "expected one of the last operations whose outcome is indeterminate");
+            }
+            return handOut(call.retry());
+        }
+    }
+
+    @Override
+    public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
+        synchronized (scheduler) {
+            checkOpen();
+            Pushes pushes = new Pushes(listener);
+            Subscription source = direct.subscribe(topic, pushes::send);
+            return () -> {
+                synchronized (scheduler) {
+                    source.close();
+                    pushes.underWay.clear();
+                }
+            };
+        }
+    }
+
+    @Override
+    public List<ReplicaFault> faults() {
+        return List.of();
+    }
+
+    /** The requests that are under way still execute. */
+    @Override
+    public void close() {
+        synchronized (scheduler) {
+            isClosed = true;
+            direct.close();
+            for (Call call : new ArrayList<>(calls.values())) {
+                call.endWait().completeExceptionally(new GroupClosedException());
+            }
+        }
+    }
+
+    @Override
+    public long nanoTime() {
+        return TimeUnit.MICROSECONDS.toNanos(scheduler.elapsedMicros());
+    }
+
+    @Override
+    public void await(BooleanSupplier condition, long timeoutNanos) {
+        scheduler.runUntil(condition, TimeUnit.NANOSECONDS.toMicros(timeoutNanos));
+    }
+
+    private void travel(long micros, Runnable arrival) {
+        if (micros != NetworkFaults.NEVER) {
+            scheduler.schedule(micros, arrival);
+        }
+    }
+
+    private static String describe(int service, ByteString payload) {
+        Optional<NamedRequest> named = service == NamedRequest.TAG ? NamedRequest.decode(payload) : Optional.empty();
+        return named.flatMap(unused -> NamedRequest.decode(payload, ExecuteOnce.class))
+                .map(once -> describe(once.service(), once.payload()) + " (id " + once.id() + ")")
+                .or(() -> named.map(NamedRequest::name))
+                .orElse("call of service " + service);
+    }
+
+    /** One operation, with all its retries. */
+    private final class Call {
+        private final OperationId id;
+        private final RequestedOperation operation;
+        private final Mode mode;
+        private final long sentAtMicros = harness.agreedTimeMicros();
+        private CompletableFuture<Reply> future = newFuture();
+
+        /** Null unless a caller waits. */
+        private HarnessScheduler.@Nullable Task timeout;
+
+        /** Null until the group has executed the operation. */
+        private @Nullable Reply reply;
+
+        private @Nullable Receipt<ByteString> receipt;
+        private boolean hasTimedOut;
+        private boolean isAnswered;
+
+        Call(OperationId id, RequestedOperation operation, Mode mode) {
+            this.id = id;
+            this.operation = operation;
+            this.mode = mode;
+        }
+
+        void send() {
+            if (faults.requests() >= REQUESTS_MAX) {
+                throw scheduler.fail(new AssertionError("the clients have sent " + REQUESTS_MAX
+                        + " requests: look for an endless loop, or split the test"));
+            }
+            NetworkFaults.Trip trip = faults.nextTrip(() ->
+                    name + (hasTimedOut ? " retry of " : " ") + describe(operation.service(), operation.payload()));
+            timeout = scheduler.schedule(timeoutMicros, this::timeOut);
+            travel(trip.requestMicros(), () -> arrive(trip));
+        }
+
+        CompletableFuture<Reply> retry() {
+            if (timeout == null) {
+                future = newFuture();
+                if (isAnswered) {
+                    complete();
+                } else {
+                    send();
+                }
+            }
+            return future;
+        }
+
+        private void timeOut() {
+            hasTimedOut = true;
+            endWait()
+                    .completeExceptionally(IndeterminateOutcomeException.unanswered(
+                            id, TimeUnit.MICROSECONDS.toMillis(timeoutMicros)));
+        }
+
+        CompletableFuture<Reply> endWait() {
+            if (timeout != null) {
+                scheduler.cancel(timeout);
+                timeout = null;
+            }
+            return future;
+        }
+
+        private void arrive(NetworkFaults.Trip trip) {
+            Reply result = reply == null ? run() : reply;
+            if (!result.is(CoreStatus.AHEAD)) {
+                reply = result;
+                travel(trip.answerMicros(), this::receive);
+            } else if (timeout != null) { // The executor has deferred it to a later batch.
+                travel(RESEND_MICROS, () -> arrive(trip));
+            }
+        }
+
+        private Reply run() {
+            if (mode == Mode.READ) {
+                return direct.read(operation.service(), operation.payload());
+            }
+            // While the first caller waits, a real client signs again if its envelope has missed the deadline.
+            ByteString envelope = signer.at(hasTimedOut || isClosed ? sentAtMicros : harness.agreedTimeMicros())
+                    .sign(id.number(), calls.firstKey(), List.of(operation));
+            if (mode == Mode.RECEIPT) {
+                receipt = harness.receipt(envelope);
+                return receipt.reply();
+            }
+            Reply result = harness.order(envelope).get(0);
+            harness.endorse();
+            return result;
+        }
+
+        private void receive() {
+            if (!isClosed) {
+                isAnswered = true;
+                if (!hasTimedOut && !requireNonNull(reply).is(CoreStatus.EXPIRED)) {
+                    calls.remove(id.number());
+                }
+                complete();
+            }
+        }
+
+        private void complete() {
+            Reply result = requireNonNull(reply);
+            if (result.is(CoreStatus.EXPIRED)) {
+                endWait().completeExceptionally(IndeterminateOutcomeException.forgotten(id));
+            } else {
+                endWait().complete(result);
+            }
+        }
+    }
+
+    /** The events of one subscription. They keep their order, and the listener gets one at a time, even if it blocks. */
+    private final class Pushes {
+        private record Push(TopicEvent event, long dueMicros) {}
+
+        private final Consumer<TopicEvent> listener;
+        private final Queue<Push> underWay = new ArrayDeque<>();
+        private boolean isListening;
+
+        Pushes(Consumer<TopicEvent> listener) {
+            this.listener = listener;
+        }
+
+        void send(TopicEvent event) {
+            long micros = faults.nextPushMicros(nameOf(event));
+            if (micros != NetworkFaults.NEVER) {
+                underWay.add(new Push(
+                        event, scheduler.schedule(micros, this::deliver).dueMicros()));
+            }
+        }
+
+        private String nameOf(TopicEvent event) {
+            return name + " event " + event.number() + " of " + event.topic();
+        }
+
+        private void deliver() {
+            while (!isListening
+                    && !isClosed
+                    && !underWay.isEmpty()
+                    && underWay.element().dueMicros() <= scheduler.elapsedMicros()) {
+                TopicEvent event = underWay.remove().event();
+                isListening = true;
+                try {
+                    listener.accept(event);
+                } catch (ClientException | CompletionException e) {
+                    if (!(Throwables.getRootCause(e) instanceof ClientException)) {
+                        throw e;
+                    }
+                    // A real client logs this and goes on.
+                    faults.record(nameOf(event) + ": a call of the listener failed, event", NetworkFaults.NEVER);
+                } finally {
+                    isListening = false;
+                }
+            }
+        }
+    }
+}
