@@ -14,6 +14,7 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
+import org.kingcobra.bft.internal.util.TestEffort;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
@@ -99,19 +100,21 @@ public final class UnreliableNetwork {
      * @throws IllegalArgumentException if there is no run, or a system property is invalid
      */
     public static void forEachSeed(int runs, Supplier<ServiceHarness> harnesses, SeededTest test) {
-        forEachSeed(SeedRange.of(runs, System.getProperties()), harnesses, test);
+        checkArgument(runs >= 1, "expected at least 1 run, got %s", runs);
+        forEachSeed(runs, TestEffort.of(System.getProperties(), 1), harnesses, test);
     }
 
+    /** The seeds are consecutive, so a test that begins at a failed seed replays it in its first run. */
     @SuppressWarnings("IllegalCatch") // Tests of users may throw anything.
-    static void forEachSeed(SeedRange seeds, Supplier<ServiceHarness> harnesses, SeededTest test) {
-        for (long run = 0; run < seeds.count(); run++) {
-            UnreliableNetwork network = harnesses.get().unreliableNetwork(seeds.first() + run);
+    static void forEachSeed(int runs, TestEffort effort, Supplier<ServiceHarness> harnesses, SeededTest test) {
+        for (long run = 0; run < effort.scale(runs); run++) {
+            UnreliableNetwork network = harnesses.get().unreliableNetwork(effort.seed() + run);
             try {
                 test.run(network);
                 network.settle();
             } catch (Exception | AssertionError e) {
                 String reason = e instanceof AssertionError && e.getMessage() != null ? e.getMessage() : e.toString();
-                String report = reason + " | " + network + " | replay with -D" + SeedRange.SEED + "=" + network.seed;
+                String report = reason + " | " + network + " | replay with -D" + TestEffort.SEED + "=" + network.seed;
                 throw new AssertionError(report.replaceAll("\\s+", " ").strip(), e);
             }
         }

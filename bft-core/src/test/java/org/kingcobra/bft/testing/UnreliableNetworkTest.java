@@ -33,6 +33,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.util.TestEffort;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.UnreliableNetwork.Fault;
@@ -230,27 +231,28 @@ class UnreliableNetworkTest {
         assertEquals(report, reportOf(seeds(report.substring(report.lastIndexOf('=') + 1), "0.001")));
     }
 
-    private static String reportOf(SeedRange seeds) {
+    private static String reportOf(TestEffort seeds) {
         UnreliableNetwork.SeededTest test = each -> {
             var unused = RequestIds.submit(each.client("a"), "x", new Add());
             assertFalse(each.toString().contains("request lost"), "two\nlines");
         };
         return String.valueOf(assertThrows(
                         AssertionError.class,
-                        () -> UnreliableNetwork.forEachSeed(seeds, () -> ServiceHarness.with(COUNTER), test))
+                        () -> UnreliableNetwork.forEachSeed(100, seeds, () -> ServiceHarness.with(COUNTER), test))
                 .getMessage());
     }
 
-    private static SeedRange seeds(String seed, String effort) {
+    private static TestEffort seeds(String seed, String effort) {
         Properties properties = new Properties();
         properties.setProperty("kingcobra.sim.seed", seed);
         properties.setProperty("kingcobra.sim.effort", effort);
-        return SeedRange.of(100, properties);
+        return TestEffort.of(properties, 1);
     }
 
     @Test
     void systemPropertiesSetTheFirstSeedAndTheEffort() {
-        assertEquals(new SeedRange(-7, 250), seeds("-7", "2.5"));
+        assertEquals(-7, seeds("-7", "2.5").seed());
+        assertEquals(250, seeds("-7", "2.5").scale(100));
         assertNotEquals(seeds("random", "1"), seeds("random", "1"));
         assertThrows(IllegalArgumentException.class, () -> seeds("x", "1"));
         assertThrows(IllegalArgumentException.class, () -> seeds("1", "0"));
