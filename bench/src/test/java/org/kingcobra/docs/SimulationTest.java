@@ -63,7 +63,7 @@ class SimulationTest {
 
     @net.jqwik.api.Tag("full")
     // sequences
-    @Property(tries = 200)
+    @Property(tries = 500)
     void noGoodsAreOversold(@ForAll("sequences") CommandSequence sequence) {
         sequence.check();
     }

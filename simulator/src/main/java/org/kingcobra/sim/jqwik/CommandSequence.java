@@ -17,7 +17,7 @@ import org.kingcobra.sim.junit.Sim;
  * the same generator, checks, shrinking and report.
  *
  * <pre>
- * &#64;Property(tries = 200)
+ * &#64;Property(tries = 500)
  * void noShowIsOversold(&#64;ForAll("sequences") CommandSequence sequence) {
  *     sequence.check();
  * }

@@ -128,7 +128,7 @@ public final class SequenceStage {
     @SuppressWarnings("IllegalCatch") // The test's own code runs in there.
     private Optional<Sequences.Failure> find(Sequences sequences, long seed, int number) {
         try {
-            return sequences.run(seed, number, sim.size(), sim.faultKinds(), tally);
+            return sequences.run(seed, number, sim.faultKinds(), tally);
         } catch (RuntimeException | Error e) {
             throw new AssertionError("sequence " + number + " was stopped by " + e + replayLine(seed, number), e);
         }
@@ -148,13 +148,16 @@ public final class SequenceStage {
 
     private Sequences reusing(boolean reloads) {
         return new Sequences(
-                sim.workload(), new Sequences.Isolation(sim::workload, start -> process(start % PROCESSES, reloads)));
+                sim.workload(),
+                sim.size(),
+                new Sequences.Isolation(sim::workload, start -> process(start % PROCESSES, reloads)));
     }
 
     /** The oracle gets a process of its own, and no start sees what an earlier one has left in static fields. */
     private Sequences fresh() {
         return new Sequences(
                 sim.workload(),
+                sim.size(),
                 new Sequences.Isolation(() -> process(PROCESSES, true), start -> process(start % PROCESSES, true)));
     }
 

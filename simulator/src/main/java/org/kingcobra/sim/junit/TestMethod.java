@@ -41,7 +41,7 @@ final class TestMethod {
     private final Class<?> testClass;
     private final Method method;
     private final List<Class<?>> instanceClasses;
-    /** For each instance, the values of its assignable fields when the test began. */
+    /** For each instance, the values of its fields when the test began. */
     private final List<Map<String, Object>> fieldValues = new ArrayList<>();
 
     private final List<TearDown> tearDowns = new ArrayList<>();
@@ -53,7 +53,7 @@ final class TestMethod {
         instanceClasses = instances.stream().<Class<?>>map(Object::getClass).toList();
         for (Object instance : instances) {
             Map<String, Object> values = new TreeMap<>();
-            for (Field field : assignableFields(instance)) {
+            for (Field field : instanceFields(instance)) {
                 valueOf(field, instance).ifPresent(value -> values.put(field.toString(), value));
             }
             fieldValues.add(values);
@@ -93,7 +93,7 @@ final class TestMethod {
                 outer == null ? type.getDeclaredConstructor() : type.getDeclaredConstructor(type.getDeclaringClass());
         constructor.setAccessible(true);
         Object instance = outer == null ? constructor.newInstance() : constructor.newInstance(outer);
-        for (Field field : assignableFields(instance)) {
+        for (Field field : instanceFields(instance)) {
             if (field.getAnnotations().length
                     > 0) { // An extension fills such a field before the set-up, as for @TempDir.
                 copy(field, instance, values);
@@ -102,7 +102,7 @@ final class TestMethod {
         invoke(beforeAllByStatic.getOrDefault(false, List.of()), instance);
         invoke(annotated(type, BEFORE_METHOD), instance);
         annotated(type, AFTER_METHOD).forEach(after -> tearDowns.add(new TearDown(instance, after)));
-        for (Field field : assignableFields(instance)) {
+        for (Field field : instanceFields(instance)) {
             copy(field, instance, values);
         }
         return instance;
@@ -163,11 +163,11 @@ final class TestMethod {
         return methods;
     }
 
-    private static List<Field> assignableFields(Object instance) {
+    private static List<Field> instanceFields(Object instance) {
         return Stream.<Class<?>>iterate(instance.getClass(), Objects::nonNull, Class::getSuperclass)
                 .flatMap(type -> Stream.of(type.getDeclaredFields()))
                 .filter(field ->
-                        (field.getModifiers() & (Modifier.STATIC | Modifier.FINAL)) == 0 && field.trySetAccessible())
+                        !Modifier.isStatic(field.getModifiers()) && !field.isSynthetic() && field.trySetAccessible())
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.primitives.Primitives;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +45,9 @@ public final class Draw {
 
     /** One element of a list that is not empty. */
     public <T> T pick(List<T> from) {
+        checkArgument(
+                !from.isEmpty(),
+                "cannot pick from an empty list. A run may have one client, unless the test calls sim.clients");
         return random.pick(from);
     }
 

@@ -61,7 +61,7 @@ final class OracleCheck implements Check {
         } else if (event instanceof SimEvent.RunEnded ended
                 && firstState != null
                 && ended.unanswered().isEmpty()) {
-            oracle.finish(oracle::advanceTo);
+            oracle.finish(oracle::advanceTo, ServiceOracle.READINGS_MAX);
         }
         if (oracle.hasFailed()) {
             Violation found = oracle.violation().orElseThrow();

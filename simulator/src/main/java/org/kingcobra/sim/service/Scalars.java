@@ -31,7 +31,7 @@ final class Scalars {
     private static final List<Double> EXTREME_FRACTIONS =
             List.of(Double.NaN, Double.POSITIVE_INFINITY, Double.MAX_VALUE, -Double.MAX_VALUE, Double.MIN_VALUE, -0.0);
     private static final List<Long> SHORT_MICROS =
-            List.of(0L, 1_000L, 100_000L, 500_000L, 1_000_000L, 2_000_000L, 60_000_000L);
+            List.of(0L, 1_000L, 500_000L, 1_000_000L, 2_000_000L, 10_000_000L, 60_000_000L, 60_000_000L);
     private static final List<Integer> MINUTES = List.of(1, 5, 10, 15, 30, 60, 120, 720);
     private static final List<Integer> DAYS = List.of(1, 1, 2, 3, 7, 14, 30, 31, 90, 365);
 

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.chrono.ChronoLocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,6 @@ final class SequenceGenerator {
     private static final int MIX_LENGTH_MAX = 100;
     private static final int RESTARTS = 5;
     private static final int ONE_IN_DELAYED = 8;
-    private static final int ONE_IN_DUPLICATED = 12;
     private static final int SAMPLES = 300;
 
     /** A timer that is due later stands for "never". */
@@ -51,7 +51,8 @@ final class SequenceGenerator {
     /** By client, a request that is still on its way while other clients go on. */
     private final Map<Integer, Object> delayed = new TreeMap<>();
 
-    private final List<Send> commands = new ArrayList<>();
+    /** The commands that have taken effect, by type. A type that always succeeds must not get all duplicates. */
+    private final Map<Class<?>, List<Send>> commands = new LinkedHashMap<>();
 
     /** Continues a run, and knows all answers that it has had. */
     SequenceGenerator(ServiceSim<?> test, SequenceRun run, long seed) {
@@ -78,6 +79,8 @@ final class SequenceGenerator {
         int mixLength = random.pick(List.of(0, length, length / 3));
         mixLength = length > MIX_LENGTH_MAX ? MIX_LENGTH_MAX : mixLength;
         int oneInJumps = random.pick(List.of(4, 10, 20, 50));
+        int oneInDuplicates = random.pick(List.of(3, 12, 12));
+        boolean followsTimers = random.below(3) == 0;
         Draw active = random.pick(draws);
         boolean jumpsFar = random.below(2) == 0;
         for (int turn = 0; turn < length && !run.hasFailed(); turn++) {
@@ -91,6 +94,8 @@ final class SequenceGenerator {
             }
             if (random.below(oneInJumps) == 0) {
                 jump(jumpsFar);
+            } else if (followsTimers && random.below(4) == 0 && isReachable(run.nextDueMicros())) {
+                run.apply(new Advance(run.nextDueMicros()));
             }
             if (active.number() == requestsEach || random.below(3) == 0) {
                 active = random.pick(draws.stream()
@@ -98,7 +103,7 @@ final class SequenceGenerator {
                         .toList());
             }
             request(active);
-            if (faults.contains(FaultKind.CLIENT) && random.below(ONE_IN_DUPLICATED) == 0) {
+            if (faults.contains(FaultKind.CLIENT) && random.below(oneInDuplicates) == 0) {
                 duplicate();
             }
         }
@@ -123,7 +128,8 @@ final class SequenceGenerator {
 
     private void duplicate() {
         if (!commands.isEmpty()) {
-            Send earlier = random.below(2) == 0 ? Iterables.getLast(commands) : random.pick(commands);
+            List<Send> ofType = random.pick(List.copyOf(commands.values()));
+            Send earlier = random.below(3) == 0 ? random.pick(ofType) : Iterables.getLast(ofType);
             send(
                     test.partyNames().isEmpty() && random.below(4) == 0 ? Send.OUTSIDER : earlier.client(),
                     earlier.request());
@@ -135,9 +141,10 @@ final class SequenceGenerator {
         run.apply(step);
         if (!run.hasFailed()) {
             remember(run.resultOf(step));
-        }
-        if (!(request instanceof Query<?>)) {
-            commands.add(step);
+            if (!(request instanceof Query<?>) && run.resultOf(step).reply().effective()) {
+                commands.computeIfAbsent(request.getClass(), type -> new ArrayList<>())
+                        .add(step);
+            }
         }
     }
 
@@ -163,8 +170,11 @@ final class SequenceGenerator {
             case 4 -> micros(scalars.midnight(now).toInstant());
             default -> now + scalars.longMicros();
         };
-        boolean isReachable = target > now && target - now <= JUMP_MICROS_MAX;
-        run.apply(new Advance(isReachable ? target : now + Math.max(1, scalars.durationMicros())));
+        run.apply(new Advance(isReachable(target) ? target : now + Math.max(1, scalars.durationMicros())));
+    }
+
+    private boolean isReachable(long micros) {
+        return micros > run.view().nowMicros() && micros - run.view().nowMicros() <= JUMP_MICROS_MAX;
     }
 
     /** An instant or a date that one of the last calls has mentioned; 0 if there is none. */
@@ -189,17 +199,18 @@ final class SequenceGenerator {
     ValueSimplifier sample() {
         List<Object> requests = new ArrayList<>();
         Iterables.filter(run.steps(), Send.class).forEach(step -> requests.add(step.request()));
-        boolean isUnconstrained = test.listedValues().isEmpty();
+        boolean isDefaultGenerator = true;
         try {
             for (int i = 0; i < SAMPLES; i++) {
                 Draw draw = draws.get(i % draws.size());
                 requests.add(test.generate(draw));
-                isUnconstrained &= draw.isLastOfAnyRequest(Iterables.getLast(requests));
+                isDefaultGenerator &= draw.isLastOfAnyRequest(Iterables.getLast(requests));
                 draw.count();
             }
         } catch (RuntimeException | AssertionError exhausted) {
-            isUnconstrained = false; // A generator need not work after a failure, or beyond the test's size.
+            isDefaultGenerator = false; // A generator need not work after a failure, or beyond the test's size.
         }
-        return new ValueSimplifier(requests, isUnconstrained);
+        return new ValueSimplifier(
+                requests, isDefaultGenerator, test.listedValues().keySet());
     }
 }

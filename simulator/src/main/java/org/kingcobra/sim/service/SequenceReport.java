@@ -100,6 +100,10 @@ final class SequenceReport {
                         step == Lifecycle.RESTART ? "harness.restartReplica();" : "harness.upgrade();", ""));
             }
         }
+        int omitted = run.finalAdvances().size() - FINAL_ADVANCES_SHOWN;
+        if (omitted > 0) {
+            statements.add(new Statement("// The test then goes from timer to timer, " + omitted + " more times.", ""));
+        }
         return statements;
     }
 

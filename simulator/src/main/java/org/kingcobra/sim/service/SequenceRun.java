@@ -1,5 +1,6 @@
 package org.kingcobra.sim.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Lists;
@@ -51,6 +52,9 @@ final class SequenceRun {
 
     private static final Identity REPLICA = ServiceHarness.identity("replica 0");
     private static final Identity OUTSIDER = ServiceHarness.identity("outsider");
+
+    /** A periodic timer would take most of the time of each sequence, so it ends early unless a check waits for it. */
+    private static final int UNCHECKED_READINGS_MAX = 30;
 
     private final ServiceSim<?> test;
     private final Genesis genesis;
@@ -146,10 +150,12 @@ final class SequenceRun {
     /** Fires the remaining timers, and runs the checks of {@link ServiceSim#atEnd}. */
     SequenceRun finish() {
         executors.compareStates();
-        oracle.finish(micros -> {
-            finalAdvances.add(new Advance(micros));
-            advanceTo(micros);
-        });
+        oracle.finish(
+                micros -> {
+                    finalAdvances.add(new Advance(micros));
+                    advanceTo(micros);
+                },
+                test.checksAtEnd() ? ServiceOracle.READINGS_MAX : UNCHECKED_READINGS_MAX);
         executors.compareStates();
         return this;
     }
@@ -160,7 +166,7 @@ final class SequenceRun {
             throw error.apply(found);
         });
         ServiceHarness harness =
-                ServiceHarness.observed(genesis, authority, test.mounts(), new Mirror(executors, check));
+                ServiceHarness.observed(genesis, authority, test.mounts(), new Mirror(oracle, executors, check));
         ordering = (key, operation) -> harness.execute(key, operation.service(), operation.payload());
         foundGroup();
         example.accept(harness);
@@ -306,9 +312,14 @@ final class SequenceRun {
     }
 
     /** Repeats on the executors all that an example does with its harness. */
-    private record Mirror(OracleAndReplica executors, Runnable check) implements ServiceHarness.Observer {
+    private record Mirror(ServiceOracle oracle, OracleAndReplica executors, Runnable check)
+            implements ServiceHarness.Observer {
         @Override
         public void beforeBatch(List<ByteString> envelopes) {
+            checkArgument(
+                    envelopes.stream().allMatch(oracle::permitsSenderOf),
+                    "no party has permitted this client: an example has the clients \"operator\" and \"client 0\" to \"client %s\"",
+                    oracle.view().clients().size() - 1);
             executors.execute(envelopes);
             check.run();
         }

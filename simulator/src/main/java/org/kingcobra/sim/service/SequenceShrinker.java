@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -37,6 +38,7 @@ final class SequenceShrinker {
 
     private final IntFunction<SequenceRun> newRun;
     private final ValueSimplifier values;
+    private final int clientsMin;
     private final String symptom;
     private final Set<List<?>> tried = new LinkedHashSet<>();
     private SequenceRun smallest;
@@ -44,7 +46,8 @@ final class SequenceShrinker {
     private boolean hasImproved;
 
     /** @param newRun begins a run with this many clients */
-    SequenceShrinker(SequenceRun failing, IntFunction<SequenceRun> newRun, ValueSimplifier values) {
+    SequenceShrinker(SequenceRun failing, IntFunction<SequenceRun> newRun, ValueSimplifier values, int clientsMin) {
+        this.clientsMin = clientsMin;
         this.smallest = failing;
         this.newRun = newRun;
         this.values = values;
@@ -67,7 +70,14 @@ final class SequenceShrinker {
             simplifyClients();
             if (steps().size() > SHORT_LENGTH) {
                 deleteRanges(SHORT_LENGTH / 4);
-                simplifyValues(); // A sequence that must be long reads better with equal steps.
+            }
+            if (steps().size() > 2 * SHORT_LENGTH) {
+                sends().stream()
+                        .map(SequenceShrinker::kindOf)
+                        .distinct()
+                        .toList()
+                        .forEach(this::repeatFirstRequest);
+                simplifyValues();
             }
             deleteRanges(1);
             if (steps().size() <= SHORT_LENGTH) {
@@ -157,6 +167,26 @@ final class SequenceShrinker {
         }
     }
 
+    /** A sequence that stays long often only fills a table or raises an id. Equal requests do that too, and print as a loop. */
+    private void repeatFirstRequest(Object kind) {
+        List<Send> all = sends();
+        Optional<Object> first = all.stream()
+                .filter(send -> kindOf(send).equals(kind) && send.references().isEmpty())
+                .findFirst()
+                .map(Send::request);
+        List<Integer> sources = all.stream()
+                .flatMap(send -> send.references().values().stream())
+                .map(SequenceStep.Reference::step)
+                .toList();
+        accepts(changed(
+                steps(),
+                send -> send.references().isEmpty()
+                                && !sources.contains(send.id())
+                                && !send.equals(Iterables.getLast(all))
+                        ? new Send(send.id(), send.client(), first.orElse(send.request()), Map.of())
+                        : send));
+    }
+
     /** Two steps may cancel each other out, or do what one does with the sum of their amounts. */
     private void deletePairs() {
         for (int first = 0; first < steps().size(); first++) {
@@ -216,7 +246,7 @@ final class SequenceShrinker {
             accepts(changed(steps(), send -> send.id() == one.id() ? send.from(0) : send));
         }
         int needed = clients();
-        while (needed > 1 && !isMentioned(needed - 1)) {
+        while (needed > clientsMin && !isMentioned(needed - 1)) {
             needed--;
         }
         if (needed < clients()) {

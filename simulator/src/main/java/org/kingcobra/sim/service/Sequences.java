@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.service.Services;
@@ -55,8 +56,12 @@ public final class Sequences {
         /** Shrinks the sequence, and returns its report. The text begins with "violates". */
         public String shrink() {
             ValueSimplifier values = new SequenceGenerator(test, run, 0).sample();
-            SequenceRun smallest =
-                    new SequenceShrinker(run, clients -> begin(clients, run.hasReplica()), values).shrink();
+            SequenceRun smallest = new SequenceShrinker(
+                            run,
+                            clients -> begin(clients, run.hasReplica()),
+                            values,
+                            fixedSize.map(Size::clients).orElse(1))
+                    .shrink();
             return String.join("\n", new SequenceReport(smallest, test.text()).lines(run));
         }
     }
@@ -65,10 +70,17 @@ public final class Sequences {
     private static final int REPLICA_EVERY = 3;
 
     private final ServiceSim<?> test;
+    private final Optional<Size> fixedSize;
     private final Isolation classes;
 
-    /** @param workload from {@link ServiceSim#workload} */
-    public Sequences(Workload workload, Isolation classes) {
+    /**
+     * Creates the sequences of a test.
+     *
+     * @param workload from {@link ServiceSim#workload}
+     * @param fixedSize the clients and their requests; random if empty
+     */
+    public Sequences(Workload workload, Optional<Size> fixedSize, Isolation classes) {
+        this.fixedSize = fixedSize;
         this.test = ServiceWorkload.testOf(workload);
         this.classes = classes;
     }
@@ -89,11 +101,9 @@ public final class Sequences {
      * Generates and runs one sequence. Equal arguments give equal sequences.
      *
      * @param number the sequence's position among those of the seed, from 1
-     * @param fixedSize the clients and their requests; random if empty
      * @param faults {@code RESTART} allows restarts, and {@code CLIENT} allows duplicated commands
      */
-    public Optional<Failure> run(
-            long seed, int number, Optional<Size> fixedSize, Set<FaultKind> faults, OutcomeListener listener) {
+    public Optional<Failure> run(long seed, int number, Set<FaultKind> faults, OutcomeListener listener) {
         long own = RandomStream.named(seed, "sequence " + number).nextLong();
         Size size = fixedSize.orElseGet(() -> SequenceGenerator.sizeOf(own, number));
         SequenceRun run = begin(size.clients(), number % REPLICA_EVERY == 1);
@@ -140,10 +150,18 @@ public final class Sequences {
      * @throws AssertionError from the step that violates an invariant
      */
     public void runExample(String name, int clients, Consumer<ServiceHarness> example) {
-        new SequenceRun(test, classes, clients)
-                .withReplica()
-                .runExample(
-                        example,
-                        found -> new AssertionError(name + " " + String.join("\n", SequenceReport.describe(found))));
+        try {
+            new SequenceRun(test, classes, clients)
+                    .withReplica()
+                    .runExample(
+                            example,
+                            found ->
+                                    new AssertionError(name + " " + String.join("\n", SequenceReport.describe(found))));
+        } catch (RefusedException refused) {
+            throw new AssertionError(
+                    name + " needs the answer to a request that the service refuses as " + refused.getMessage()
+                            + ". If that refusal is your fix, assert it, and delete the steps after it.",
+                    refused);
+        }
     }
 }

@@ -283,6 +283,10 @@ public final class ServiceSim<S> {
         return parties.equals(USUAL_PARTIES) ? List.of() : parties;
     }
 
+    boolean checksAtEnd() {
+        return !atEnd.isEmpty();
+    }
+
     void checkAtEnd(ServiceView view) {
         atEnd.forEach(check -> check.accept(view.service(type), view));
     }

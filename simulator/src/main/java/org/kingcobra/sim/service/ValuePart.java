@@ -35,13 +35,25 @@ final class ValuePart {
     record Label(String owner, String name) {
         static final Label NONE = new Label("", "");
 
+        private static final List<String> ID_SUFFIXES = List.of("Id", "Ids", "ID", "Number", "No");
+
         boolean isId() {
-            return name.equals("id") || name.endsWith("Id") || name.endsWith("Ids");
+            return idSuffixLength() > 0;
         }
 
+        /** It is {@code hold} for {@code Hold.id}, and for any field named {@code hold} or {@code holdId}. */
         String subject() {
-            return Ascii.toLowerCase(
-                    name.equals("id") ? owner : isId() ? name.substring(0, name.lastIndexOf("Id")) : name);
+            int end = name.length() - idSuffixLength();
+            return Ascii.toLowerCase(end == 0 && isId() ? owner : name.substring(0, end));
+        }
+
+        private int idSuffixLength() {
+            for (String suffix : ID_SUFFIXES) {
+                if (name.endsWith(suffix) || Ascii.equalsIgnoreCase(name, suffix)) {
+                    return suffix.length();
+                }
+            }
+            return 0;
         }
     }
 

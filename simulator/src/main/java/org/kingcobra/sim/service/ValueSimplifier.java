@@ -10,6 +10,7 @@ import java.time.chrono.ChronoLocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -29,10 +30,12 @@ final class ValueSimplifier {
     }
 
     private final SetMultimap<Domain, Object> samples = LinkedHashMultimap.create();
+    private final boolean isDefaultGenerator;
     private final boolean isUnconstrained;
 
-    ValueSimplifier(List<Object> requests, boolean isUnconstrained) {
-        this.isUnconstrained = isUnconstrained;
+    ValueSimplifier(List<Object> requests, boolean isDefaultGenerator, Set<Class<?>> listedTypes) {
+        this.isDefaultGenerator = isDefaultGenerator;
+        isUnconstrained = isDefaultGenerator && listedTypes.stream().allMatch(String.class::equals);
         for (Object request : requests) {
             ValuePart.ofRequest(request).flatten().forEach(part -> samples.put(new Domain(part), part.value()));
         }
@@ -42,9 +45,9 @@ final class ValueSimplifier {
     List<Object> simpler(ValuePart part) {
         Object value = part.value();
         List<Object> candidates = new ArrayList<>(samples.get(new Domain(part)));
-        candidates.removeIf(sample -> compare(sample, value) >= 0);
+        candidates.removeIf(sample -> isFixed(part) || compare(sample, value) >= 0);
         candidates.sort(ValueSimplifier::compare);
-        if (value instanceof List<?> list && !candidates.isEmpty()) {
+        if (isDefaultGenerator && value instanceof List<?> list && !candidates.isEmpty()) {
             return IntStream.range(0, list.size())
                     .<Object>mapToObj(index -> without(list, index))
                     .toList();
@@ -66,10 +69,15 @@ final class ValueSimplifier {
 
     /** The sum of two amounts, if the test allows it. One request with that sum can often replace two. */
     Optional<Object> sum(ValuePart part, Object other) {
-        return isExactNumber(other) && isExactNumber(part.value())
+        return !isFixed(part) && isExactNumber(other) && isExactNumber(part.value())
                 ? Optional.of(as(part.value(), decimal(part.value()).add(decimal(other))))
                         .filter(sum -> isUnconstrained || samples.containsEntry(new Domain(part), sum))
                 : Optional.empty();
+    }
+
+    /** A user's generator may relate the elements of a list, as with postings that must balance. Only the whole list is replaced. */
+    private boolean isFixed(ValuePart part) {
+        return !isDefaultGenerator && part.path().contains(".get(");
     }
 
     private static List<?> without(List<?> list, int index) {

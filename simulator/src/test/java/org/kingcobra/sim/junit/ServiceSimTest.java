@@ -202,7 +202,7 @@ class ServiceSimTest {
             throw new IllegalStateException(lockers.rented.size() + " are rented");
         });
 
-        assertHas(failure(sim), "at the end, when all timers were due: java.lang.IllegalStateException: 0 are rented");
+        assertHas(failure(sim), "after the limit of 300 clock readings: java.lang.IllegalStateException: 0 are rented");
     }
 
     @Test

@@ -21,6 +21,7 @@ class TestSetUpTest {
 
     private static int tax;
     private final List<Price> prices = new ArrayList<>();
+    private final UUID key = UUID.randomUUID();
     private String order = "";
 
     @TempDir
@@ -39,7 +40,7 @@ class TestSetUpTest {
 
     @SimTest(sequences = 1, schedules = 0)
     void fieldsReachTheReplica(Sim sim) {
-        String answer = prices + order + tax;
+        String answer = prices + order + tax + key;
         sim.service(service -> {
             service.command(Buy.class, (buy, call) -> answer);
             return new Object();
