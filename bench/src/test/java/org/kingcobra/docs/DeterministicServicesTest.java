@@ -14,17 +14,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.StandardServices;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.mac.exchange.StockExchange;
 
-/** The server checks only a user's services, so this test checks those that we ship. */
+/** A replica checks only a user's services, so this test checks those that we ship. */
 @Tag("full")
 class DeterministicServicesTest {
     @Test
     void theStandardServicesPass() throws UsageException {
         Services.checkDeterminism(StandardServices.mounts(StandardServices.settings(List.of())));
+        Services.checkDeterminism(
+                List.of(StockExchange.mount(Identities.generate().id())));
     }
 
     @ParameterizedTest

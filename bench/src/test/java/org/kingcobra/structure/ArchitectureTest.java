@@ -111,8 +111,8 @@ class ArchitectureTest {
             history: backup bft crypto execution membership message order state transfer verify wire
             net: bft crypto wire
             runtime: backup bft client crypto execution history log membership message net order pool replica state transfer verify wire
-            embedded: bft client crypto execution membership net replica runtime state wire
-            remote: backup bft client crypto embedded execution history idempotency log membership message net order replica runtime signer state wire
+            embedded: bft client crypto determinism execution membership net replica runtime state wire
+            remote: backup bft client crypto determinism embedded execution history idempotency log membership message net order replica runtime signer state wire
             bftsmart: bft client crypto embedded execution membership replica runtime
             """;
 

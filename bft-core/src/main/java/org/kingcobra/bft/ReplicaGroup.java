@@ -89,6 +89,7 @@ public interface ReplicaGroup extends AutoCloseable {
     /**
      * As {@link #restart(int)}, with another release of the services: one step of a rolling upgrade. Later restarts keep these mounts.
      *
+     * @throws IllegalArgumentException if a service fails the determinism check
      * @throws GroupStartException if they lack a version in force, or answer the replica's log differently
      */
     void restart(int replica, Mount... mounts);

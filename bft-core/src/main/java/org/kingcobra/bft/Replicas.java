@@ -8,7 +8,10 @@ import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Identity;
 
-/** Starts embedded groups, and replicas of groups on several machines. */
+/**
+ * Starts embedded groups, and replicas of groups on several machines. Each start first runs the determinism check of
+ * docs/reference/determinism.md, which makes an additional instance of each service.
+ */
 @API(status = API.Status.STABLE)
 public final class Replicas {
     private Replicas() {}
@@ -26,6 +29,7 @@ public final class Replicas {
     /**
      * Starts n replicas of the mounted services in this JVM.
      *
+     * @throws IllegalArgumentException if a service fails the determinism check
      * @throws GroupStartException if the engine does not start or is not on the class path, or the group does not agree
      *     on a time
      */
@@ -44,6 +48,7 @@ public final class Replicas {
      * 4.2.
      *
      * @param id its replica id
+     * @throws IllegalArgumentException if a service fails the determinism check
      * @throws GroupStartException if its key, port or folder cannot be used, or Netty is not on the class path
      */
     public static ReplicaServer join(GroupConfig config, int id, ReplicaOptions options, Mount... mounts) {

@@ -119,8 +119,8 @@ public final class Services {
     }
 
     /**
-     * Checks the class files that these services reach, as the server, the Spring starter and {@code @SimTest} do. It logs a
-     * warning about code that it cannot read. See docs/reference/determinism.md.
+     * Checks the class files that these services reach, as every starting replica and {@code @SimTest} do. It logs a
+     * warning about unreadable code and about hazards inside libraries. See docs/reference/determinism.md.
      *
      * @throws IllegalArgumentException with the file, line and replacement of each call whose result differs between replicas
      */

@@ -47,7 +47,7 @@ class DeterminismCheckTest {
     @TempDir
     private Path folder;
 
-    /** The rows about bitmaps, digests and sketches have stand-ins with the same flaw. */
+    /** The rows about bitmaps, digests, sketches, iCal4j and Vavr have stand-ins with the same flaw. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             the clock | LocalDate.now() |
@@ -57,6 +57,11 @@ class DeterminismCheckTest {
             Character.isLetter | Character.isLetter(note.n()) |
             the defaults | String.format("%.2f", 19.9) |
             RoaringBitmap | new PriorityQueue<>(List.of(3, 1, (int) note.n())) |
+            of a record or list | List.of(Month.MAY).hashCode() |
+            ObjectOutputStream | f(null) | int f(java.io.ObjectOutput out) { try { out.writeObject(1); } catch (Exception e) {} return 0; }
+            regular expression | note.text().split("\\\\b").length |
+            iCal4j | f() | @DeterminismExemption("a library") Object f() { return java.time.temporal.WeekFields.of(Locale.getDefault()); }
+            Vavr | new PriorityQueue<>(List.of(3, 1, (int) note.n())).toArray()[1] |
             a t-digest | merged | boolean merged; public int quantile() { merged = true; return 0; }
             quantile sketches | Sketch.COIN.nextInt() | static class Sketch { static Random COIN = new Random(); }
             a cache | com.google.common.cache.CacheBuilder.newBuilder().softValues().build().size() |
@@ -87,7 +92,7 @@ class DeterminismCheckTest {
                 .skip(1)
                 .takeWhile(line -> !line.isEmpty())
                 .toList();
-        assertEquals(15, rows.size(), "expected a case for each row");
+        assertEquals(20, rows.size(), "expected a case for each row");
         assertContains(
                 "| " + finder + " |",
                 rows.stream().filter(line -> line.contains(row)).findFirst().orElseThrow());

@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.objectweb.asm.ClassReader;
@@ -17,6 +18,7 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /** The class files of a service, as its class loaders give them. Names have slashes, and no class is loaded. */
@@ -25,12 +27,17 @@ final class ClassFiles {
     private static final Pattern KNOWN = Pattern.compile("(java|jdk|sun|kotlin|scala|com/google/(common|protobuf)"
             + "|org/(kingcobra/bft|bouncycastle|slf4j|apache/(commons/)?logging|junit))/.*");
 
+    /** The first two names of a package, or three under a host of many projects. */
+    private static final Pattern PROJECT = Pattern.compile("((io|com)/git(hub|lab)/[^/]+/|([^/]+/){0,2})");
+
     private static final int MAJOR_VERSION_OFFSET = 6;
 
     private final Set<ClassLoader> loaders = new LinkedHashSet<>();
     private final Map<String, Optional<ClassNode>> classes = new HashMap<>();
     private final Map<String, Set<ClassNode>> hierarchies = new HashMap<>();
     private final Set<String> followed = new HashSet<>();
+    private final Set<String> projects = new HashSet<>();
+    private final Map<String, Boolean> own = new HashMap<>();
     private final Set<String> unchecked = new LinkedHashSet<>();
 
     /** Adds the loader of a class, and returns the name of the class. */
@@ -47,7 +54,49 @@ final class ClassFiles {
     }
 
     boolean isFollowed(String name) {
-        return !KNOWN.matcher(name).matches() && find(name).isPresent() && followed.contains(name);
+        return followed.contains(name)
+                || (!KNOWN.matcher(name).matches() && find(name).isPresent() && followed.contains(name));
+    }
+
+    /** Counts the packages around a class of the service as the user's own. */
+    void addProjectOf(String name) {
+        Matcher project = PROJECT.matcher(name);
+        if (!KNOWN.matcher(name).matches() && project.lookingAt() && project.end() > 0) {
+            projects.add(project.group());
+        }
+    }
+
+    /** Whether the user wrote a class. A library lies in a jar, and in other packages than the service. */
+    boolean isOwn(String name) {
+        return own.computeIfAbsent(
+                name,
+                unused -> !name.contains("/") || projects.stream().anyMatch(name::startsWith) || liesInFolder(name));
+    }
+
+    private boolean liesInFolder(String name) {
+        return loaders.stream()
+                .map(loader -> loader.getResource(name + ".class"))
+                .anyMatch(url -> url != null && url.getProtocol().equals("file"));
+    }
+
+    boolean isEnum(String name) {
+        return name.equals("java/lang/Enum")
+                || find(name)
+                        .filter(type -> (type.access & Opcodes.ACC_ENUM) != 0)
+                        .isPresent();
+    }
+
+    /** The static field or the method that an instruction uses, under the class that a user's class inherits it from. */
+    String signatureAt(CodeSite site) {
+        if (site.instruction() instanceof FieldInsnNode field && field.getOpcode() == Opcodes.GETSTATIC) {
+            return field.owner + "." + field.name;
+        }
+        MethodInsnNode call = MethodCode.callOf(site.instruction()).orElse(null);
+        return call == null || !isFollowed(call.owner)
+                ? site.signature()
+                : resolve(call.owner, call.name, call.desc)
+                                .map(code -> code.owner().name)
+                                .orElse(call.owner) + "." + call.name + call.desc;
     }
 
     Optional<ClassNode> find(String name) {

@@ -1,30 +1,35 @@
 package org.kingcobra.bft.internal.determinism;
 
+import com.google.common.collect.MapMaker;
 import java.lang.StackWalker.StackFrame;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.util.ServiceAdapter;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.LabelNode;
-import org.objectweb.asm.tree.MethodInsnNode;
 
 /** Checks one service. docs/reference/determinism.md says what the check sees. */
 public final class DeterminismCheck {
 
-    private static final int LISTED_MAX = 20;
+    /** The build checks the standard services, so a start need not. */
+    private static final Pattern STANDARD_SERVICE =
+            Pattern.compile("org[.]kingcobra[.](bft[.](idempotency|time)|mac|request|court|fusion)[.]");
+
+    /** The factories that have passed, by identity. */
+    private static final Set<Object> PASSED =
+            Collections.newSetFromMap(new MapMaker().weakKeys().makeMap());
+
     private static final Pattern HOST_FAILURE =
             Pattern.compile("java/lang/(Throwable|(|Linkage|NoClassDefFound|VirtualMachine|OutOfMemory)Error)");
     private static final Pattern PASSING_ON = Pattern.compile(".*((Exception|Error).<init>|addSuppressed)");
@@ -32,7 +37,10 @@ public final class DeterminismCheck {
     private final ClassFiles files = new ClassFiles();
     private final ReachedCode reached = new ReachedCode(files);
     private final Map<String, Optional<Hazard>> hazards = new HashMap<>();
-    private final Set<String> findings = new LinkedHashSet<>();
+    private final HeldObjects held = new HeldObjects(files, reached);
+    private final ObjectMethodCalls objectMethods = new ObjectMethodCalls(files, reached);
+    private final DeterminismReport report = new DeterminismReport(files, reached);
+    private final List<CodeSite> tables = new ArrayList<>();
 
     private DeterminismCheck() {}
 
@@ -42,35 +50,42 @@ public final class DeterminismCheck {
      * @throws IllegalArgumentException with the place and the replacement of each unsafe call
      */
     public static void run(Mount mount) {
+        run(mount, instanceOf(mount));
+    }
+
+    private static void run(Mount mount, Object service) {
         DeterminismCheck check = new DeterminismCheck();
-        check.reach(mount.factory().apply(new StateSpace(mount.name(), new Journal())));
-        check.judge();
-        if (!check.files.unchecked().isEmpty()) {
-            // SLF4J would drop the warning in a test or script that has no provider.
-            System.getLogger(DeterminismCheck.class.getName())
-                    .log(
-                            System.Logger.Level.WARNING,
-                            "The service " + mount.name()
-                                    + " is not fully checked for determinism. Review this code by docs/reference/determinism.md:"
-                                    + listed(check.files.unchecked()));
-        }
-        if (!check.findings.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "the service " + mount.name() + " is not deterministic, so its replicas would diverge:"
-                            + listed(check.findings)
-                            + "\nIf a call cannot change the state or an answer, move it to a method with @DeterminismExemption(\"the reason\"). See docs/reference/determinism.md");
+        check.reach(service);
+        check.reached.sites().forEach(check::judge);
+        check.judgeTables();
+        check.report.publish(mount.name());
+        PASSED.add(mount.factory());
+    }
+
+    /** As {@link #run(Mount)} for each service of a replica, except the standard ones and those that have passed. */
+    public static void beforeStart(List<Mount> mounts) {
+        for (Mount mount : mounts) {
+            if (!PASSED.contains(mount.factory()) && !isStandard(mount.factory())) {
+                Object service = instanceOf(mount);
+                if (!(service instanceof Dispatcher typed && isStandard(typed.factory()))) {
+                    run(mount, service);
+                }
+            }
         }
     }
 
-    private static String listed(Set<String> lines) {
-        return lines.stream().limit(LISTED_MAX).collect(Collectors.joining("\n  ", "\n  ", ""))
-                + (lines.size() > LISTED_MAX ? "\n  and " + (lines.size() - LISTED_MAX) + " more" : "");
+    private static boolean isStandard(Object factory) {
+        return STANDARD_SERVICE.matcher(factory.getClass().getName()).lookingAt();
+    }
+
+    private static Object instanceOf(Mount mount) {
+        return mount.factory().apply(new StateSpace(mount.name(), new Journal()));
     }
 
     private void reach(Object service) {
         Object implementation = service instanceof ServiceAdapter adapter ? adapter.implementation() : service;
         String name = files.register(implementation.getClass());
-        HeldObjects held = new HeldObjects(files, reached);
+        files.addProjectOf(name);
         List<StackFrame> declaring = new ArrayList<>();
         if (service instanceof Dispatcher typed) {
             typed.defineAgain(() -> declaring.addAll(framesOfFactory(service.getClass())));
@@ -81,6 +96,7 @@ public final class DeterminismCheck {
         for (StackFrame frame : declaring) {
             String owner = files.register(frame.getDeclaringClass());
             if (files.isFollowed(owner)) {
+                files.addProjectOf(owner);
                 reached.addMethods(owner, frame.getMethodName() + frame.getDescriptor(), null);
             }
         }
@@ -89,6 +105,18 @@ public final class DeterminismCheck {
         }
         held.add(implementation);
         held.follow();
+        if (service instanceof Dispatcher typed && !declaring.isEmpty()) {
+            addCapturedTables(typed.factory(), declaring.get(declaring.size() - 1));
+        }
+    }
+
+    /** The values that a lambda has captured are the first parameters of its body. */
+    private void addCapturedTables(Object factory, StackFrame body) {
+        for (int position : HeldObjects.positionsOfTables(factory)) {
+            files.resolve(files.register(body.getDeclaringClass()), body.getMethodName(), body.getDescriptor())
+                    .flatMap(code -> reached.parameter(code, position))
+                    .ifPresent(tables::add);
+        }
     }
 
     /** The methods that run between the start of a factory and the present declaration. */
@@ -101,43 +129,48 @@ public final class DeterminismCheck {
                         .toList());
     }
 
-    private void judge() {
-        for (CodeSite site : reached.sites()) {
-            String signature = signatureAt(site);
-            hazards.computeIfAbsent(signature, Hazard::of)
-                    .filter(hazard -> !hazard.isHarmless(site.instruction(), site.code(), site.flow()))
-                    .ifPresent(hazard -> report(site, shortName(signature) + " " + hazard.advice()));
-            if (site.instruction() instanceof LabelNode label && swallowsHostFailure(site)) {
-                report(
-                        site.at(label.getNext()),
-                        "this catch turns the failure of one host into a result: catch the exceptions that you expect");
+    private void judge(CodeSite site) {
+        if (site.instruction() instanceof LabelNode label && swallowsHostFailure(site)) {
+            report.add(
+                    site.at(label.getNext()),
+                    "this catch turns the failure of one host into a result: catch the exceptions that you expect",
+                    isOwn(site));
+        }
+        String signature = files.signatureAt(site);
+        if (signature.isEmpty()) {
+            return;
+        }
+        if (HashOrders.makesTable(site)) {
+            tables.add(site);
+        }
+        boolean isInObjectMethod = ObjectMethodCalls.isInObjectMethod(site);
+        hazards.computeIfAbsent(signature, Hazard::of)
+                .filter(hazard -> !(isInObjectMethod && hazard.countsOnlyIfCalled()) && !hazard.isHarmless(site))
+                .or(() -> isInObjectMethod || !isOwn(site) ? Optional.empty() : objectMethods.hazardAt(site))
+                .ifPresent(hazard -> report.add(
+                        site,
+                        shortName(signature) + " " + hazard.advice(),
+                        isOwn(site) || hazard.isErrorInLibraries()));
+    }
+
+    /** The user's tables come first, because their order is an error even where a library reveals it. */
+    private void judgeTables() {
+        held.fieldsWithTables().forEach(field -> tables.addAll(reached.readers(field)));
+        HashOrders orders = new HashOrders(files, reached, objectMethods);
+        tables.sort(Comparator.comparing(table -> !isOwn(table)));
+        for (CodeSite table : tables) {
+            for (CodeSite use : orders.unsafeUses(table)) {
+                report.add(
+                        use,
+                        "the order of the set or map from " + table.place()
+                                + " can differ in every process: use a TreeMap, a TreeSet, a LinkedHashMap or a List",
+                        isOwn(table) || isOwn(use));
             }
         }
-        new HashOrders(files, reached)
-                .find()
-                .forEach((site, table) -> report(
-                        site,
-                        "the order of the set or map from " + table.place()
-                                + " can differ in every process: use a TreeMap, a TreeSet, a LinkedHashMap or a List"));
     }
 
-    private String signatureAt(CodeSite site) {
-        AbstractInsnNode instruction = site.instruction();
-        if (instruction instanceof FieldInsnNode field && field.getOpcode() == Opcodes.GETSTATIC) {
-            return field.owner + "." + field.name;
-        }
-        return MethodCode.callOf(instruction)
-                .map(call -> declarerOf(call) + "." + call.name + call.desc)
-                .orElseGet(() -> MethodCode.signature(instruction));
-    }
-
-    /** A user's class may inherit an unsafe method. */
-    private String declarerOf(MethodInsnNode call) {
-        return files.isFollowed(call.owner)
-                ? files.resolve(call.owner, call.name, call.desc)
-                        .map(code -> code.owner().name)
-                        .orElse(call.owner)
-                : call.owner;
+    private boolean isOwn(CodeSite site) {
+        return files.isOwn(site.code().owner().name);
     }
 
     private static String shortName(String signature) {
@@ -145,7 +178,7 @@ public final class DeterminismCheck {
                 .replaceFirst("[(].*", "")
                 .replaceFirst(".*/", "")
                 .replaceFirst("(.*)[.]<init>", "new $1")
-                .replaceFirst(".*assertionsDisabled", "assert")
+                .replaceFirst(".*(assertionsDisabled|_Assertions.ENABLED)", "assert")
                 .replace("+", "the operator +");
     }
 
@@ -157,12 +190,5 @@ public final class DeterminismCheck {
                 && site.flow().uses(site.instruction()).stream()
                         .noneMatch(use ->
                                 use.user().getOpcode() == Opcodes.ATHROW || MethodCode.matches(PASSING_ON, use.user()));
-    }
-
-    private void report(CodeSite site, String problem) {
-        findings.add(problem
-                + reached.trace(site).stream()
-                        .map(each -> "\n      at " + each.place())
-                        .collect(Collectors.joining()));
     }
 }

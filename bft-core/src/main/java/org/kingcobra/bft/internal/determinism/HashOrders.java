@@ -2,120 +2,201 @@ package org.kingcobra.bft.internal.determinism;
 
 import java.util.ArrayDeque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
+import org.objectweb.asm.tree.JumpInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 
-/** Follows each hash table through variables, fields, arguments and results, to the calls that reveal its order. */
+/**
+ * Follows hash tables through variables, fields, arguments and results, and finds each use that is not known to be safe.
+ *
+ * <p>A table, and a view or stream of it, has depth 0. A <i>holder</i> is a collection, function or collector from which
+ * the code can get a table. Its depth is one more than that of what it holds. {@link TableUse} lists the safe uses of both.
+ */
 final class HashOrders {
+    private static final int DEPTH_MAX = 4;
+
     private static final Pattern TABLE = MethodCode.anyOf("""
-        java/util/(concurrent/Concurrent|Identity)?Hash(Map|Set|table)[.](<init>|new)
+        java/util/((concurrent/Concurrent|Identity)?Hash(Map|Set|table)|Properties)[.](<init>|new)
         java/util/(Set|Map)[.](copyOf|ofEntries|of[(][^L)])
         java/util/(Set.of[(](L[^;]*;){2}|Map.of[(](L[^;]*;){4})
-        java/util/stream/Collectors.(to(Unmodifiable|Concurrent)?(Set|Map)|groupingBy)(?!.*Supplier)
-        com/google/common/collect/((Sets|Maps).new(Identity|Concurrent)?Hash|HashMulti(map|set).create)
+        com/google/common/collect/((Sets|Maps).new(Identity|Concurrent|Hash)|MapMaker.makeMap)
+        com/google/common/(collect/((Concurrent)?Hash|ArrayList)Multi(map|set).create|cache/\\w+.asMap)
+        com/google/common/collect/MultimapBuilder[^.]*.hash
+        kotlin/\\w+/\\w+.(hash(Map|Set)Of|toHashSet)
         """);
+    private static final Pattern COLLECTOR = Pattern.compile(
+            "java/util/stream/Collectors.(to(Unmodifiable|Concurrent)?(Set|Map)|groupingBy)(?!.*Supplier)");
+    private static final Pattern LIST_COLLECTOR =
+            Pattern.compile("java/util/stream/Collectors.to(Unmodifiable)?List|java/util/ArrayList.<init>");
+    private static final Pattern PER_ELEMENT = Pattern.compile("java/util/(stream/|.*[.](removeIf|replaceAll))");
 
-    /** The result of these calls has the order of an operand. */
-    private static final Pattern VIEW = MethodCode.anyOf("""
-        .*[.](keySet|values|entrySet|entries|elementSet|asMap|stream)[(]
-        java/util/stream/.*[.](map|flatMap|filter|boxed|distinct|peek|concat|toCollection)
-        java/util/(Collections.(unmodifiable|synchronized|newSetFromMap)|Objects.requireNonNull)
-        com/google/common/collect/(Immutable(Set|Map).copyOf|Sets.(union|difference|intersection|filter))
-        """);
-
-    private static final Pattern REVEALING = MethodCode.anyOf("""
-        [+]
-        .*[.](iterator|spliterator|forEach|forEachOrdered|toArray|toString|keys|elements)[(]
-        java/util/stream/.*[.](toList|find|limit|skip|takeWhile|dropWhile)
-        java/lang/String(Builder)?[.](valueOf|join|append)
-        (java/util/|com/google/common/collect/Immutable)(Array|Linked)?(List|Deque)[.](<init>|copyOf|addAll)
-        java/util/LinkedHash(Map|Set)[.](<init>|addAll|putAll)
-        """);
-
-    private static final Pattern IN_ORDER = Pattern.compile(".*[.](to[A-Za-z]*List|joining)[(]");
-    private static final Pattern SORTING = Pattern.compile("java/util/[A-Za-z]+[.]sort[(]");
+    private record Value(CodeSite site, int depth) {}
 
     private final ClassFiles files;
     private final ReachedCode reached;
-    private final Set<CodeSite> seen = new HashSet<>();
-    private final Queue<CodeSite> pending = new ArrayDeque<>();
-    private final Map<CodeSite, CodeSite> revealed = new LinkedHashMap<>();
+    private final ObjectMethodCalls objectMethods;
+    private final Set<Value> seen = new HashSet<>();
+    private final Queue<Value> pending = new ArrayDeque<>();
+    private boolean hasHashedValues;
 
-    HashOrders(ClassFiles files, ReachedCode reached) {
+    HashOrders(ClassFiles files, ReachedCode reached, ObjectMethodCalls objectMethods) {
         this.files = files;
         this.reached = reached;
+        this.objectMethods = objectMethods;
     }
 
-    /** Each call that reveals an order, with the place where its table is made. */
-    Map<CodeSite, CodeSite> find() {
-        for (CodeSite table : reached.sites()) {
-            if (MethodCode.callOf(table.instruction())
-                    .filter(call -> MethodCode.matches(TABLE, call))
-                    .isPresent()) {
-                pending.addAll(results(table));
-            }
-            while (!pending.isEmpty()) {
-                CodeSite value = pending.remove();
-                if (seen.add(value)) {
-                    value.flow().uses(value.instruction()).stream()
-                            .filter(use -> reached.reaches(use.user()))
-                            .forEach(use -> follow(value.at(use.user()), use.position(), table));
+    static boolean makesTable(CodeSite site) {
+        return site.calls(TABLE) || site.calls(COLLECTOR);
+    }
+
+    /** The uses that may reveal the order of a table, except those that an earlier table has led to. */
+    Set<CodeSite> unsafeUses(CodeSite table) {
+        Set<CodeSite> unsafe = new LinkedHashSet<>();
+        hasHashedValues = table.signature().contains("/HashMultimap.")
+                || table.signature().contains(".hashSetValues");
+        addResult(table, table.calls(COLLECTOR) ? 1 : 0);
+        while (!pending.isEmpty()) {
+            Value value = pending.remove();
+            ValueFlow flow = value.site().flow();
+            for (ValueFlow.Use use : flow.uses(value.site().instruction())) {
+                CodeSite user = value.site().at(use.user());
+                if (reached.reaches(use.user())
+                        && !flow.isLogging(use.user())
+                        && (value.depth() > DEPTH_MAX || !follow(user, use.position(), value.depth()))
+                        && !flow.isOnlyLogged(use.user())
+                        && !objectMethods.isInUncalledMethod(user)) {
+                    unsafe.add(user);
                 }
             }
         }
-        return revealed;
+        return unsafe;
     }
 
-    /** The result of a constructor is its receiver. */
-    private static List<CodeSite> results(CodeSite call) {
-        return MethodCode.signature(call.instruction()).contains(".<init>")
-                ? call.flow().sources(call.instruction(), 0).stream()
-                        .map(call::at)
-                        .toList()
-                : List.of(call);
-    }
-
-    private void follow(CodeSite site, int position, CodeSite table) {
-        AbstractInsnNode user = site.instruction();
-        if (user instanceof FieldInsnNode field) {
-            if (position == 1 || field.getOpcode() == Opcodes.PUTSTATIC) {
-                pending.addAll(reached.readers(files.nameOf(field)));
-            }
-        } else if (user.getOpcode() == Opcodes.ARETURN) {
-            reached.callers(site.code()).stream()
-                    .filter(caller -> caller.instruction() instanceof MethodInsnNode)
-                    .forEach(pending::add);
-        } else if (!reached.targets(site).isEmpty()) {
-            reached.targets(site)
-                    .forEach(target -> reached.parameter(target, position).ifPresent(pending::add));
-        } else if (MethodCode.signature(user).startsWith("java/util/stream/Stream.collect")) {
-            if (position == 1) {
-                pending.add(site);
-            } else if (site.flow().sources(user, 1).stream()
-                    .anyMatch(collector -> MethodCode.matches(IN_ORDER, collector))) {
-                reveal(site, table);
-            }
-        } else if (MethodCode.matches(VIEW, user)) {
-            pending.add(site);
-        } else if (MethodCode.matches(REVEALING, user)) {
-            reveal(site, table);
+    private void add(CodeSite site, int depth) {
+        Value value = new Value(site, depth);
+        if (seen.add(value)) {
+            pending.add(value);
         }
     }
 
-    private void reveal(CodeSite site, CodeSite table) {
-        boolean isSorted = results(site).stream()
-                .flatMap(result -> site.flow().uses(result.instruction()).stream())
-                .anyMatch(use -> MethodCode.matches(SORTING, use.user()));
-        if (!isSorted && !site.flow().isOnlyLogged(site.instruction())) {
-            revealed.putIfAbsent(site, table);
+    /** The result of a constructor is its receiver, and a lambda holds its result. */
+    private void addResult(CodeSite call, int depth) {
+        if (call.isConstructor()) {
+            reached.origins(call, 0).forEach(made -> add(made, depth));
+        } else {
+            add(call, call.isLambda() ? depth + 1 : depth);
         }
+    }
+
+    /** Follows a value through one instruction, and returns whether that use is safe. */
+    private boolean follow(CodeSite site, int position, int depth) {
+        int opcode = site.instruction().getOpcode();
+        if (site.instruction() instanceof FieldInsnNode field) {
+            if (position == 1 || opcode == Opcodes.PUTSTATIC) {
+                reached.readers(files.nameOf(field)).forEach(reader -> add(reader, depth));
+                return opcode == Opcodes.PUTSTATIC || !objectMethods.isPrintedRecord(field.owner);
+            }
+            return true;
+        } else if (opcode == Opcodes.ARETURN) {
+            Set<CodeSite> callers = reached.callers(site.code());
+            callers.forEach(caller -> addResult(caller, depth));
+            return !callers.isEmpty() || site.code().owner().recordComponents != null;
+        } else if (opcode == Opcodes.AASTORE) {
+            return position == 0 || (depth > 0 && addReceiver(site, depth + 1));
+        } else if (site.signature().isEmpty()) {
+            return site.instruction() instanceof JumpInsnNode
+                    || opcode == Opcodes.INSTANCEOF
+                    || opcode == Opcodes.MONITORENTER
+                    || opcode == Opcodes.MONITOREXIT;
+        }
+        Set<MethodCode> targets = reached.targets(site);
+        targets.forEach(target -> reached.parameter(target, position).ifPresent(parameter -> add(parameter, depth)));
+        return (!targets.isEmpty() && targets.stream().allMatch(target -> files.isFollowed(target.owner().name)))
+                || followKnownCall(site, position, depth);
+    }
+
+    private boolean followKnownCall(CodeSite call, int position, int depth) {
+        String signature = files.signatureAt(call);
+        OrderIndependence independence = new OrderIndependence(reached);
+        if (depth == 0 && call.calls(PER_ELEMENT) && independence.hasCallbackWithEffect(call)) {
+            return false;
+        }
+        boolean isMultimapView = signature.startsWith("com/google/common/collect/MultimapBuilder")
+                || (hasHashedValues && signature.matches(".*Multimap[.](get|removeAll)[(].*"));
+        switch (isMultimapView ? TableUse.VIEW : TableUse.of(signature, position, depth)) {
+            case SAFE -> {}
+            case VIEW -> addResult(call, depth);
+            case WRAP -> addResult(call, depth + 1);
+            case UNWRAP -> addResult(call, depth - 1);
+            case STORE -> {
+                return addReceiver(call, depth + 1);
+            }
+            case STORE_RESULT -> {
+                return addReceiver(call, depth);
+            }
+            case APPLY -> {
+                return call.operands() == 2
+                        && reached.origins(call, 1).stream().allMatch(function -> apply(function, depth - 1));
+            }
+            case ADD_ALL -> {
+                return !call.isLambda() && (independence.holdsFor(call, 0) || addReceiver(call, 0));
+            }
+            case COPY -> {
+                return !call.isLambda() && isSortedCopy(call, position, independence);
+            }
+            case REDUCE -> {
+                return !call.isLambda()
+                        && (independence.holdsFor(call, call.operands() - 1)
+                                || (collectsList(call, 1) && independence.isSortedFirst(call, call)));
+            }
+            case UNKNOWN -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isSortedCopy(CodeSite call, int position, OrderIndependence independence) {
+        return position == 0
+                ? independence.isSortedFirst(call, call)
+                : call.operand(0).stream()
+                        .allMatch(list -> list.isAllocation() && independence.isSortedFirst(list, call));
+    }
+
+    private static boolean collectsList(CodeSite call, int position) {
+        return call.operand(position).stream()
+                .allMatch(collector -> collector.calls(LIST_COLLECTOR)
+                        || (collector.signature().contains(".toCollection(") && collectsList(collector, 0)));
+    }
+
+    /** Follows the receiver of a call from where it is made. Returns false if that is unknown, or it has a comparator. */
+    private boolean addReceiver(CodeSite call, int depth) {
+        List<CodeSite> origins = reached.origins(call, 0);
+        origins.forEach(origin -> add(origin, depth));
+        return !origins.isEmpty()
+                && origins.stream()
+                        .allMatch(origin -> (origin.isAllocation()
+                                        || origin.instruction().getOpcode() == Opcodes.INVOKESTATIC
+                                        || origin.signature().startsWith("java/util/stream/Stream.collect"))
+                                && (depth > 0
+                                        || !origin.constructor().signature().contains("Comparator")));
+    }
+
+    private boolean apply(CodeSite function, int depth) {
+        if (!function.isLambda()) {
+            return false;
+        }
+        Type method = (Type) ((InvokeDynamicInsnNode) function.instruction()).bsmArgs[0];
+        MethodInsnNode target = MethodCode.callOf(function.instruction()).orElseThrow();
+        int receivers = target.name.equals("<init>") ? 1 : 0;
+        return follow(function, receivers + function.operands() + method.getArgumentTypes().length - 1, depth);
     }
 }

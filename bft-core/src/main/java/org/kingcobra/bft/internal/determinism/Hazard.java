@@ -15,8 +15,10 @@ enum Hazard {
             java/util/(Gregorian)?Calendar.getInstance
             com/google/common/base/(Stopwatch|Ticker)[.]
             com/google/protobuf/util/Timestamps.now
+            com/google/common/util/concurrent/RateLimiter
+            kotlin/(time/(Clock.System|TimeSource.Monotonic)|system/TimingKt)
             """),
-    CHANCE("draws at random: use call.nextId(), or new Random(seed) with a seed that a command carries", """
+    CHANCE("is random: use call.nextId(), or new Random(seed) with a seed that a command carries", """
             java/lang/(Strict)?Math.random
             java/util/(Splittable)?Random.<init>[(][)]
             java/util/(UUID.randomUUID|concurrent/ThreadLocalRandom|Collections.shuffle[(]Ljava/util/List;[)])
@@ -24,7 +26,7 @@ enum Hazard {
             java/security/(SecureRandom|KeyPairGenerator)
             javax/crypto/KeyGenerator
             com/google/common/hash/Hashing.goodFastHash
-            kotlin/random/Random.Default
+            kotlin/(random/Random.Default|uuid/Uuid.Companion.(random|generate)|.*Kt.shuffled?[(](?!.*Random;))
             org/kingcobra/bft/.*Identities.generate
             """),
     THREADS("depends on threads: do the work in the handler, or later with call.after(...)", """
@@ -32,6 +34,8 @@ enum Hazard {
             java/util/(Timer[.]|concurrent/([A-Za-z]*Executor|ForkJoin|StructuredTask|TimeUnit.sleep|locks/LockSupport))
             java/util/concurrent/Complet.*(Async|Timeout|Executor)[(]
             (java|com/google/common)/.*[.]parallel(Stream)?[(]
+            kotlin/concurrent/(Threads|Timers)Kt|kotlinx/coroutines/(Builders|Delay|Dispatchers)
+            com/google/common/util/concurrent/(Uninterruptibles|[A-Za-z]*TimeLimiter)
             """),
     FILES("uses the files or the network of the host: send the data in a command, or publish an event", """
             java/io/(File(Input|Output|Reader|Writer)|RandomAccessFile|Console)
@@ -43,20 +47,24 @@ enum Hazard {
             java/net/InetAddress.(getLocalHost|get(All)?ByName|get(Canonical)?HostName|isReachable)
             javax?/sql/(DriverManager|DataSource|Connection|[A-Za-z]*Statement)[.]
             com/google/common/io/(More)?Files[.]
+            kotlin/io/((Files|path/Paths)Kt.(?!get(Extension|Name)|resolve)|ConsoleKt.read|TextStreamsKt.*/URL;)
             org/kingcobra/bft/(Clients?|Replicas)[.]
             """),
     HOST("depends on the host or its process: use a constant, or service.groupSetting(name)", """
             java/lang/System.(getenv|getPropert|lineSeparator|exit|console|in$)
             java/lang/(Integer.getInteger|Long.getLong|Boolean.getBoolean|Runtime[.]|Process|management/)
             java/io/(File.(path)?[sS]eparator|BufferedWriter.newLine)
+            kotlin/text/StringsKt.appendln
             """),
     LOCALE("uses the locale of the host: pass Locale.ROOT, as in String.format(Locale.ROOT, ...)", """
             java/lang/String.(to(Lower|Upper)Case[(][)]|formatted)
             java/(lang/String|io/Print(Stream|Writer)|text/MessageFormat).(format|printf)[(]Ljava/lang/String;
             java/util/Locale.getDefault
             java/util/(Formatter.<init>|ResourceBundle.getBundle|Currency.get(Symbol|DisplayName))(?!.*/Locale;)
-            java/text/[A-Za-z]+[.]get[A-Za-z]*Instance(?!.*/Locale;)
-            java/text/(Decimal|SimpleDate|Date|Message)Format(Symbols)?.<init>(?!.*(/Locale|Symbols);)
+            java/util/Scanner.(next|hasNext)(Big|Double|Float|Long|Int|Short|Byte)
+            kotlin/text/StringsKt.(de)?capitalize(?!.*/Locale;)
+            java/text/(?!(Simple)?DateFormat[.])[A-Za-z]+[.]get[A-Za-z]*Instance(?!.*/Locale;)
+            java/text/(Decimal|Date|Message)Format(Symbols)?.<init>(?!.*(/Locale|Symbols);)
             java/time/format/.*[.](ofPattern|toFormatter|ofDefaultLocale)(?!.*/Locale;)
             """),
     CHARSET("uses the character set of the host: pass StandardCharsets.UTF_8", """
@@ -68,11 +76,20 @@ enum Hazard {
             """),
     ZONE("uses the time zone of the host: use java.time with ZoneOffset.UTC", """
             java/(time/Zone(Id|Offset).systemDefault|util/TimeZone.getDefault|text/SimpleDateFormat.<init>)
-            java/util/(Date|GregorianCalendar).<init>[(]III
-            java/(util/Date|sql/(Date|Time|Timestamp))[.](toString|toLocal|valueOf|[gs]et(Year|Month|Da|Hours|Minutes))
+            java/util/(GregorianCalendar.<init>[(]III|Calendar.Builder.build)
+            java/(util/Date|sql/(Date|Time|Timestamp))[.]
+            java/text/(Simple)?DateFormat.get[A-Za-z]*Instance
             """),
-    ASSERTION("runs only on a host with -ea: use call.require(...)", ".*[$]assertionsDisabled"),
-    IDENTITY("differs in every process: use a name or an id", "java/lang/(System.identityHashCode|Enum.hashCode)"),
+    ASSERTION(
+            "runs only on a host with -ea: use call.require(...)",
+            ".*[$]assertionsDisabled|kotlin/_Assertions.ENABLED"),
+    IDENTITY(
+            "uses the identity hash code of an enum, an array or another object, which differs in every process: use a name or an id",
+            "java/lang/(System.identityHashCode|Enum.hashCode)"),
+    SERIALIZATION("uses Java serialization, which gives equal values different bytes: use RecordCodec", """
+            java/io/ObjectOutput(Stream)?.write(Object|Unshared)
+            org/(apache/commons/lang3?|springframework/util)/SerializationUtils.serialize
+            """),
     EVICTION("forgets entries at times that differ between hosts: use a bounded LinkedHashMap", """
             java/(util/WeakHashMap|lang/ref/(Weak|Soft)Reference).<init>
             com/(google/common/cache/CacheBuilder|github/benmanes/caffeine/cache/Caffeine).(expire|refresh|weak|soft|max)
@@ -105,9 +122,22 @@ enum Hazard {
     }
 
     static Optional<Hazard> of(String signature) {
-        return Stream.of(values())
-                .filter(each -> each.signatures.matcher(signature).lookingAt())
-                .findFirst();
+        for (Hazard each : values()) {
+            if (each.signatures.matcher(signature).lookingAt()) {
+                return Optional.of(each);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A library mostly has the other hazards in its assertions, error messages and caches. */
+    boolean isErrorInLibraries() {
+        return this == CLOCK || this == CHANCE || this == FILES;
+    }
+
+    /** Inside {@code hashCode} and {@code toString}, {@link ObjectMethodCalls} judges these. */
+    boolean countsOnlyIfCalled() {
+        return this == IDENTITY || this == DIGITS;
     }
 
     String advice() {
@@ -115,21 +145,30 @@ enum Hazard {
     }
 
     /** Whether the operands of a call, or the use of its result, make it safe. */
-    boolean isHarmless(AbstractInsnNode call, MethodCode code, ValueFlow flow) {
+    boolean isHarmless(CodeSite site) {
+        AbstractInsnNode call = site.instruction();
+        ValueFlow flow = site.flow();
         String signature = MethodCode.signature(call);
         boolean isSafeHere = switch (this) {
             case LOCALE ->
                 signature.startsWith("java/lang/String.format")
                         ? flow.takesConstant(call, PLAIN_FORMAT)
-                        : (signature.contains(".ofPattern") && flow.takesConstant(call, NUMERIC_DATE));
+                        : ((signature.contains(".ofPattern") && flow.takesConstant(call, NUMERIC_DATE))
+                                || hasLocale(site));
             case TABLES -> flow.takesConstant(call, FIXED_ZONE);
             case CLOCK ->
                 !flow.sources(call, 0).isEmpty()
                         && flow.sources(call, 0).stream()
                                 .allMatch(clock -> MethodCode.signature(clock).startsWith("java/time/Clock.fixed"));
-            case IDENTITY -> code.method().name.equals("hashCode"); // It serves lookups.
+            case SERIALIZATION -> site.code().method().name.equals("writeExternal"); // Only writeObject leads here.
             default -> false;
         };
         return isSafeHere || flow.isLogging(call) || (this != FILES && flow.isOnlyLogged(call));
+    }
+
+    private static boolean hasLocale(CodeSite scan) {
+        return scan.operand(0).stream()
+                .flatMap(scanner -> Stream.concat(Stream.of(scanner), scanner.receiverOf().stream()))
+                .anyMatch(call -> call.signature().startsWith("java/util/Scanner.useLocale"));
     }
 }

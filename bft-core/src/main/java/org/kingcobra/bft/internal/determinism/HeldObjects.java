@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Type;
@@ -23,6 +24,8 @@ import org.objectweb.asm.tree.MethodNode;
 /** Adds the objects and lambdas that a service was handed, as far as its code reads the fields that hold them. */
 final class HeldObjects {
     private static final String LAMBDA = "$$Lambda";
+    private static final Pattern TABLE = Pattern.compile(
+            "java.util.((concurrent.Concurrent|Identity)?Hash(Map|Set|table)|ImmutableCollections.(Set12|SetN|MapN))");
 
     private record Unread(String name, Field field, Object holder) {}
 
@@ -33,6 +36,7 @@ final class HeldObjects {
     private final Set<Object> seen = Sets.newIdentityHashSet();
     private final Queue<Unread> unread = new ArrayDeque<>();
     private final Set<Class<?>> lambdas = new LinkedHashSet<>();
+    private final Set<String> fieldsWithTables = new LinkedHashSet<>();
 
     HeldObjects(ClassFiles files, ReachedCode reached) {
         this.files = files;
@@ -46,6 +50,31 @@ final class HeldObjects {
     /** The values that a lambda has captured. */
     static Stream<Object> capturedBy(Object lambda) {
         return fields(lambda.getClass()).flatMap(field -> read(field, lambda).stream());
+    }
+
+    /** The positions of the hash tables among the values that a lambda has captured. */
+    static List<Integer> positionsOfTables(Object lambda) {
+        List<Integer> positions = new ArrayList<>();
+        List<Field> captured = isLambda(lambda) ? fields(lambda.getClass()).toList() : List.of();
+        for (int position = 0; position < captured.size(); position++) {
+            if (isTable(read(captured.get(position), lambda).orElse(null))) {
+                positions.add(position);
+            }
+        }
+        return positions;
+    }
+
+    private static boolean isTable(@Nullable Object value) {
+        if (value == null || !TABLE.matcher(value.getClass().getName()).matches()) {
+            return false;
+        }
+        int size = value instanceof Map<?, ?> map ? map.size() : ((Collection<?>) value).size();
+        return size > 1 || !value.getClass().getName().contains("Immutable");
+    }
+
+    /** The fields that hold a hash table, which may have been made outside the service. */
+    Set<String> fieldsWithTables() {
+        return fieldsWithTables;
     }
 
     private static Stream<Field> fields(Class<?> type) {
@@ -106,7 +135,11 @@ final class HeldObjects {
                 if (reached.readers(next.name()).isEmpty()) {
                     unread.add(next);
                 } else {
-                    read(next.field(), next.holder()).ifPresent(this::add);
+                    Object value = read(next.field(), next.holder()).orElse(null);
+                    if (isTable(value)) {
+                        fieldsWithTables.add(next.name());
+                    }
+                    add(value);
                     hasGrown = true;
                 }
             }

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.determinism;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.DeterminismExemption;
@@ -20,6 +21,9 @@ import org.objectweb.asm.tree.MethodNode;
 record MethodCode(ClassNode owner, MethodNode method) {
     private static final String EXEMPTION = Type.getDescriptor(DeterminismExemption.class);
 
+    /** Kotlin numbers inlined code after the last line of the file, which its source map names. */
+    private static final Pattern LAST_LINE = Pattern.compile("[*]L\n1#1,([0-9]{1,9}):1\n");
+
     boolean isExempt() {
         return hasReason(method.invisibleAnnotations) || hasReason(owner.invisibleAnnotations);
     }
@@ -32,13 +36,15 @@ record MethodCode(ClassNode owner, MethodNode method) {
     }
 
     /** The place of an instruction, as a stack trace writes it. */
-    String place(AbstractInsnNode instruction) {
+    StackTraceElement place(AbstractInsnNode instruction) {
+        Matcher sourceMap = LAST_LINE.matcher(String.valueOf(owner.sourceDebug));
+        int lastLine = sourceMap.find() ? Integer.parseInt(sourceMap.group(1)) : Integer.MAX_VALUE;
         AbstractInsnNode before = instruction;
-        while (before != null && !(before instanceof LineNumberNode)) {
+        while (before != null && !(before instanceof LineNumberNode found && found.line <= lastLine)) {
             before = before.getPrevious();
         }
         int line = before instanceof LineNumberNode number ? number.line : -1;
-        return new StackTraceElement(owner.name.replace('/', '.'), method.name, owner.sourceFile, line).toString();
+        return new StackTraceElement(owner.name.replace('/', '.'), method.name, owner.sourceFile, line);
     }
 
     /** The call that an instruction makes, or that its lambda or method reference will make. */

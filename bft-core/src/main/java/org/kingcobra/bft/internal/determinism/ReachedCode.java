@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
@@ -43,6 +44,7 @@ final class ReachedCode {
     private final SetMultimap<String, String> instancesByType = LinkedHashMultimap.create();
     private final SetMultimap<String, CodeSite> virtualCalls = LinkedHashMultimap.create();
     private final SetMultimap<String, CodeSite> readers = LinkedHashMultimap.create();
+    private final SetMultimap<String, CodeSite> writers = LinkedHashMultimap.create();
     private final SetMultimap<String, CodeSite> unreadInitializers = LinkedHashMultimap.create();
     private final SetMultimap<CodeSite, MethodCode> targets = LinkedHashMultimap.create();
     private final SetMultimap<MethodCode, CodeSite> callers = LinkedHashMultimap.create();
@@ -75,6 +77,55 @@ final class ReachedCode {
         return Optional.ofNullable(flows.get(code))
                 .filter(flow -> position < flow.parameters().size())
                 .map(flow -> new CodeSite(code, flow, flow.parameters().get(position)));
+    }
+
+    /** The classes with instances that are, extend or implement a type. */
+    Set<String> instances(String type) {
+        return instancesByType.get(type);
+    }
+
+    Stream<CodeSite> sitesOf(MethodCode code) {
+        return Stream.of(code.method().instructions.toArray()).flatMap(each -> Stream.ofNullable(sites.get(each)));
+    }
+
+    /** The values that callers pass for a parameter; none for any other value. */
+    List<CodeSite> arguments(CodeSite parameter) {
+        int position = parameter.flow().parameters().indexOf(parameter.instruction());
+        return callers.get(parameter.code()).stream()
+                .flatMap(caller -> caller.operand(position).stream())
+                .toList();
+    }
+
+    /** Traces an operand back through fields, parameters and results, as far as the reached code shows. */
+    List<CodeSite> origins(CodeSite user, int position) {
+        List<CodeSite> origins = new ArrayList<>();
+        Set<CodeSite> seen = new HashSet<>();
+        Queue<CodeSite> open = new ArrayDeque<>(user.operand(position));
+        while (!open.isEmpty()) {
+            CodeSite value = open.remove();
+            if (seen.add(value) && !open.addAll(predecessors(value))) {
+                origins.add(value);
+            }
+        }
+        return origins.isEmpty() ? user.operand(position) : origins;
+    }
+
+    /** The instructions that return an object to a call. */
+    Stream<CodeSite> returns(CodeSite call) {
+        return targets.get(call).stream()
+                .flatMap(this::sitesOf)
+                .filter(site -> site.instruction().getOpcode() == Opcodes.ARETURN);
+    }
+
+    private List<CodeSite> predecessors(CodeSite value) {
+        if (value.instruction() instanceof FieldInsnNode field) {
+            return writers.get(files.nameOf(field)).stream()
+                    .flatMap(writer -> writer.operand(writer.operands() - 1).stream())
+                    .toList();
+        } else if (value.instruction() instanceof MethodInsnNode) {
+            return returns(value).flatMap(site -> site.operand(0).stream()).toList();
+        }
+        return arguments(value);
     }
 
     /** A site, then the calls that lead to it from a root. */
@@ -194,6 +245,8 @@ final class ReachedCode {
                 pending.addAll(unreadInitializers.removeAll(files.nameOf(field)));
                 addMethods(files.ownerOf(field), "<clinit>", site);
             }
+        } else if (files.isFollowed(field.owner)) {
+            writers.put(files.nameOf(field), site);
         }
     }
 

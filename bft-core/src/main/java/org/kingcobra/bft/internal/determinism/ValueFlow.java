@@ -3,8 +3,11 @@ package org.kingcobra.bft.internal.determinism;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.objectweb.asm.Opcodes;
@@ -13,6 +16,7 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.FieldInsnNode;
 import org.objectweb.asm.tree.LabelNode;
 import org.objectweb.asm.tree.LdcInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.TryCatchBlockNode;
 import org.objectweb.asm.tree.TypeInsnNode;
 import org.objectweb.asm.tree.analysis.Analyzer;
@@ -45,6 +49,7 @@ final class ValueFlow extends SourceInterpreter {
     private final SetMultimap<AbstractInsnNode, Use> uses = LinkedHashMultimap.create();
     private final SetMultimap<Use, AbstractInsnNode> sources = LinkedHashMultimap.create();
     private final List<AbstractInsnNode> parameters = new ArrayList<>();
+    private final Map<AbstractInsnNode, Type> parameterTypes = new HashMap<>();
     private final Set<AbstractInsnNode> statements = new HashSet<>();
 
     private ValueFlow() {
@@ -75,6 +80,10 @@ final class ValueFlow extends SourceInterpreter {
         return parameters;
     }
 
+    Optional<Type> typeOfParameter(AbstractInsnNode value) {
+        return Optional.ofNullable(parameterTypes.get(value));
+    }
+
     boolean beginsStatement(AbstractInsnNode instruction) {
         return statements.contains(instruction);
     }
@@ -98,9 +107,9 @@ final class ValueFlow extends SourceInterpreter {
     /** Whether the result of an instruction goes to a log, and nowhere else. */
     boolean isOnlyLogged(AbstractInsnNode instruction) {
         Set<AbstractInsnNode> seen = new HashSet<>();
-        return MethodCode.signature(instruction).contains(".<init>")
-                ? areNewAndOnlyLogged(instruction, seen)
-                : isOnlyLogged(instruction, seen);
+        boolean isFilling = instruction.getOpcode() == Opcodes.AASTORE
+                || MethodCode.signature(instruction).contains(".<init>");
+        return isFilling ? areNewAndOnlyLogged(instruction, seen) : isOnlyLogged(instruction, seen);
     }
 
     private boolean isOnlyLogged(AbstractInsnNode value, Set<AbstractInsnNode> seen) {
@@ -137,6 +146,7 @@ final class ValueFlow extends SourceInterpreter {
     public SourceValue newParameterValue(boolean isInstanceMethod, int local, Type type) {
         LabelNode parameter = new LabelNode();
         parameters.add(parameter);
+        parameterTypes.put(parameter, type);
         return new SourceValue(type.getSize(), parameter);
     }
 
@@ -174,7 +184,12 @@ final class ValueFlow extends SourceInterpreter {
 
     @Override
     public SourceValue naryOperation(AbstractInsnNode instruction, List<? extends SourceValue> values) {
-        note(instruction, values);
+        boolean isNullCheck = instruction instanceof MethodInsnNode call
+                && call.owner.equals("kotlin/jvm/internal/Intrinsics")
+                && call.name.startsWith("check");
+        if (!isNullCheck) {
+            note(instruction, values);
+        }
         return super.naryOperation(instruction, values);
     }
 }

@@ -23,6 +23,7 @@ import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
+import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.net.NetworkDriver;
 import org.kingcobra.bft.internal.replica.PendingReads;
@@ -128,6 +129,7 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
 
     @Override
     public void restart(int replica, Mount... mounts) {
+        DeterminismCheck.beforeStart(List.of(mounts));
         launchAndLink(replica, () -> replicas().get(replica).restart(Optional.of(List.of(mounts))));
     }
 

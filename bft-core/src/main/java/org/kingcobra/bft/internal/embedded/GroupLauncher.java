@@ -16,6 +16,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
@@ -33,6 +34,7 @@ public final class GroupLauncher implements Replicas.Launcher {
 
     /** Starts a group whose messages pass through a wrapper of its links. The simulator injects faults there. */
     public static ReplicaGroup embedded(int n, GroupOptions options, UnaryOperator<Links> wrapper, Mount... mounts) {
+        DeterminismCheck.beforeStart(List.of(mounts));
         List<Identity> identities = identities(new GroupSize(n).n() + options.standbys(), options);
         List<ClientId> keys = identities.stream().map(Identity::id).toList();
         Genesis genesis = new Genesis(

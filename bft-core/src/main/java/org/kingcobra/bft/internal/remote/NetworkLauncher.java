@@ -25,6 +25,7 @@ import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -104,6 +105,7 @@ public final class NetworkLauncher implements Replicas.Networking {
             GroupConfig config, int id, ReplicaOptions options, List<Mount> mounts, UnaryOperator<Links> wrapper) {
         requireNetty();
         Mount.checkSettings(mounts, config.services());
+        DeterminismCheck.beforeStart(mounts);
         return NetworkReplica.join(config, id, options, mounts, wrapper);
     }
 
