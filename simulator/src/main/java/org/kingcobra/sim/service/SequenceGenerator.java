@@ -129,7 +129,7 @@ final class SequenceGenerator {
     private void duplicate() {
         if (!commands.isEmpty()) {
             List<Send> ofType = random.pick(List.copyOf(commands.values()));
-            Send earlier = random.below(3) == 0 ? random.pick(ofType) : Iterables.getLast(ofType);
+            Send earlier = random.below(3) == 0 ? random.pick(ofType) : ofType.get(ofType.size() - 1);
             send(
                     test.partyNames().isEmpty() && random.below(4) == 0 ? Send.OUTSIDER : earlier.client(),
                     earlier.request());
@@ -204,7 +204,7 @@ final class SequenceGenerator {
             for (int i = 0; i < SAMPLES; i++) {
                 Draw draw = draws.get(i % draws.size());
                 requests.add(test.generate(draw));
-                isDefaultGenerator &= draw.isLastOfAnyRequest(Iterables.getLast(requests));
+                isDefaultGenerator &= draw.isLastOfAnyRequest(requests.get(requests.size() - 1));
                 draw.count();
             }
         } catch (RuntimeException | AssertionError exhausted) {

@@ -182,7 +182,7 @@ final class SequenceShrinker {
                 steps(),
                 send -> send.references().isEmpty()
                                 && !sources.contains(send.id())
-                                && !send.equals(Iterables.getLast(all))
+                                && !send.equals(all.get(all.size() - 1))
                         ? new Send(send.id(), send.client(), first.orElse(send.request()), Map.of())
                         : send));
     }

@@ -154,7 +154,7 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * Each schedule begins with this earlier release, under the service's name. An operator then upgrades one replica after
+     * Each run begins with this earlier release, under the service's name. In a schedule, an operator then upgrades one replica after
      * another, and rolls some back for a while. Clients send the new requests from the first moment.
      */
     public ServiceSim<S> upgradingFrom(Function<Definition, ?> factory) {

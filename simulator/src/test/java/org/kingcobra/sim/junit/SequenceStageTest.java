@@ -123,13 +123,13 @@ class SequenceStageTest {
         Set<Store> distinct = new LinkedHashSet<>();
         List<Store> sent = new ArrayList<>();
         Sim sim = new Sim().noFaults().clients(1, 5);
-        sim.service(storing(), draw -> new Store(draw.any(Everything.class), "\"\\u \n\t ü"))
+        sim.service(Storage::new, draw -> new Store(draw.any(Everything.class), "\"\\u \n\t ü"))
                 .after(Store.class, call -> distinct.add(call.request()));
         runs(sim, new Settings(10, 0, "", "")).run();
         Sim failing = new Sim();
-        failing.service(storing()).setUp(distinct.toArray()).always(service -> assertEquals(1, 2));
+        failing.service(Storage::new).setUp(distinct.toArray()).always(service -> assertEquals(1, 2));
         Sim pasted = new Sim();
-        pasted.service(storing()).after(Store.class, call -> sent.add(call.request()));
+        pasted.service(Storage::new).after(Store.class, call -> sent.add(call.request()));
 
         compiled(failure(runs(failing, SEQUENCES)), "Everything").accept(pasted);
         runs(pasted, EXAMPLES_ONLY).run();
@@ -138,11 +138,10 @@ class SequenceStageTest {
         assertEquals(List.copyOf(distinct), sent);
     }
 
-    private static Function<Definition, Object> storing() {
-        return service -> {
+    private static final class Storage {
+        Storage(Definition service) {
             service.command(Store.class, (store, call) -> call.nextId());
-            return new Object();
-        };
+        }
     }
 
     @Tag("full")
@@ -245,7 +244,7 @@ class SequenceStageTest {
     private static List<Object> requestsWith(String seed, String effort) {
         List<Object> requests = new ArrayList<>();
         Sim sim = new Sim().noFaults().clients(1, 5);
-        sim.service(storing()).afterEach(call -> requests.add(call.request()));
+        sim.service(Storage::new).afterEach(call -> requests.add(call.request()));
         Properties before = (Properties) System.getProperties().clone();
         System.getProperties().putAll(Map.of(TestEffort.SEED, seed, TestEffort.EFFORT, effort));
         try {
