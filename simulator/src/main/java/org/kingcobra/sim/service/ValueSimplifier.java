@@ -58,6 +58,9 @@ final class ValueSimplifier {
         }
         if (isUnconstrained && isExactNumber(value)) {
             BigDecimal number = decimal(value);
+            if (number.compareTo(number.ulp()) > 0) {
+                chosen.add(as(value, number.ulp()));
+            }
             for (BigInteger less = number.unscaledValue().divide(BigInteger.TWO);
                     less.signum() != 0;
                     less = less.divide(BigInteger.TWO)) {
