@@ -8,6 +8,7 @@ import java.lang.reflect.Modifier;
 import java.util.Optional;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.statistics.Statistics;
 import org.kingcobra.sim.junit.SequenceStage;
 import org.kingcobra.sim.junit.Sim;
@@ -62,8 +63,11 @@ public final class CommandSequence {
      */
     public static Arbitrary<CommandSequence> of(Description description) {
         SequenceStage stage = stageOf(description);
-        return Arbitraries.randomValue(
-                random -> new CommandSequence(stage, random.nextLong(), 1 + random.nextInt(NUMBER_MAX)));
+        return Arbitraries.longs()
+                .withDistribution(RandomDistribution.uniform())
+                .withoutEdgeCases()
+                .map(seed -> new CommandSequence(stage, seed, 1 + Math.floorMod(seed, NUMBER_MAX)))
+                .dontShrink();
     }
 
     private static SequenceStage stageOf(Description description) {
