@@ -16,6 +16,8 @@ final class Scalars {
      * account.
      */
     enum Magnitude {
+        /** Only 1 and 2, so that values tie, and few requests are refused for their amounts. */
+        TINY,
         SMALL,
         EVERYDAY,
         EXTREME
@@ -44,7 +46,7 @@ final class Scalars {
     }
 
     private boolean takesLarge() {
-        return magnitude != Magnitude.SMALL && random.below(3) == 0;
+        return magnitude.compareTo(Magnitude.SMALL) > 0 && random.below(3) == 0;
     }
 
     private boolean takesExtreme() {
@@ -58,7 +60,9 @@ final class Scalars {
 
     /** A value of the two's-complement type that has this maximum. */
     long integer(long max) {
-        if (takesExtreme()) {
+        if (magnitude == Magnitude.TINY) {
+            return random.pick(List.of(1, 1, 2));
+        } else if (takesExtreme()) {
             return random.pick(List.of(max, max, max - 1, max / 2 + 1, -max - 1, Math.min(max, 1L << 31)));
         } else if (!takesLarge()) {
             return random.pick(SMALL_NUMBERS);
