@@ -105,7 +105,9 @@ public final class SequenceStage {
         Optional<Sequences.Failure> failure = find(reusing(number % RELOADING_EVERY == 1), seed, number);
         if (failure.isEmpty()) {
             return;
-        } else if (!hasStaticState()) {
+        }
+        isFinished = true; // The tally of a test that ends early says nothing.
+        if (!hasStaticState()) {
             throw error(failure.get(), seed, number, "");
         }
         for (int next = number; next < number + FRESH_SEARCHES; next++) {

@@ -19,7 +19,7 @@ class CommandSequenceProperties {
         return CommandSequence.of(sim -> Orders.describe(sim, Orders.Bug.NONE));
     }
 
-    @Property(tries = 20)
+    @Property(tries = 100)
     void aCorrectServicePasses(@ForAll("sequences") CommandSequence sequence) {
         sequence.check();
     }
