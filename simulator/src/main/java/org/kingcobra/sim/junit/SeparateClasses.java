@@ -131,6 +131,12 @@ final class SeparateClasses extends ClassLoader {
         }
     }
 
+    /** The JDK asks only this method for a {@code package-info}, whose annotation may give the records their namespace. */
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        return codeByName.computeIfAbsent(name, this::read).isPresent() ? loadClass(name) : super.findClass(name);
+    }
+
     private Optional<ByteString> read(String name) {
         boolean isOfPlatform =
                 getPlatformClassLoader().getResource(fileOf(name)) != null; // So are the classes of agents.

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -70,6 +71,14 @@ class ProcessesTest {
         Processes processes = of(test);
 
         assertNotSame(processes.start(0), processes.start(0));
+    }
+
+    @Test
+    void aReloadedClassKeepsTheAnnotationsOfItsPackage() throws ClassNotFoundException {
+        Class<?> reloaded = new SeparateClasses(getClass(), List.of()).loadClass(Box.class.getName());
+
+        assertNotSame(Box.class, reloaded);
+        assertTrue(reloaded.getPackage().isAnnotationPresent(NullMarked.class));
     }
 
     @Test
