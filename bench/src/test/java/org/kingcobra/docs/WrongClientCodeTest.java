@@ -105,7 +105,7 @@ class WrongClientCodeTest {
                 try (EventFollower<Charged> follower = EventFollower.of(client, "shop", Charged.class)) {
                     follower.seek(database.position);
                     EventPage<Charged> page =
-                            follower.poll(Duration.ofSeconds(5)).orElse(null);
+                            follower.poll(Duration.ofSeconds(4)).orElse(null);
                     if (page == null) {
                         seek.accept(follower);
                         page = follower.next();

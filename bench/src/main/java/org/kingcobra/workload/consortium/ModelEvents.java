@@ -106,7 +106,8 @@ final class ModelEvents {
                 query.hashes().isEmpty() || first.startsWith(CHANGED) || (first.equals(SETTLED) && call.version() < 2),
                 CoreStatus.TYPES_DIFFER);
         RefusedException.unless(
-                query.topics().stream().allMatch(topic -> mayRead(call.caller(), topic, call.version())),
+                query.topics().stream()
+                        .allMatch(topic -> topic.endsWith("/") || mayRead(call.caller(), topic, call.version())),
                 CoreStatus.NOT_A_READER);
         ReadEvents.Position oldest = position(dropped.get());
         ReadEvents.Position after = switch (query.start()) {
@@ -123,7 +124,10 @@ final class ModelEvents {
         List<ReadEvents.Event> found = new ArrayList<>();
         int bytes = 0;
         for (int examined = (int) after.number(); examined < all.size(); examined++) {
-            if (query.topics().contains(all.get(examined).topic())) {
+            String topic = all.get(examined).topic();
+            if (query.topics().contains(topic)
+                    || (query.topics().contains(topic.split("/", 2)[0] + "/")
+                            && mayRead(call.caller(), topic, call.version()))) {
                 bytes += sizeOf(all.get(examined));
                 if (bytes > PAGE_BYTES) {
                     return new ReadEvents.Page(ReadEvents.Outcome.MORE, found, position(examined));

@@ -220,7 +220,10 @@ final class RequestDraws {
         ReadEvents query = new ReadEvents(
                 oneIn(2) ? ReadEvents.Start.POSITION : random.pick(ReadEvents.Start.class),
                 after,
-                Stream.generate(() -> topic(party)).limit(1L + random.below(2)).toList(),
+                Stream.generate(() -> topic(party))
+                        .map(topic -> oneIn(3) ? ReadEvents.allSubjectsOf(ReadEvents.nameOf(topic)) : topic)
+                        .limit(1L + random.below(2))
+                        .toList(),
                 oneIn(8) ? List.of(RecordCodec.of(InvoiceChanged.class).hashes()) : List.of());
         return toEventsOf(Factoring.NAME, query);
     }

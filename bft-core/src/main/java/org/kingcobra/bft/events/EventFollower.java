@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Answer;
@@ -71,11 +72,17 @@ public final class EventFollower<E> implements AutoCloseable {
     /** The pause after a failed read, and the longest wait for a push. */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The group pushes events by subject, so a follower of all subjects reads this often once it has caught up. */
+    private static final long ALL_SUBJECTS_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+    /** A poll reports a read that has had no answer for this long, although the client's own timeout may be longer. */
+    private static final long READ_OVERDUE_SECONDS = 5;
+
     private record EventType<E>(String name, Optional<RecordCodec<?>> codec, Function<ByteString, E> decoder) {}
 
     private final Client client;
     private final String service;
-    private final Map<String, EventType<E>> typesByTopic = new TreeMap<>();
+    private final Map<String, EventType<E>> typesByName = new TreeMap<>();
     private final List<Client.Subscription> subscriptions = new ArrayList<>();
 
     /** Holds one element if an event was pushed since the last read began. */
@@ -89,21 +96,25 @@ public final class EventFollower<E> implements AutoCloseable {
     /** The time of the next read, unless a push comes earlier. */
     private long dueNanos;
 
+    private long readingSinceNanos;
+
+    /** Why the last read has failed; null if it has succeeded. */
+    private @Nullable Throwable lastFailure;
+
     private boolean hasReadSinceSeek;
     private boolean hasSubscribed;
-    private boolean isFailing;
     private boolean isClosed;
 
-    private EventFollower(Client client, String service, String subject, List<EventType<E>> types) {
+    private EventFollower(Client client, String service, UnaryOperator<String> topicOfName, List<EventType<E>> types) {
         this.client = client;
         this.service = service;
         dueNanos = nanoTime();
-        types.forEach(type -> typesByTopic.put(subject.isEmpty() ? type.name() : type.name() + "/" + subject, type));
+        types.forEach(type -> typesByName.put(type.name(), type));
         query = new ReadEvents(
                 Start.POSITION,
                 Position.START,
-                List.copyOf(typesByTopic.keySet()),
-                typesByTopic.values().stream()
+                typesByName.keySet().stream().map(topicOfName).toList(),
+                typesByName.values().stream()
                         .map(type -> type.codec().map(RecordCodec::hashes).orElse(ByteString.EMPTY))
                         .toList());
     }
@@ -128,7 +139,27 @@ public final class EventFollower<E> implements AutoCloseable {
         for (Class<? extends E> type : types) {
             addCases(type, cases);
         }
-        return new EventFollower<>(client, service, subject, cases);
+        return new EventFollower<>(client, service, about(subject), cases);
+    }
+
+    /**
+     * As {@link #of(Client, String, Class[])}, for the events about all subjects and those without one. A projection needs this.
+     * {@link EventPage.Event#subject()} gives each event's subject.
+     *
+     * <p>The follower skips the events that a guard hides from this client at the time of the read. It gets no pushes, and
+     * reads every 200 ms once it has caught up.
+     */
+    @SafeVarargs
+    public static <E> EventFollower<E> ofAllSubjects(Client client, String service, Class<? extends E>... types) {
+        List<EventType<E>> cases = new ArrayList<>();
+        for (Class<? extends E> type : types) {
+            addCases(type, cases);
+        }
+        return new EventFollower<>(client, service, ReadEvents::allSubjectsOf, cases);
+    }
+
+    private static UnaryOperator<String> about(String subject) {
+        return name -> subject.isEmpty() ? name : name + "/" + subject;
     }
 
     private static <E> void addCases(Class<? extends E> type, List<EventType<E>> cases) {
@@ -153,13 +184,18 @@ public final class EventFollower<E> implements AutoCloseable {
      * @param names 1 to 256 names of events, as the group's schema lists them
      */
     public static EventFollower<ByteString> ofBytes(Client client, String service, String subject, List<String> names) {
-        return new EventFollower<>(
-                client,
-                service,
-                subject,
-                names.stream()
-                        .map(name -> new EventType<ByteString>(name, Optional.empty(), body -> body))
-                        .toList());
+        return new EventFollower<>(client, service, about(subject), undecoded(names));
+    }
+
+    /** As {@link #ofBytes}, for the events that {@link #ofAllSubjects} reads. */
+    public static EventFollower<ByteString> ofBytesOfAllSubjects(Client client, String service, List<String> names) {
+        return new EventFollower<>(client, service, ReadEvents::allSubjectsOf, undecoded(names));
+    }
+
+    private static List<EventType<ByteString>> undecoded(List<String> names) {
+        return names.stream()
+                .map(name -> new EventType<ByteString>(name, Optional.empty(), body -> body))
+                .toList();
     }
 
     /** Continues with the event after a position. The next page confirms the position, and comes even without events. */
@@ -196,17 +232,30 @@ public final class EventFollower<E> implements AutoCloseable {
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public EventPage<E> next() throws InterruptedException {
-        return poll(ChronoUnit.FOREVER.getDuration()).orElseThrow();
+        return awaitPage(ChronoUnit.FOREVER.getDuration()).orElseThrow();
     }
 
     /**
-     * As {@link #next()}, but the result is empty if no page comes within the timeout. The call can take longer while the
+     * As {@link #next()}, but with a timeout. The call can take longer while the
      * client waits for memory, and when it subscribes to the pushes, which it does once.
      *
+     * @return empty if there is nothing new, or if a read has waited for less than 5 seconds. The next poll continues that read
+     * @throws EventsUnavailableException at the timeout, if the last read has failed or has waited for 5 seconds. Poll again
      * @throws IllegalStateException as {@link #next()} does
      * @throws InterruptedException if the thread is interrupted while it waits
      */
     public Optional<EventPage<E>> poll(Duration timeout) throws InterruptedException {
+        Optional<EventPage<E>> page = awaitPage(timeout);
+        if (lastFailure != null) {
+            throw new EventsUnavailableException(service, String.valueOf(lastFailure.getMessage()), lastFailure);
+        } else if (reading != null
+                && nanoTime() - readingSinceNanos >= TimeUnit.SECONDS.toNanos(READ_OVERDUE_SECONDS)) {
+            throw new EventsUnavailableException(service, "no answer within " + READ_OVERDUE_SECONDS + " s", null);
+        }
+        return page;
+    }
+
+    private Optional<EventPage<E>> awaitPage(Duration timeout) throws InterruptedException {
         checkState(!isClosed, "the follower of %s is closed: make a new one", service);
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -228,7 +277,7 @@ public final class EventFollower<E> implements AutoCloseable {
         long now = nanoTime();
         long untilDue = dueNanos - now;
         long untilDeadline = Math.max(0, deadlineNanos - now);
-        if (untilDue > 0 && !hasSubscribed && !isFailing) {
+        if (untilDue > 0 && !hasSubscribed && lastFailure == null && !readsAllSubjects()) {
             subscribe();
             return true; // An event may have been published before the subscription began.
         }
@@ -241,6 +290,10 @@ public final class EventFollower<E> implements AutoCloseable {
             return pushes.poll() != null;
         }
         return pushes.poll(nanos, TimeUnit.NANOSECONDS) != null;
+    }
+
+    private boolean readsAllSubjects() {
+        return ReadEvents.isForAllSubjects(query.topics().get(0));
     }
 
     private long nanoTime() {
@@ -268,15 +321,16 @@ public final class EventFollower<E> implements AutoCloseable {
         try {
             if (reading == null) {
                 ByteString body = RecordCodec.of(ReadEvents.class).encode(query);
+                readingSinceNanos = nanoTime();
                 reading = client.submitRead(
                         NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(service), body).encode());
             }
             Reply reply = reading.get(deadlineNanos - nanoTime(), TimeUnit.NANOSECONDS);
             reading = null;
-            if (isFailing) {
+            if (lastFailure != null) {
                 LOG.info("the follower of {} reaches the group again", service);
             }
-            isFailing = false;
+            lastFailure = null;
             return Optional.of(reply);
         } catch (ExecutionException e) {
             failure = requireNonNull(e.getCause());
@@ -297,13 +351,13 @@ public final class EventFollower<E> implements AutoCloseable {
             Throwables.throwIfUnchecked(failure);
             throw new IllegalStateException("the client has failed", failure);
         }
-        if (!isFailing) {
+        if (lastFailure == null) {
             LOG.warn(
                     "the follower of {} cannot read ({}), and keeps trying: check the group",
                     service,
                     failure.getMessage());
         }
-        isFailing = true;
+        lastFailure = failure;
         dueNanos = nanoTime() + PAUSE_NANOS;
     }
 
@@ -316,7 +370,8 @@ public final class EventFollower<E> implements AutoCloseable {
         boolean isCaughtUp = page.outcome() == Outcome.CAUGHT_UP;
         query = new ReadEvents(Start.POSITION, page.position(), query.topics(), query.hashes());
         hasReadSinceSeek = true;
-        dueNanos = nanoTime() + (isCaughtUp ? PAUSE_NANOS : 0);
+        long pauseNanos = readsAllSubjects() ? ALL_SUBJECTS_PAUSE_NANOS : PAUSE_NANOS;
+        dueNanos = nanoTime() + (isCaughtUp ? pauseNanos : 0);
         return isNew ? Optional.of(new EventPage<>(events, positionOf(page.position()), isCaughtUp)) : Optional.empty();
     }
 
@@ -331,9 +386,7 @@ public final class EventFollower<E> implements AutoCloseable {
                     CoreStatus.TYPES_DIFFER,
                     TypeCheck.explain(
                             reply.text(),
-                            (name, layout) -> typesByTopic.values().stream()
-                                    .filter(type -> type.name().equals(name))
-                                    .findFirst()
+                            (name, layout) -> Optional.ofNullable(typesByName.get(name))
                                     .flatMap(EventType::codec)
                                     .map(codec -> codec.differenceFrom(layout))
                                     .orElse(layout)));
@@ -351,11 +404,12 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     private EventPage.Event<E> decode(ReadEvents.Event event) {
-        EventType<E> type = requireNonNull(typesByTopic.get(event.topic()));
+        EventType<E> type = requireNonNull(typesByName.get(ReadEvents.nameOf(event.topic())));
         return new EventPage.Event<>(
                 positionOf(event.position()),
                 Instant.EPOCH.plus(event.timeMicros(), ChronoUnit.MICROS),
                 type.name(),
+                ReadEvents.subjectOf(event.topic()),
                 type.decoder().apply(event.body()));
     }
 

@@ -19,8 +19,9 @@ public record EventPage<E>(List<Event<E>> events, EventPosition position, boolea
      * @param position a follower that resumes from here gets the next event
      * @param time the group's agreed time when the event was published
      * @param name the name of the event's type, as it travels
+     * @param subject what the service passed to {@code publish}; empty for an event without a subject
      */
-    public record Event<E>(EventPosition position, Instant time, String name, E value) {}
+    public record Event<E>(EventPosition position, Instant time, String name, String subject, E value) {}
 
     /** Copies the list. */
     public EventPage {

@@ -9,9 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
@@ -196,7 +195,7 @@ final class EventLog {
         return new Position(entry.getKey(), entry.getValue().hash());
     }
 
-    Page read(ReadEvents query) {
+    Page read(ReadEvents query, Predicate<String> topics) {
         Position oldest = span.get().beforeOldest;
         Position after = switch (query.start()) {
             case POSITION -> query.after();
@@ -209,12 +208,10 @@ final class EventLog {
         boolean isOfThisHistory = after.equals(oldest)
                 || after.equals(span.get().newest)
                 || events.get(after.number()).map(Stored::hash).equals(Optional.of(after.hash()));
-        return isOfThisHistory
-                ? page(after, new TreeSet<>(query.topics()))
-                : new Page(Outcome.OTHER_HISTORY, List.of(), oldest);
+        return isOfThisHistory ? page(after, topics) : new Page(Outcome.OTHER_HISTORY, List.of(), oldest);
     }
 
-    private Page page(Position after, Set<String> topics) {
+    private Page page(Position after, Predicate<String> topics) {
         List<Event> found = new ArrayList<>();
         Position examined = after;
         long bytes = 0;
@@ -222,7 +219,7 @@ final class EventLog {
         long stepsBefore = work.stepsLeft();
         for (Map.Entry<Long, Stored> entry : events.after(after.number())) {
             Stored event = entry.getValue();
-            boolean isWanted = topics.contains(event.topic());
+            boolean isWanted = topics.test(event.topic());
             bytes += isWanted ? event.encodedBytes() : 0;
             boolean isTired = stepsBefore - work.stepsLeft() >= PAGE_STEPS && !examined.equals(after);
             if (isTired || (bytes > PAGE_BYTES && !found.isEmpty())) {

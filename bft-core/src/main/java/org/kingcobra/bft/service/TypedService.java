@@ -218,13 +218,15 @@ final class TypedService implements Dispatcher {
                 Optional.of(RecordCodec.of(ReadEvents.Page.class)));
         hide(query);
         requests.add(new Handler(
-                query, (read, reader) -> log.read(checked((ReadEvents) read, reader)), /* isGoverned= */ false));
+                query,
+                (read, reader) ->
+                        log.read(checked((ReadEvents) read, reader), eventGuards.filter(reader, (ReadEvents) read)),
+                /* isGoverned= */ false));
     }
 
     /** A follower of the wrong service would wait for ever. One declared type suffices, as others may be of later versions. */
     private ReadEvents checked(ReadEvents read, Requester reader) {
-        List<String> names =
-                read.topics().stream().map(topic -> topic.split("/", 2)[0]).toList();
+        List<String> names = read.topics().stream().map(ReadEvents::nameOf).toList();
         RefusedException.unless(
                 offeredEvents.stream()
                         .anyMatch(event -> event.since() <= state.version() && names.contains(event.name())),
@@ -234,7 +236,8 @@ final class TypedService implements Dispatcher {
             refusalOfEvent(names.get(i), read.hashes().get(i)).ifPresent(this::refuseTypes);
         }
         RefusedException.unless(
-                read.topics().stream().allMatch(topic -> mayRead(reader, topic)), CoreStatus.NOT_A_READER);
+                read.topics().stream().allMatch(topic -> ReadEvents.isForAllSubjects(topic) || mayRead(reader, topic)),
+                CoreStatus.NOT_A_READER);
         return read;
     }
 

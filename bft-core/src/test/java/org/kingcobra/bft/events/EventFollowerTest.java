@@ -207,6 +207,34 @@ class EventFollowerTest {
     }
 
     @Test
+    void aFollowerOfAllSubjectsGetsThoseThatTheGuardShowsIt() throws InterruptedException {
+        group = ServiceHarness.with(Services.mount(Diary.NAME, service -> {
+            service.retainEvents(100, 1 << 20);
+            service.event(Erased.class);
+            service.event(Written.class, (subject, reader) -> {
+                RefusedException.unless(!subject.equals("refused"), Diary.Refusal.TOO_LOUD);
+                return !subject.equals("secret/");
+            });
+            service.action(WriteAbout.class, (write, call) -> {
+                call.publish(write.subject(), new Written(0, write.text()));
+                call.publish(write.subject(), new Erased(write.text()));
+            });
+            return service;
+        }));
+        List.of("bob", "secret/", "", "refused", "a/b/")
+                .forEach(subject -> client().call(new WriteAbout(subject, "x")));
+        EventPage<Written> page = page(EventFollower.ofAllSubjects(client(), Diary.NAME, Written.class));
+        assertEquals(
+                List.of("bob", "", "a/b/"),
+                page.events().stream().map(EventPage.Event::subject).toList());
+        assertEquals(10, page.position().number());
+        assertTrue(assertThrows(
+                        RefusedException.class,
+                        () -> page(EventFollower.of(client(), Diary.NAME, "secret/", Written.class)))
+                .is(CoreStatus.NOT_A_READER));
+    }
+
+    @Test
     void aPositionRevealsNothingAboutAnEventWithASubject() throws InterruptedException {
         ServiceHarness other = group.restoredCopy();
         client().call(new WriteAbout("bob", "yes"));

@@ -32,6 +32,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.events.EventsUnavailableException;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.util.TestEffort;
 import org.kingcobra.bft.service.ServiceCell;
@@ -201,6 +202,16 @@ class UnreliableNetworkTest {
             assertEquals(Optional.empty(), follower.poll(Duration.ofSeconds(5)));
             assertEquals(new Added(1), follower.next().events().get(0).value());
             assertEquals(26, network.clock().instant().getEpochSecond());
+        }
+    }
+
+    @Test
+    void aPollTellsNothingNewFromAFailedRead() throws InterruptedException {
+        try (EventFollower<Added> follower = EventFollower.of(network.client("a"), "counter", Added.class)) {
+            network.inject(Fault.LOSE_ANSWER);
+            assertThrows(EventsUnavailableException.class, () -> follower.poll(Duration.ofSeconds(6)));
+            assertEquals(List.of(), follower.next().events());
+            assertEquals(Optional.empty(), follower.poll(Duration.ofSeconds(6)));
         }
     }
 

@@ -14,6 +14,7 @@ import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.events.EventPosition;
+import org.kingcobra.bft.events.EventsUnavailableException;
 import org.kingcobra.bft.events.PositionLostException;
 
 /** The retained events of one service as the text of server-sent events. Each {@code id} is an {@link EventPosition}. */
@@ -85,6 +86,8 @@ final class RetainedEventStream {
     private Optional<String> poll(Duration timeout) throws HttpProblem, InterruptedException {
         try {
             return follower.poll(timeout).map(this::text);
+        } catch (EventsUnavailableException e) {
+            return Optional.empty(); // The stream outlasts an outage, which the follower logs.
         } catch (PositionLostException e) {
             throw new HttpProblem(
                     HttpResponseStatus.GONE,

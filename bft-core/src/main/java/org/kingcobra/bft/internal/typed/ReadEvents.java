@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * The query for one page of a service's retained events. It names topics as a subscription does, so it reaches no event that
- * its client could not have subscribed to. The answer to an ordered read is replicated state, so these records never change.
+ * its client could not have subscribed to. A topic from {@link #allSubjectsOf} stands for all such topics of one type. The answer to an ordered read is replicated state, so these records never change.
  *
  * @param after counts only with {@link Start#POSITION}
  * @param hashes of the client's type of each topic, as {@code RecordCodec.hashes()} has them; may be shorter than the topics
@@ -60,6 +60,27 @@ public record ReadEvents(Start start, Position after, List<String> topics, List<
     /** A query whose types the service does not check. */
     public ReadEvents(Start start, Position after, List<String> topics) {
         this(start, after, topics, List.of());
+    }
+
+    /** The topic that stands for all subjects of a type. No event has it, because an empty subject gets no slash. */
+    public static String allSubjectsOf(String name) {
+        return name + "/";
+    }
+
+    public static boolean isForAllSubjects(String topic) {
+        return topic.equals(allSubjectsOf(nameOf(topic)));
+    }
+
+    /** The name of the event's type in a topic. */
+    public static String nameOf(String topic) {
+        int slash = topic.indexOf('/');
+        return slash < 0 ? topic : topic.substring(0, slash);
+    }
+
+    /** The subject in a topic; empty if it has none. */
+    public static String subjectOf(String topic) {
+        int slash = topic.indexOf('/');
+        return slash < 0 ? "" : topic.substring(slash + 1);
     }
 
     /** The name under which the query travels to a service. No class has such a name. */

@@ -46,6 +46,7 @@ import org.kingcobra.bft.events.Diary.Written;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
 import org.kingcobra.bft.events.EventPosition;
+import org.kingcobra.bft.events.EventsUnavailableException;
 import org.kingcobra.bft.events.PositionLostException;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.testing.ChildJvm;
@@ -229,10 +230,12 @@ class FollowEventsIT {
                 follower = EventFollower.of(withoutPushes(reader, reads), Diary.NAME, Written.class);
                 assertEquals(List.of("before"), texts(follower.next()));
                 group.crash(0, 1, 2, 3);
-                int readsBefore = reads.get();
-                while (reads.get() < readsBefore + 2) { // A read begins only after the one before it has failed.
-                    assertEquals(Optional.empty(), follower.poll(Duration.ofMillis(100)));
-                }
+                assertThrows(EventsUnavailableException.class, () -> {
+                    int readsBefore = reads.get();
+                    while (reads.get() < readsBefore + 2) { // A read begins only after the one before it has failed.
+                        assertEquals(Optional.empty(), follower.poll(Duration.ofMillis(100)));
+                    }
+                });
                 group.start(0, 1, 2, 3);
                 writer.call(new Write("after"));
                 assertEquals(List.of("after"), texts(follower.next()));
