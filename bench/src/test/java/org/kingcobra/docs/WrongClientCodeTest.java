@@ -14,6 +14,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.events.EventFollower;
 import org.kingcobra.bft.events.EventPage;
+import org.kingcobra.bft.events.EventsUnavailableException;
 import org.kingcobra.bft.idempotency.RequestIds;
 
 /** The tests of docs/how-to/test-client-code.md find the typical bugs of client code. */
@@ -104,9 +105,10 @@ class WrongClientCodeTest {
             void catchUp(Client client, Database database) throws InterruptedException {
                 try (EventFollower<Charged> follower = EventFollower.of(client, "shop", Charged.class)) {
                     follower.seek(database.position);
-                    EventPage<Charged> page =
-                            follower.poll(Duration.ofSeconds(4)).orElse(null);
-                    if (page == null) {
+                    EventPage<Charged> page;
+                    try {
+                        page = follower.poll(Duration.ofSeconds(5)).orElseThrow();
+                    } catch (EventsUnavailableException e) {
                         seek.accept(follower);
                         page = follower.next();
                     }
