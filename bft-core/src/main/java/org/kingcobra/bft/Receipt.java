@@ -15,9 +15,7 @@ import org.apiguardian.api.API;
 public record Receipt<R>(Answer<R> answer, Reply reply, long sequence, ByteString file) {
     /** The receipt of an untyped call, whose answer is the bytes of the result. */
     public static Receipt<ByteString> of(Reply reply, long sequence, ByteString file) {
-        Answer<ByteString> answer = reply.isDone()
-                ? Answer.done(reply.result())
-                : Answer.refused(Statuses.of(reply), Statuses.explanationOf(reply));
+        Answer<ByteString> answer = reply.isDone() ? Answer.done(reply.result()) : Answer.notDone(reply);
         return new Receipt<>(answer, reply, sequence, file);
     }
 }

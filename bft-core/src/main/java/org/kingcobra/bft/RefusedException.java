@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request was refused, and all its changes were undone. A service throws this to refuse, under the name of any enum
@@ -13,6 +14,9 @@ import org.apiguardian.api.API;
 public final class RefusedException extends RuntimeException {
     private final transient Status status;
     private final String explanation;
+
+    /** The reply that a caller has received. If a service passes it on, its signed form stays the same. */
+    private final transient @Nullable Reply received;
 
     /** A refusal without an explanation. */
     public RefusedException(Enum<?> reason) {
@@ -28,7 +32,16 @@ public final class RefusedException extends RuntimeException {
     }
 
     RefusedException(Status status, String explanation, boolean hasStack) {
+        this(status, explanation, hasStack, null);
+    }
+
+    RefusedException(Reply received) {
+        this(Statuses.of(received), received.explanation(), /* hasStack= */ true, received);
+    }
+
+    private RefusedException(Status status, String explanation, boolean hasStack, @Nullable Reply received) {
         super(status.name() + (explanation.isEmpty() ? "" : ": " + explanation), null, true, hasStack);
+        this.received = received;
         this.status = status;
         this.explanation = explanation;
     }
@@ -65,13 +78,19 @@ public final class RefusedException extends RuntimeException {
         return status;
     }
 
-    /** The explanation for people, which may be empty. */
+    /**
+     * The explanation for people, which may be empty. Inside a handler, a refusal by the library has the signed form of its
+     * {@link org.kingcobra.bft.model.Reason} here, which is safe to store or to pass on.
+     */
     public String explanation() {
         return explanation;
     }
 
     /** The refusal as a reply. */
     public Reply reply() {
+        if (received != null) {
+            return received;
+        }
         boolean isNamed = status.code() == CoreStatus.REFUSED.code();
         return new Reply(
                 false, status.code(), ByteString.copyFromUtf8(isNamed ? requireNonNull(getMessage()) : explanation));

@@ -3,8 +3,11 @@ package org.kingcobra.bft;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import java.util.OptionalLong;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.internal.text.CoreReason;
 
 /**
  * The result of a command.
@@ -85,7 +88,28 @@ public record Reply(boolean effective, int status, ByteString result) {
         return is(CoreStatus.DONE);
     }
 
-    /** The result as UTF-8 text. */
+    /**
+     * Why the command was not done, for people; may be empty. The library's own sentences may be reworded in any release. So a
+     * service must not store or return this text or {@link #toString}. It uses {@link #text} instead.
+     */
+    public String explanation() {
+        return isDone() ? "" : Statuses.explanationOf(this);
+    }
+
+    /** The number of the {@link Proposal}, if the command waits for more approvals. */
+    public OptionalLong proposal() {
+        if (!effective || !is(CoreStatus.APPROVAL_RECORDED)) {
+            return OptionalLong.empty();
+        }
+        return CoreReason.APPROVALS_SO_FAR
+                .argumentsIn(text())
+                .flatMap(arguments -> arguments.stream().findFirst())
+                .map(Longs::tryParse)
+                .map(OptionalLong::of)
+                .orElse(OptionalLong.empty());
+    }
+
+    /** The result as UTF-8 text, exactly as the replicas signed it. To show a refusal, use {@link #explanation}. */
     public String text() {
         return result.toStringUtf8();
     }
@@ -98,11 +122,13 @@ public record Reply(boolean effective, int status, ByteString result) {
     /**
      * This reply, if the command was done.
      *
-     * @throws CommandFailedException if it has any other status, with or without effect
+     * @throws RefusedException if it was refused, and has no effect
+     * @throws Governance.MoreApprovalsNeededException if it waits for more approvals
+     * @throws IllegalStateException if it took effect with any other status
      */
     public Reply orThrow() {
         if (!isDone()) {
-            throw new CommandFailedException(this);
+            throw effective ? Answer.notDone(this).failure() : new RefusedException(this);
         }
         return this;
     }
@@ -112,26 +138,8 @@ public record Reply(boolean effective, int status, ByteString result) {
     public String toString() {
         String effect = effective ? "with effect" : "without effect";
         boolean isText = result.isValidUtf8() && text().chars().noneMatch(Character::isISOControl);
-        String text = Statuses.explanationOf(this);
+        String text = isDone() ? text() : explanation();
         String shown = isText ? text.substring(0, Math.min(text.length(), SHOWN_CHARACTERS_MAX)) : result.toString();
         return statusName() + ", " + effect + (shown.isEmpty() ? "" : ": " + shown);
-    }
-
-    /**
-     * A command was refused, or ended with another status than {@code DONE}. The message has the status and the
-     * service's explanation.
-     */
-    public static final class CommandFailedException extends RuntimeException {
-        private final transient Reply reply;
-
-        CommandFailedException(Reply reply) {
-            super(reply.toString());
-            this.reply = reply;
-        }
-
-        /** The reply that caused this exception. */
-        public Reply reply() {
-            return reply;
-        }
     }
 }

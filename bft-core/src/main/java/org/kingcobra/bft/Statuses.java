@@ -6,17 +6,28 @@ import com.google.common.base.Splitter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.model.Reason;
 
 /**
  * Statuses by code, for typed answers. A command may be refused by a service above the one that it was sent to, which that one's client
  * does not know. Services list their statuses as a {@link Catalogue}, under {@code META-INF/services}.
  */
 public final class Statuses {
-    /** The statuses of one service. If two have the same code, the first one names it. */
+    /** The statuses and reasons of one module. If two have the same code, the first one names it. */
     public interface Catalogue {
-        List<Status> statuses();
+        /** The statuses that travel by their code. */
+        default List<Status> statuses() {
+            return List.of();
+        }
+
+        /** The explanations that travel by their name. */
+        default List<Reason> reasons() {
+            return List.of();
+        }
     }
 
     /** A code that no service on the class path has, such as one of a later version. */
@@ -42,12 +53,15 @@ public final class Statuses {
 
     private static final String SEPARATOR = ": ";
     private static final Map<Integer, Status> BY_CODE = new TreeMap<>();
+    private static final Map<String, Reason> REASONS = new TreeMap<>();
 
     static {
         Arrays.stream(CoreStatus.values()).forEach(status -> BY_CODE.put(status.code(), status));
-        ServiceLoader.load(Catalogue.class, Statuses.class.getClassLoader())
-                .forEach(catalogue ->
-                        catalogue.statuses().forEach(status -> BY_CODE.putIfAbsent(status.code(), status)));
+        Arrays.stream(CoreReason.values()).forEach(reason -> REASONS.put(reason.name(), reason));
+        for (Catalogue catalogue : ServiceLoader.load(Catalogue.class, Statuses.class.getClassLoader())) {
+            catalogue.statuses().forEach(status -> BY_CODE.putIfAbsent(status.code(), status));
+            catalogue.reasons().forEach(reason -> REASONS.putIfAbsent(reason.name(), reason));
+        }
     }
 
     private Statuses() {}
@@ -91,8 +105,20 @@ public final class Statuses {
                 : status instanceof Named && status.name().equals(expected.name());
     }
 
-    /** The text of a reply without the name of its status. */
+    /**
+     * Replaces the signed form of each known {@link Reason} in a text by its sentence. The result is for people, and must not
+     * enter a reply or the state.
+     */
+    public static String render(String signed) {
+        return Reason.SignedForm.render(signed, name -> Optional.ofNullable(REASONS.get(name)));
+    }
+
     static String explanationOf(Reply reply) {
+        return render(signedExplanationOf(reply));
+    }
+
+    /** The text of a reply without the name of its status. It is the same in every release. */
+    public static String signedExplanationOf(Reply reply) {
         String text = reply.text();
         if (reply.status() != CoreStatus.REFUSED.code()) {
             return text;

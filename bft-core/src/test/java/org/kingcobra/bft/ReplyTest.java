@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.Reply.CommandFailedException;
 
 class ReplyTest {
     private static final int OF_SOME_SERVICE = 9_999;
@@ -38,8 +37,8 @@ class ReplyTest {
     void orThrowReportsTheStatusAndExplanationOfARefusal() {
         assertSame(Reply.DONE, Reply.DONE.orThrow());
         Reply failed = Reply.refused(CoreStatus.SERVICE_FAILED, "java.lang.NullPointerException");
-        CommandFailedException thrown = assertThrows(CommandFailedException.class, failed::orThrow);
-        assertEquals("SERVICE_FAILED, without effect: java.lang.NullPointerException", thrown.getMessage());
+        RefusedException thrown = assertThrows(RefusedException.class, failed::orThrow);
+        assertEquals("SERVICE_FAILED: java.lang.NullPointerException", thrown.getMessage());
         assertEquals(failed, thrown.reply());
     }
 
@@ -47,7 +46,7 @@ class ReplyTest {
     void orThrowAlsoThrowsForAnEffectiveReplyThatIsNotDone() {
         Reply ended = new Reply(true, OF_SOME_SERVICE, ByteString.EMPTY);
         assertEquals(
-                "STATUS_9999, with effect",
-                assertThrows(CommandFailedException.class, ended::orThrow).getMessage());
+                "the command took effect, but ended with STATUS_9999",
+                assertThrows(IllegalStateException.class, ended::orThrow).getMessage());
     }
 }

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.AuthorityCommands;
@@ -101,13 +103,13 @@ class MoneyOfPartiesTest {
         ofCedar.permit(cold);
         ofCedar.revoke(cold);
         assertRefused(LedgerStatus.NOT_COLLECTABLE, cedar, new Money.Collect(cold));
-        assertThrows(Reply.CommandFailedException.class, () -> ofCedar.permit(Money.account(TAG)));
+        assertThrows(RefusedException.class, () -> ofCedar.permit(Money.account(TAG)));
     }
 
     @Test
     void theAuthorityCollectsFromAPartyThatHasLeft() {
         assertThrows(
-                GroupAuthority.MoreApprovalsNeededException.class,
+                MoreApprovalsNeededException.class,
                 () -> ofCedar.expel("cedar", OptionalInt.empty(), /* mayLowerF= */ false));
         new GroupAuthority(bolt).expel("cedar", OptionalInt.empty(), /* mayLowerF= */ false);
         assertRefused(LedgerStatus.RECEIVER_REVOKED, bolt, new Money.Pay(cedar.id(), 10));

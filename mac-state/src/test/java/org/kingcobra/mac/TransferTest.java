@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Reply.CommandFailedException;
 import org.kingcobra.mac.LedgerCommands.OpenEscrow;
 import org.kingcobra.mac.LedgerCommands.Reap;
 import org.kingcobra.mac.LedgerCommands.Redeem;
@@ -203,8 +203,8 @@ class TransferTest {
     void aRefusedPaymentNamesItsStatus() {
         Reply reply = cast.transfers(CAROL, spend(1, 0, BOB));
         assertEquals("NOT_THE_OWNER, without effect: transfer 0 of coin 1", reply.toString());
-        CommandFailedException thrown = assertThrows(CommandFailedException.class, reply::orThrow);
-        assertEquals("NOT_THE_OWNER, without effect: transfer 0 of coin 1", thrown.getMessage());
+        RefusedException thrown = assertThrows(RefusedException.class, reply::orThrow);
+        assertEquals("NOT_THE_OWNER: transfer 0 of coin 1", thrown.getMessage());
     }
 
     /** Replies are state: a text of Protocol Buffers would make replicas diverge that use two versions of it. */

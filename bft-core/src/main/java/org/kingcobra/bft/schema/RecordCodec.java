@@ -260,7 +260,7 @@ public final class RecordCodec<T> implements Codec<T> {
      * of the fields in a version, but a zero may be written. A constructor may tidy the fields, so different bytes can give
      * one value.
      *
-     * @throws MalformedStateException for any other bytes. Its message names the field or the constructor, and follows from
+     * @throws MalformedStateException for any other bytes. Its message is the signed form of a reason, and follows from
      *     the bytes and the {@link #fingerprint}. Its cause has the reason, whose wording may differ between releases
      */
     @SuppressWarnings({"unchecked", "IllegalCatch"}) // A constructor that others wrote may throw anything.

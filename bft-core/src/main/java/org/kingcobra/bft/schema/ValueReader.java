@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.schema.Shape.Case;
 import org.kingcobra.bft.schema.Shape.Converted;
@@ -68,13 +69,13 @@ final class ValueReader {
     /** Says where a read has failed. The text has only names that the type's fingerprint covers, so replicas agree on it. */
     String failure() {
         if (atStruct == null) {
-            return "check its encoding";
+            return CoreReason.INVALID_ENCODING.with();
         } else if (isConstructing) {
-            return "the constructor of " + atStruct.name() + " refuses its fields";
+            return CoreReason.CONSTRUCTOR_FAILED.with(atStruct.name());
         }
         return atField == null
-                ? "check the numbers and the order of the fields of " + atStruct.name()
-                : "check the field " + atField.name() + " of " + atStruct.name();
+                ? CoreReason.INVALID_FIELD_ORDER.with(atStruct.name())
+                : CoreReason.INVALID_FIELD.with(atField.name(), atStruct.name());
     }
 
     /** Reads up to the input's limit. A record's constructor may throw any {@link RuntimeException}. */

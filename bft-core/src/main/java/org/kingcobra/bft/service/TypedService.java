@@ -33,6 +33,7 @@ import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.store.StorageUsage;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.Explain;
@@ -428,8 +429,10 @@ final class TypedService implements Dispatcher {
             }
             throw new RefusedException(
                     CoreStatus.MALFORMED_COMMAND,
-                    "expected a valid " + request.name() + " as version " + state.version() + " of "
-                            + state.space().name() + " has it: " + e.getMessage());
+                    CoreReason.INVALID_REQUEST.with(
+                                    request.name(),
+                                    state.version(),
+                                    state.space().name()) + ": " + e.getMessage());
         }
     }
 

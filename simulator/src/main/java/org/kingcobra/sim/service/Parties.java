@@ -8,8 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -33,7 +31,6 @@ import org.kingcobra.sim.internal.check.GovernedCommands;
  * decide one command at a time, and each retracts its old approval when it gives a new one.
  */
 final class Parties {
-    private static final Pattern PROPOSAL = Pattern.compile("proposal (\\d+)");
 
     private record Wish(RequestedOperation command, Consumer<Reply> then) {}
 
@@ -131,17 +128,11 @@ final class Parties {
                 propose();
                 decided.then().accept(reply);
             } else if (reply.is(CoreStatus.APPROVAL_RECORDED) && key + 1 < keys.size()) {
-                approve(key + 1, command.approving(proposalOf(reply)));
+                approve(key + 1, command.approving(reply.proposal().orElseThrow()));
             } else {
                 propose(); // Under fast clocks, the first approvals may lapse before the last one arrives.
             }
         });
-    }
-
-    private static long proposalOf(Reply recorded) {
-        Matcher number = PROPOSAL.matcher(recorded.text());
-        checkState(number.lookingAt(), "expected the number of a proposal, got %s", recorded);
-        return Long.parseLong(number.group(1));
     }
 
     private static RequestedOperation operation(AuthorityCommands.Command command) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.Authority;
@@ -81,7 +82,7 @@ class TypeScriptClientIT {
         Authority unanimous = new Authority(old.keys(), 4, old.parties());
         for (String party : List.of("acme", "bank")) {
             GroupAuthority authority = new GroupAuthority(group.party(party));
-            assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> authority.transferTo(unanimous));
+            assertThrows(MoreApprovalsNeededException.class, () -> authority.transferTo(unanimous));
         }
         assertEquals(
                 1,

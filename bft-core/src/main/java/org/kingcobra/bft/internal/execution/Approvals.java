@@ -12,6 +12,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.Configuration;
@@ -156,8 +157,10 @@ final class Approvals {
         store(proposal);
         return Reply.ended(
                 CoreStatus.APPROVAL_RECORDED,
-                ByteString.copyFromUtf8("proposal " + proposal.number() + " has "
-                        + proposal.approvals().size() + " of " + authority().threshold() + " approvals"));
+                ByteString.copyFromUtf8(CoreReason.APPROVALS_SO_FAR.with(
+                        proposal.number(),
+                        proposal.approvals().size(),
+                        authority().threshold())));
     }
 
     /** The next open proposals. They may hold confidential commands, so only the authority reads them. */

@@ -31,6 +31,7 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.ServiceVersions.InForce;
 import org.kingcobra.bft.internal.execution.ServiceVersions.Table;
 import org.kingcobra.bft.internal.store.RunMap;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.typed.MountChecks;
@@ -183,7 +184,9 @@ final class MountedServices {
         }
         return Route.nowhere(Reply.refused(
                 CoreStatus.UNKNOWN_REQUEST,
-                "no service in force handles " + (SHOWN_NAME.matcher(name).matches() ? name : "this name")));
+                SHOWN_NAME.matcher(name).matches()
+                        ? CoreReason.NO_HANDLER.with(name)
+                        : CoreReason.NO_HANDLER_FOR_INVALID_NAME.with()));
     }
 
     private Optional<String> refusalOfTypes(String name, NamedRequest question) {

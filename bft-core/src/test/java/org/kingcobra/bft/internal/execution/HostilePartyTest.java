@@ -26,9 +26,11 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.PartyUsage;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -123,8 +125,7 @@ class HostilePartyTest {
 
     private void decide(Consumer<GroupAuthority> change) {
         HONEST.subList(0, 2)
-                .forEach(party -> assertThrows(
-                        GroupAuthority.MoreApprovalsNeededException.class, () -> change.accept(as(party))));
+                .forEach(party -> assertThrows(MoreApprovalsNeededException.class, () -> change.accept(as(party))));
         change.accept(as("cedar"));
     }
 
@@ -155,8 +156,8 @@ class HostilePartyTest {
     }
 
     private static void assertRefused(String reason, Executable action) {
-        String message = String.valueOf(
-                assertThrows(Reply.CommandFailedException.class, action).getMessage());
+        String message =
+                String.valueOf(assertThrows(RefusedException.class, action).getMessage());
         assertTrue(message.contains(reason), message);
     }
 
@@ -305,9 +306,7 @@ class HostilePartyTest {
     @Test
     void anApproverReadsWhoseKeyChanges() {
         Authority next = with("cedar", group.client("of delta").id());
-        assertThrows(
-                GroupAuthority.MoreApprovalsNeededException.class,
-                () -> as("delta").transferTo(next));
+        assertThrows(MoreApprovalsNeededException.class, () -> as("delta").transferTo(next));
         assertTrue(as("acme").proposals().get(0).command().toString().matches("give cedar the new key \\w{64}"));
         for (AuthorityCommands.Command hidden :
                 List.of(AuthorityCommands.transferTo(next), AuthorityCommands.changeParties(next, next, List.of()))) {
@@ -442,9 +441,7 @@ class HostilePartyTest {
                                     seizure.runBy(named)
                                             .in(executor.configuration().number())));
         }
-        assertThrows(
-                GroupAuthority.MoreApprovalsNeededException.class,
-                () -> as("delta").remove(1, /* mayLowerF= */ false));
+        assertThrows(MoreApprovalsNeededException.class, () -> as("delta").remove(1, /* mayLowerF= */ false));
         assertEquals(
                 "remove replica 1, run by cedar",
                 as("acme").proposals().get(0).command().toString());

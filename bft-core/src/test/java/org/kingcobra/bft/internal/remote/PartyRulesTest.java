@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -42,7 +43,7 @@ class PartyRulesTest {
     }
 
     private static void assertWaits(Executable call) {
-        assertThrows(GroupAuthority.MoreApprovalsNeededException.class, call);
+        assertThrows(MoreApprovalsNeededException.class, call);
     }
 
     private Proposal proposeErasure() {

@@ -29,11 +29,13 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -506,12 +508,12 @@ public final class GovernCommand implements Callable<Integer> {
                     .print(action.apply(
                                     client, expected.map(authority::expecting).orElse(authority)) + "\n");
             return ExitCode.OK;
-        } catch (GroupAuthority.MoreApprovalsNeededException e) {
+        } catch (MoreApprovalsNeededException e) {
             warn("nothing has changed yet: " + e.getMessage() + ". The others use kingcobra govern approve NUMBER");
             return ExitCode.APPROVALS_NEEDED;
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
-        } catch (Reply.CommandFailedException e) {
+        } catch (RefusedException e) {
             warn("the group refused: " + e.getMessage());
             return ExitCode.FOUND_WRONG;
         } catch (IllegalStateException e) {

@@ -21,7 +21,7 @@ import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
-import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.message.Batch;
@@ -196,7 +196,7 @@ public final class StatusCommand implements Callable<Integer> {
             return Optional.of(record);
         } catch (ClientNotPermittedException e) {
             notes.add("Convictions are not shown, because the group serves only listed clients: name a key with --as.");
-        } catch (ClientException | Reply.CommandFailedException e) {
+        } catch (ClientException | RefusedException e) {
             notes.add("Convictions are not shown, because they could not be read: " + e.getMessage());
         }
         return Optional.empty();

@@ -23,6 +23,7 @@ import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
@@ -153,7 +154,7 @@ class CheatingPartyTest {
 
         ByteString hidden = NamedRequest.payloadOf(new IdempotencyService.ExecuteOnce("id", NamedRequest.TAG, plain));
         assertEquals(Optional.empty(), text.request(hidden));
-        assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> cheat.proposeRequest(hidden));
+        assertThrows(MoreApprovalsNeededException.class, () -> cheat.proposeRequest(hidden));
         Proposal proposal = new GroupAuthority(reader).proposals().get(0);
         assertEquals("proposal 1: " + proposal.command(), GovernCommand.describe(proposal, reader));
     }

@@ -22,6 +22,7 @@ import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Identities;
@@ -149,7 +150,7 @@ class FoundingCommandsTest {
             assertTrue(group.client("a").submit(command).join().is(CoreStatus.APPROVAL_RECORDED));
             GroupAuthority second = new GroupAuthority(group.client("b"));
             Proposal proposal = second.proposals().get(0);
-            assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> second.approve(proposal));
+            assertThrows(MoreApprovalsNeededException.class, () -> second.approve(proposal));
             assertEquals(
                     Set.of("host"),
                     Maps.difference(before, group.stateRoots())

@@ -43,6 +43,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Consent;
 import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
@@ -245,8 +246,8 @@ class HistoryCommandIT {
         for (int id : List.of(2, 3, 1, 0)) {
             ClientId key = replicaKey("next", id).id();
             parties.subList(0, 2)
-                    .forEach(party -> assertThrows(
-                            GroupAuthority.MoreApprovalsNeededException.class, () -> party.replace(id, key, "")));
+                    .forEach(party ->
+                            assertThrows(MoreApprovalsNeededException.class, () -> party.replace(id, key, "")));
             parties.get(2).replace(id, key, "");
             config = config.withChain(parties.get(0).chain(config.chain()));
             group.crash(id);
@@ -316,12 +317,10 @@ class HistoryCommandIT {
         assertThrows(RefusedException.class, () -> clerk.call(book(-3)));
         save("total.cbor", clerk.receipt(new Total()));
         assertThrows(
-                GroupAuthority.MoreApprovalsNeededException.class,
+                MoreApprovalsNeededException.class,
                 () -> parties.get(0).proposeRequest(NamedRequest.payloadOf(new Grant(1_000))));
         Proposal grant = parties.get(1).proposals().get(0);
-        assertThrows(
-                GroupAuthority.MoreApprovalsNeededException.class,
-                () -> parties.get(1).approve(grant));
+        assertThrows(MoreApprovalsNeededException.class, () -> parties.get(1).approve(grant));
         assertTrue(parties.get(2).approve(grant).isDone());
         ByteString noKeys = CoreCommandProto.newBuilder()
                 .setAuthority(AuthorityCommandProto.newBuilder().setAuthority(AuthorityProto.getDefaultInstance()))
