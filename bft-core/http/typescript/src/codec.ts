@@ -1,7 +1,7 @@
 // The canonical Protocol Buffers encoding of the types of a group's schema. Values are those of a gateway's JSON.
 import { BinaryReader, BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { type Bytes, concat, fromHex, hex, textOf } from "./bytes.js";
-import { SECOND, canonicalDate, canonicalDecimal, floorMod, shortFloat } from "./text.js";
+import { SECOND, SPELLINGS, canonicalDate, canonicalDecimal, floorMod, shortFloat } from "./text.js";
 import { formatDuration, formatInstant, parseDuration, parseInstant } from "./text.js";
 
 export interface Member<T = Type> {
@@ -38,7 +38,8 @@ const TIMES = new Map([
   ["DURATION", { parse: parseDuration, format: formatDuration, nanosOf: (all: bigint) => all % SECOND }],
 ]);
 
-const isList = (member: Member) => member.label.endsWith("LIST");
+const isList = (member: Member) => member.label !== "ONE" && member.label !== "OPTIONAL";
+const isObject = (value: unknown) => Object.prototype.toString.call(value) === "[object Object]";
 
 interface Scalar {
   wire: WireType;
@@ -111,6 +112,7 @@ const SCALARS: Record<string, Scalar | undefined> = {
   STRING: TEXT,
   UUID: spelled(matches(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i), text => text.toLowerCase()),
   LOCAL_DATE: spelled(TEXT.accepts, canonicalDate),
+  ...Object.fromEntries(Object.entries(SPELLINGS).map(([form, spelling]) => [form, spelled(TEXT.accepts, spelling)])),
   BIG_DECIMAL: spelled(isDecimal, canonicalDecimal),
   BIG_INTEGER: spelled(isLong, canonicalDecimal),
   BYTES: HEX,
@@ -153,11 +155,12 @@ export function encode(type: Type, value: any, path = type.name): Bytes {
     return field(members[0], value, path);
   }
   const names = members.map(member => member.name);
-  const isObject = Object.prototype.toString.call(value) === "[object Object]";
-  if (!isObject || Object.keys(value).some(name => !names.includes(name))) {
+  if (!isObject(value) || Object.keys(value).some(name => !names.includes(name))) {
     throw new TypeError(`expected an object with no other fields than [${names}] as ${path}`);
   }
-  const given = members.filter(member => Object.hasOwn(value, member.name) && value[member.name] != null);
+  // In a map of optionals, null is a value.
+  const isGiven = ({ name, label, type }: Member) => value[name] != null || (label === "ONE" && type.form === "BOX");
+  const given = members.filter(member => Object.hasOwn(value, member.name) && isGiven(member));
   const lacking = members.find(member => member.label === "ONE" && member.since === 1 && !given.includes(member));
   if (lacking && type.form !== "GENERATED") {
     throw new TypeError(`${path} lacks the field ${lacking.name}`);
@@ -171,11 +174,13 @@ function field(member: Member, value: unknown, path: string): Bytes {
   const out = new BinaryWriter();
   const wire = wireOf(member.type);
   if (isList(member)) {
-    if (!Array.isArray(value)) {
+    const given = member.label === "MAP" ? entries(member.type, value, path) : value;
+    if (!Array.isArray(given)) {
       throw new TypeError(`expected an array as ${path}`);
     }
-    const elements = Array.from(value, (element, index) => afterTag(member.type, element, `${path}[${index}]`));
-    if (member.label === "LIST" && wire !== WireType.LengthDelimited && elements.length > 0) {
+    const encoded = Array.from(given, (element, index) => afterTag(member.type, element, `${path}[${index}]`));
+    const elements = member.label.endsWith("LIST") ? encoded : sorted(member, encoded, path);
+    if (member.label !== "UNPACKED_LIST" && wire !== WireType.LengthDelimited && elements.length > 0) {
       out.tag(member.number, WireType.LengthDelimited).bytes(concat(elements));
     } else {
       elements.forEach(element => out.tag(member.number, wire).raw(element));
@@ -188,6 +193,34 @@ function field(member: Member, value: unknown, path: string): Bytes {
     }
   }
   return out.finish();
+}
+
+/** The keys of an object are text, also if they stand for numbers or booleans. */
+function entries(entry: Type, map: any, path: string): unknown[] {
+  if (!isObject(map)) {
+    throw new TypeError(`expected a plain object as ${path}`);
+  }
+  const isLiteral = ["BOOL", "BYTE", "SHORT", "INT32", "FLOAT", "DOUBLE"].includes(entry.members[0].type.form);
+  const literal = /^(true|false|-?(0|[1-9]\d*)(\.\d+)?([eE][-+]?\d+)?)$/;
+  return Object.entries(map).map(([key, value]) => ({ key: isLiteral && literal.test(key) ? JSON.parse(key) : key, value }));
+}
+
+/** A set or map ascends by the bytes of each element or key, without its tag and length. */
+function sorted(member: Member, elements: Bytes[], path: string): Bytes[] {
+  const keyOf = (element: Bytes) => {
+    const content = wireOf(member.type) === WireType.LengthDelimited ? new BinaryReader(element).bytes() : element;
+    if (member.label === "SET" || content.length === 0) {
+      return hex(content);
+    }
+    const entry = new BinaryReader(content);
+    const [number, wire] = entry.tag();
+    return number !== 1 ? "" : hex(wire === WireType.LengthDelimited ? entry.bytes() : entry.skip(wire));
+  };
+  const byKey = new Map(elements.map(element => [keyOf(element), element]));
+  if (byKey.size < elements.length) {
+    throw new TypeError(`expected each ${member.label === "SET" ? "element" : "key"} once in ${path}`);
+  }
+  return [...byKey.keys()].sort().map(key => byKey.get(key)!);
 }
 
 function afterTag(type: Type, value: unknown, path: string): Bytes {
@@ -228,16 +261,20 @@ export function decode(type: Type, bytes: Bytes): any {
       }
     }
   }
-  const fields = members.map((member, index) => [
-    member.name,
-    isList(member) ? found[index] : (found[index].at(-1) ?? (member.label === "ONE" ? zero(member.type) : null)),
-  ]);
+  const fields = members.map((member, index) => [member.name, valueOf(member, found[index])]);
   if (type.form === "UNION") {
     return Object.fromEntries([fields.find(([, value]) => value !== null) ?? later(type)]);
   } else if (type.form === "GENERATED") {
     return Object.fromEntries(fields.filter(([, value]) => value !== null));
   }
   return type.form === "BOX" ? fields[0][1] : Object.fromEntries(fields);
+}
+
+function valueOf(member: Member, found: any[]): unknown {
+  if (member.label === "MAP") {
+    return Object.fromEntries(found.map(({ key, value }) => [Object.is(key, -0) ? "-0.0" : key, value]));
+  }
+  return isList(member) ? found : (found.at(-1) ?? (member.label === "ONE" ? zero(member.type) : null));
 }
 
 const zero = (type: Type) => read(type, new BinaryReader(new Uint8Array(8)));

@@ -65,6 +65,52 @@ export function formatInstant(nanos: bigint): string {
 
 export const canonicalDate = (text: string): string => formatInstant(parseInstant(`${text}T00:00:00Z`)).split("T")[0];
 
+function canonicalTime(text: string): string {
+  const [, minutes, seconds = ":00", fraction = ""] =
+    /^((?:[01]\d|2[0-3]):[0-5]\d)(?:(:[0-5]\d)(\.\d{1,9})?)?$/.exec(text) ?? refuse('a time such as "12:30:00"');
+  return minutes + seconds + fraction.replace(/\.?0+$/, "");
+}
+
+function canonicalOffset(text: string): string {
+  if (!/^(Z|[-+]((0\d|1[0-7])(:[0-5]\d){1,2}|18(:00){1,2}))$/.test(text)) {
+    refuse('an offset such as "+01:00"');
+  }
+  return /[1-9]/.test(text) ? text.replace(/^(.{6}):00$/, "$1") : "Z";
+}
+
+function canonicalPeriod(text: string): string {
+  const [, sign, ...parts] =
+    /^([-+]?)P(?=.)(?:([-+]?\d+)Y)?(?:([-+]?\d+)M)?(?:([-+]?\d+)W)?(?:([-+]?\d+)D)?$/i.exec(text) ??
+    refuse('a period such as "P1Y6M"');
+  const [years, months, weeks, days] = parts.map(part => Number(part ?? 0) * (sign === "-" ? -1 : 1));
+  const counts = [years, months, 7 * weeks + days].map(count => ((count | 0) === count ? count : refuse("32 bits")));
+  return `P${counts.map((count, index) => (count ? count + "YMD"[index] : "")).join("") || "0D"}`;
+}
+
+type Spelling = (text: string) => string;
+
+/** Spells each group of a pattern by itself. */
+function joined(pattern: RegExp, ...spellings: Spelling[]): Spelling {
+  return text => {
+    const groups = pattern.exec(text.toUpperCase()) ?? refuse("a text as in ISO 8601");
+    return spellings.map((spelling, index) => spelling(groups[index + 1])).join("");
+  };
+}
+
+/** The canonical text of each further form of the schema. Only the group knows which currency codes exist. */
+export const SPELLINGS: Record<string, Spelling> = {
+  LOCAL_TIME: canonicalTime,
+  LOCAL_DATE_TIME: joined(/^([^T]+)(T)(.+)$/, canonicalDate, String, canonicalTime),
+  OFFSET_TIME: joined(/^([\d:.]+)([-+Z].*)$/, canonicalTime, canonicalOffset),
+  OFFSET_DATE_TIME: joined(/^([^T]+)(T)([\d:.]+)([-+Z].*)$/, canonicalDate, String, canonicalTime, canonicalOffset),
+  YEAR: text => canonicalDate(`${text}-01-01`).slice(0, -6),
+  YEAR_MONTH: text => canonicalDate(`${text}-01`).slice(0, -3),
+  MONTH_DAY: joined(/^(--)(.+)$/, String, day => canonicalDate(`2000-${day}`).slice(5)),
+  ZONE_OFFSET: canonicalOffset,
+  PERIOD: canonicalPeriod,
+  CURRENCY: text => (/^[A-Z]{3}$/.test(text) ? text : refuse('a currency such as "CHF"')),
+};
+
 /** The text of a BigDecimal, which keeps its trailing zeros. */
 export function canonicalDecimal(text: string): string {
   const [, minus, whole, fraction = "", power = "0"] =

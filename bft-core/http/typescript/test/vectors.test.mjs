@@ -23,7 +23,7 @@ test("each spelling is read and answered as a gateway does it", () => {
   const type = typeOf("/samples/Spelling");
   for (const { field, given, bytes, answered } of vectors.spellings) {
     const encoded = () => hex(encode(type, { [field]: JSON.parse(given) }));
-    if (bytes) {
+    if (bytes !== null) {
       assert.equal(encoded(), bytes, given);
       assert.deepEqual(decode(type, fromHex(bytes))[field], JSON.parse(answered));
     } else {

@@ -54,6 +54,11 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
         return RecordCodec.of((Class<Object>) type);
     }
 
+    /** Whether the family has sets or maps, which a request may hold in any order. */
+    boolean hasTables() {
+        return source.contains("Set<") || source.contains("Map<");
+    }
+
     /** A value of the newer release. */
     public Object value(Random random) {
         return new ValueDrawer(random).draw(newer);

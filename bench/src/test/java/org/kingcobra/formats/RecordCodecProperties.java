@@ -15,14 +15,19 @@ import com.google.protobuf.Type;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.Period;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Currency;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Example;
@@ -34,6 +39,7 @@ import net.jqwik.api.ShrinkingMode;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.internal.text.TextType;
 import org.kingcobra.bft.internal.typed.KeyCodec;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -59,8 +65,14 @@ class RecordCodecProperties {
         ByteString bytes = type.codec().encode(value);
         Message expected = message(value, type.message());
 
-        assertEquals(expected, DynamicMessage.parseFrom(type.message(), bytes));
-        assertEquals(expected.toByteString(), bytes);
+        Message parsed = DynamicMessage.parseFrom(type.message(), bytes);
+        if (type.hasTables()) {
+            assertEquals(value, type.codec().decodeRequest(parsed.toByteString(), 2));
+            assertEquals(bytes, type.codec().encode(type.codec().decodeRequest(expected.toByteString(), 2)));
+        } else {
+            assertEquals(expected, parsed);
+            assertEquals(expected.toByteString(), bytes);
+        }
         assertEquals(value, type.codec().decodeRequest(bytes, 2));
         assertEquals(value, type.codec().decode(bytes));
         assertEquals(value, type.codec().decodeAnswer(bytes));
@@ -86,6 +98,8 @@ class RecordCodecProperties {
         List<?> fields = List.of(value);
         if (value instanceof Record) {
             fields = ValueDrawer.fieldsOf(value);
+        } else if (value instanceof Map.Entry<?, ?> entry) {
+            fields = List.of(entry.getKey(), entry.getValue());
         } else if (value instanceof Duration duration) {
             long seconds = duration.getSeconds() + (duration.isNegative() && duration.getNano() > 0 ? 1 : 0);
             fields = List.of(seconds, (int) duration.minusSeconds(seconds).toNanos());
@@ -95,6 +109,10 @@ class RecordCodecProperties {
         assertEquals(type.getFields().size(), fields.size());
         for (FieldDescriptor field : type.getFields()) {
             Object each = fields.get(field.getIndex());
+            if (value instanceof Map.Entry) {
+                builder.setField(field, single(each, field));
+                continue;
+            }
             assertEquals(each instanceof Optional, field.toProto().getProto3Optional());
             for (Object element : elements(each).orElse(List.of(each))) {
                 var unused = field.isRepeated()
@@ -113,7 +131,12 @@ class RecordCodecProperties {
             case INT -> (Object) (value instanceof Character character ? (int) character : ((Number) value).intValue());
             case FLOAT -> (Object) Float.intBitsToFloat(Float.floatToIntBits((Float) value));
             case DOUBLE -> (Object) Double.longBitsToDouble(Double.doubleToLongBits((Double) value));
-            case STRING -> value.toString();
+            case STRING ->
+                Stream.of(TextType.values())
+                        .filter(text -> text.type().isInstance(value))
+                        .findFirst()
+                        .map(text -> text.format(value))
+                        .orElse(value.toString());
             case BYTE_STRING ->
                 value instanceof ClientId id ? id.key() : value instanceof Digest digest ? digest.bytes() : value;
             default -> value;
@@ -123,8 +146,10 @@ class RecordCodecProperties {
     private static Optional<List<?>> elements(Object value) {
         if (value instanceof Optional<?> optional) {
             return Optional.of(optional.stream().toList());
+        } else if (value instanceof Map<?, ?> map) {
+            return elements(map.entrySet());
         }
-        return value instanceof List<?> list ? Optional.of(list) : Optional.empty();
+        return value instanceof Collection<?> all ? Optional.of(List.copyOf(all)) : Optional.empty();
     }
 
     private static Class<?> classOf(Object value) {
@@ -154,7 +179,7 @@ class RecordCodecProperties {
 
     @Property
     void aRequestIsRefusedUnlessItIsTheOneEncodingWithZerosAdded(@ForAll("types") DrawnType type, @ForAll Random random)
-            throws InvalidProtocolBufferException {
+            throws InvalidProtocolBufferException, MalformedStateException {
         ByteString valid = type.codec().encode(type.value(random));
         for (int i = 0; i < 10; i++) {
             ByteString bytes = damaged(valid, random);
@@ -166,6 +191,14 @@ class RecordCodecProperties {
                 continue;
             }
             ByteString canonical = type.codec().encode(value);
+            if (type.hasTables()) {
+                assertEquals(
+                        value,
+                        type.codec()
+                                .decode(DynamicMessage.parseFrom(type.message(), bytes)
+                                        .toByteString()));
+                continue;
+            }
             assertEquals(
                     DynamicMessage.parseFrom(type.message(), canonical),
                     DynamicMessage.parseFrom(type.message(), bytes));
@@ -257,7 +290,9 @@ class RecordCodecProperties {
         try {
             bytes = type.codec().encode(value, 1);
         } catch (IllegalArgumentException e) {
-            assertTrue(String.valueOf(e.getMessage()).contains("is new in version 2"), e::toString);
+            assertTrue(
+                    String.valueOf(e.getMessage()).matches(".*(is new in version 2|have the same encoding).*"),
+                    e::toString);
             return;
         }
         Object old = type.olderCodec().decodeRequest(bytes, 1);
@@ -302,10 +337,13 @@ class RecordCodecProperties {
         SortKey one = keys.of(ValueDrawer.make(type.newer(), first.toArray()), 2);
         SortKey other = keys.of(ValueDrawer.make(type.newer(), second.toArray()), 2);
 
-        assertEquals(
-                Integer.signum(compare(first, second)),
-                Integer.signum(one.compareTo(other)),
-                () -> first + " and " + second);
+        assertEquals(first.equals(second), one.equals(other));
+        if (!type.hasTables()) {
+            assertEquals(
+                    Integer.signum(compare(first, second)),
+                    Integer.signum(one.compareTo(other)),
+                    () -> first + " and " + second);
+        }
         assertEquals(first, ValueDrawer.fieldsOf(keys.decode(one)));
         assertEquals(other, keys.second(one.followedBy(other)));
         assertEquals(one.compareTo(other) < 0, one.next().compareTo(other) <= 0);
@@ -329,7 +367,7 @@ class RecordCodecProperties {
             return classOf(one).getSimpleName().compareTo(classOf(other).getSimpleName());
         } else if (one instanceof Message message) {
             return compare(message.toByteString(), ((Message) other).toByteString());
-        } else if (one instanceof UUID) {
+        } else if (one instanceof UUID || one instanceof Currency || one instanceof Period) {
             return one.toString().compareTo(other.toString());
         }
         return one instanceof Comparable

@@ -26,10 +26,10 @@ import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -45,9 +45,11 @@ import org.kingcobra.bft.schema.Since;
 
 /** The types and values that the record codec refuses, and its memory for the largest requests. */
 class RecordCodecTest {
-    record WithSet(Set<String> field) {}
+    @SuppressWarnings("NonApiType") // The codec must refuse it.
+    record WithSet(HashSet<String> field) {}
 
-    record WithMap(List<Map<String, String>> field) {}
+    @SuppressWarnings("NonApiType") // The codec must refuse it.
+    record WithMap(List<TreeMap<String, String>> field) {}
 
     @SuppressWarnings("ArrayRecordComponent") // The codec must refuse it.
     record WithBytes(byte[] field) {}
@@ -106,8 +108,8 @@ class RecordCodecTest {
         return Stream.of(
                 Arguments.of(
                         WithSet.class,
-                        "WithSet.field has the type java.util.Set<java.lang.String>, whose order may differ"),
-                Arguments.of(WithMap.class, "WithMap.field has the type java.util.Map"),
+                        "WithSet.field has the type java.util.HashSet<java.lang.String>, which is an implementation: declare it as a Set"),
+                Arguments.of(WithMap.class, "declare it as a NavigableMap"),
                 Arguments.of(
                         WithBytes.class, "WithBytes.field has the type byte[], which can be changed: use a ByteString"),
                 Arguments.of(WithObject.class, "WithObject.field has the type java.lang.Object"),
@@ -116,7 +118,9 @@ class RecordCodecTest {
                 Arguments.of(WithCollection.class, "WithCollection.field has the type java.util.Collection"),
                 Arguments.of(WithWildcard.class, "WithWildcard.field has the type"),
                 Arguments.of(WithVariable.class, "WithVariable, which does not say what it holds"),
-                Arguments.of(WithZone.class, "WithZone.field has the type java.time.ZonedDateTime"),
+                Arguments.of(
+                        WithZone.class,
+                        "WithZone.field has the type java.time.ZonedDateTime, whose zone rules differ between hosts: use an OffsetDateTime"),
                 Arguments.of(WithVoid.class, "WithVoid.field has the type java.lang.Void"),
                 Arguments.of(WithAnyMessage.class, "WithAnyMessage.field has the type"),
                 Arguments.of(WithDynamicMessage.class, "WithDynamicMessage.field has the type"),

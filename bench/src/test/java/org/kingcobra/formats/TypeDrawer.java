@@ -28,6 +28,7 @@ final class TypeDrawer {
             words("Boolean Byte Short Character Integer Long Float Double String ByteString");
     private static final ImmutableList<String> WITHOUT_ZERO = words(
             "Duration Instant LocalDate UUID BigDecimal BigInteger ClientId Digest "
+                    + "LocalTime LocalDateTime OffsetTime OffsetDateTime Year YearMonth MonthDay ZoneOffset Period Currency "
                     + "com.google.protobuf.Type com.google.protobuf.DoubleValue com.google.protobuf.Duration com.google.protobuf.UInt32Value "
                     + "com.google.protobuf.DescriptorProtos.UninterpretedOption com.google.protobuf.DescriptorProtos.SourceCodeInfo");
     private static final String HEAD = """
@@ -139,6 +140,10 @@ final class TypeDrawer {
     }
 
     private String container(int depth) {
+        if (number % 2 == 1 && random.nextBoolean()) {
+            return (random.nextBoolean() ? "Set<" : "Map<" + type(TYPES, depth + 1) + ", ") + type(TYPES, depth + 1)
+                    + ">";
+        }
         return (random.nextBoolean() ? "List<" : "Optional<") + type(TYPES, depth + 1) + ">";
     }
 }

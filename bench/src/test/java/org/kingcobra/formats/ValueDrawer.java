@@ -14,13 +14,24 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Currency;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -57,6 +68,16 @@ final class ValueDrawer {
         scalars.put(Duration.class, () -> Duration.ofSeconds(number(), nanos()));
         scalars.put(Instant.class, () -> Instant.ofEpochSecond(number() % Instant.MAX.getEpochSecond(), nanos()));
         scalars.put(LocalDate.class, () -> LocalDate.ofEpochDay(number() % LocalDate.MAX.toEpochDay()));
+        scalars.put(LocalTime.class, () -> moment().toLocalTime());
+        scalars.put(LocalDateTime.class, () -> moment().toLocalDateTime());
+        scalars.put(OffsetTime.class, () -> moment().toOffsetTime());
+        scalars.put(OffsetDateTime.class, this::moment);
+        scalars.put(Year.class, () -> Year.from(moment()));
+        scalars.put(YearMonth.class, () -> YearMonth.from(moment()));
+        scalars.put(MonthDay.class, () -> MonthDay.from(moment()));
+        scalars.put(ZoneOffset.class, () -> moment().getOffset());
+        scalars.put(Period.class, () -> Period.of((int) number(), (int) number(), (int) number()));
+        scalars.put(Currency.class, () -> Currency.getInstance(pick(List.of("CHF", "EUR", "XXX"))));
         scalars.put(UUID.class, () -> new UUID(number(), number()));
         scalars.put(BigDecimal.class, () -> BigDecimal.valueOf(number(), (byte) number()));
         scalars.put(BigInteger.class, () -> BigInteger.valueOf(number()).pow(1 + random.nextInt(3)));
@@ -78,6 +99,14 @@ final class ValueDrawer {
             Stream<Object> values =
                     Stream.generate(() -> draw(element, depth + 1)).limit(depth < DEPTH_MAX ? random.nextInt(3) : 0);
             return raw == List.class ? values.toList() : values.findFirst();
+        } else if (raw == Set.class || raw == Map.class) {
+            Map<Object, Object> map = new LinkedHashMap<>();
+            for (int left = depth < DEPTH_MAX ? random.nextInt(3) : 0; left > 0; left--) {
+                map.put(
+                        draw(type.resolveType(raw.getTypeParameters()[0]), depth + 1),
+                        raw == Set.class ? "" : draw(type.resolveType(raw.getTypeParameters()[1]), depth + 1));
+            }
+            return raw == Set.class ? map.keySet() : map;
         } else if (raw.isEnum()) {
             return pick(List.of(raw.getEnumConstants()));
         } else if (raw.isInterface()) {
@@ -151,6 +180,11 @@ final class ValueDrawer {
 
     private long number() {
         return random.nextInt(3) > 0 ? pick(EDGES) : random.nextLong() >> random.nextInt(Long.SIZE);
+    }
+
+    private OffsetDateTime moment() {
+        return Instant.ofEpochSecond(number() % OffsetDateTime.MAX.minusDays(2).toEpochSecond(), nanos())
+                .atOffset(ZoneOffset.ofTotalSeconds((int) (number() % ZoneOffset.MAX.getTotalSeconds())));
     }
 
     private int nanos() {

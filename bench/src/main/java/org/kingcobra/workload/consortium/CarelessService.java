@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Answer;
@@ -142,7 +143,7 @@ final class CarelessService {
         for (Bulk large : List.of(
                 new Bulk(text, List.of(), Optional.empty()),
                 new Bulk("", Collections.nCopies(LARGE, 1), Optional.empty()),
-                new Bulk("", List.of(), Optional.of(new Desk(Collections.nCopies(LARGE / 4, "")))))) {
+                new Bulk("", List.of(), Optional.of(new Desk(Collections.nCopies(LARGE / 4, ""), Map.of()))))) {
             requireWork(() -> bulks.put("", large));
             requireWork(() -> bulks.getOrDefault("", small));
             requireWork(() -> bulks.values().forEach(unused -> {}));

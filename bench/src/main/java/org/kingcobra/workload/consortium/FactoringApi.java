@@ -2,6 +2,7 @@ package org.kingcobra.workload.consortium;
 
 import com.google.common.base.Ascii;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import org.kingcobra.bft.Answer;
@@ -218,7 +219,7 @@ final class FactoringApi {
     record Dismiss(TimerId timer) implements Command<Answer.Done> {}
 
     /** The value of a lease. */
-    record Desk(List<String> labels) {}
+    record Desk(List<String> labels, Map<String, Integer> supplies) {}
 
     /** Opens a lease, or else replaces its value and uses it. It answers the owner. */
     record Occupy(int number, Desk desk) implements Command<ClientId> {}

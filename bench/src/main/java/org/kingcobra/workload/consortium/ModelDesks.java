@@ -31,7 +31,8 @@ final class ModelDesks {
         this.events = events;
     }
 
-    ClientId occupy(int number, Desk desk, ModelCall call) {
+    ClientId occupy(int number, Desk sent, ModelCall call) {
+        Desk desk = new Desk(sent.labels(), new TreeMap<>(sent.supplies()));
         long now = call.nowMicros();
         if (!leases.containsKey(number)) {
             makeRoom(call);

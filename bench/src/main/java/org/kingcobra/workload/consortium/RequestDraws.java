@@ -1,9 +1,11 @@
 package org.kingcobra.workload.consortium;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RequestedOperation;
@@ -65,6 +67,13 @@ final class RequestDraws {
         return new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(request));
     }
 
+    /** A handler prints the desk, so the model checks the order of its map. */
+    private static Desk desk(int labels, String party) {
+        return new Desk(
+                Collections.nCopies(labels, party),
+                labels % 2 == 0 ? Map.of() : ImmutableMap.of("pens", labels, "ink", 0, "paper", 1));
+    }
+
     private boolean oneIn(int cases) {
         return random.below(cases) == 0;
     }
@@ -87,7 +96,7 @@ final class RequestDraws {
                         oracle.model.timers.ids().isEmpty() || oneIn(2)
                                 ? new Vacate(random.below(5))
                                 : new Dismiss(random.pick(oracle.model.timers.ids()));
-                    case 16, 17 -> new Occupy(random.below(5), new Desk(Collections.nCopies(random.below(12), party)));
+                    case 16, 17 -> new Occupy(random.below(5), desk(random.below(12), party));
                     case 18 -> new Settle(stamp(), oneIn(2), ending());
                     case 19 -> new CarelessService.Blunder(random.pick(CarelessService.Mistake.class));
                     default -> oneIn(4) ? stamp() : new Compute(random.below(1_000_000), 1);

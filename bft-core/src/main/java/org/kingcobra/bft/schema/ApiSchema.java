@@ -95,7 +95,17 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
         UUID("string"),
         LOCAL_DATE("string"),
         BIG_DECIMAL("string"),
-        BIG_INTEGER("string");
+        BIG_INTEGER("string"),
+        LOCAL_TIME("string"),
+        LOCAL_DATE_TIME("string"),
+        OFFSET_TIME("string"),
+        OFFSET_DATE_TIME("string"),
+        YEAR("string"),
+        YEAR_MONTH("string"),
+        MONTH_DAY("string"),
+        ZONE_OFFSET("string"),
+        PERIOD("string"),
+        CURRENCY("string");
 
         private final String scalar;
 
@@ -130,7 +140,13 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
         OPTIONAL,
         /** Numbers and constants are packed. */
         LIST,
-        UNPACKED_LIST
+        UNPACKED_LIST,
+        /** As a list without duplicates. */
+        SET,
+        /** As a list of records with a {@code key} and a {@code value}. The keys are distinct. JSON has an object for it. */
+        MAP,
+        /** As {@link #MAP}, for keys that have no text, such as records. JSON has an array of the entries. */
+        PAIRS
     }
 
     /**
@@ -269,12 +285,22 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
                             .map(field -> new Member(
                                     field.name(),
                                     field.number(),
-                                    field.shape() instanceof ListOf
-                                            ? Label.LIST
-                                            : field.shape() instanceof OptionalOf ? Label.OPTIONAL : Label.ONE,
+                                    label(field.shape()),
                                     index(element(field.shape()), version),
                                     field.since()))
                             .toList());
+        }
+
+        private static Label label(Shape shape) {
+            if (!(shape instanceof ListOf list)) {
+                return shape instanceof OptionalOf ? Label.OPTIONAL : Label.ONE;
+            } else if (!list.isMap()) {
+                return list.container() == Shape.Container.LIST ? Label.LIST : Label.SET;
+            }
+            Shape key = ((Struct) list.element()).fields().get(0).shape();
+            boolean isTime =
+                    key instanceof Struct time && (time.type() == Instant.class || time.type() == Duration.class);
+            return isTime || !Shapes.isMessage(key) ? Label.MAP : Label.PAIRS;
         }
 
         private static Shape element(Shape shape) {

@@ -58,7 +58,7 @@ final class Layout {
         } else if (shape instanceof Converted converted) {
             return converted.type().getSimpleName();
         } else if (shape instanceof ListOf list) {
-            return "List<" + nameOf(list.element()) + ">";
+            return Shapes.interfaceOf(list) + "<" + nameOf(list.element()) + ">";
         } else if (shape instanceof OptionalOf optional) {
             return "Optional<" + nameOf(optional.element()) + ">";
         } else if (shape instanceof Generated generated) {

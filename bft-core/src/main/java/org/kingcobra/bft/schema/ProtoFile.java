@@ -6,11 +6,13 @@ import com.google.common.base.Ascii;
 import com.google.common.base.Splitter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.text.TextType;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
 import org.kingcobra.bft.schema.ApiSchema.Form;
@@ -38,6 +40,8 @@ public final class ProtoFile {
             // - Repeated numbers and enums are packed. Varints are as short as possible.
             // You must see to the rest:
             // - Set every field of a message type that is not optional or repeated, and one field of each oneof.
+            // - Give a set no element twice, and a map no key twice. Their order is free.
+            // - Write a time with its seconds, without trailing zeros in its fraction, and with Z for the offset 0.
             // - Use only the enum values that are listed, and only the usual quiet NaN.
             // - Give the seconds and the nanos of a Duration the same sign. Nest messages at most 32 deep.
             // A field that is zero or empty may be written or left out. The refusal of a malformed request names the field.
@@ -149,20 +153,42 @@ public final class ProtoFile {
             String label = switch (field.label()) {
                 case ONE -> "";
                 case OPTIONAL -> isOneof ? "  " : "optional ";
-                case LIST, UNPACKED_LIST -> "repeated ";
+                case LIST, UNPACKED_LIST, SET, MAP, PAIRS -> "repeated ";
             };
-            text.append("  " + label + names.get(field.type()) + " "
-                            + unique(snakeCase(identifier(field.name())), fields))
-                    .append(" = " + field.number() + ";"
-                            + comment(field, range(schema.type(field.type()).form())) + "\n");
+            String fieldName = unique(snakeCase(identifier(field.name())), fields);
+            text.append("  " + mapType(field, fieldName).orElse(label + names.get(field.type())) + " " + fieldName)
+                    .append(" = " + field.number() + ";" + comment(field, range(field)) + "\n");
         }
         text.append(isOneof ? "  }\n}\n" : "}\n");
+    }
+
+    /**
+     * Protocol Buffers allows only some keys in a {@code map}. It also makes a nested message for the entries, which must hide no
+     * other type. Otherwise the map is a repeated field, which has the same bytes.
+     */
+    private Optional<String> mapType(Member field, String name) {
+        if (field.label() != ApiSchema.Label.MAP || taken.contains(name.replace("_", "") + "entry")) {
+            return Optional.empty();
+        }
+        List<Member> entry = schema.type(field.type()).members();
+        return Optional.of(names.get(entry.get(0).type()))
+                .filter(key -> key.matches("string|bool|int32|int64"))
+                .map(key -> "map<" + key + ", " + names.get(entry.get(1).type()) + ">");
     }
 
     private static String comment(Member member, String range) {
         String since = member.since() > 1 ? "since version " + member.since() : "";
         String both = range + (range.isEmpty() || since.isEmpty() ? "" : "; ") + since;
         return both.isEmpty() ? "" : " // " + both;
+    }
+
+    private String range(Member field) {
+        String element = range(schema.type(field.type()).form());
+        return switch (field.label()) {
+            case SET -> element.isEmpty() ? "a set" : "a set; " + element;
+            case MAP, PAIRS -> "a map with entries as in " + names.get(field.type());
+            default -> element;
+        };
     }
 
     private static String range(Form form) {
@@ -176,6 +202,16 @@ public final class ProtoFile {
             case LOCAL_DATE -> "a date as in ISO 8601, such as 2030-12-31";
             case BIG_DECIMAL -> "a decimal as Java's BigDecimal.toString writes it, such as 1.50 or 1E+3";
             case BIG_INTEGER -> "decimal digits without leading zeros, perhaps after a minus";
+            case LOCAL_TIME,
+                    LOCAL_DATE_TIME,
+                    OFFSET_TIME,
+                    OFFSET_DATE_TIME,
+                    YEAR,
+                    YEAR_MONTH,
+                    MONTH_DAY,
+                    ZONE_OFFSET,
+                    PERIOD,
+                    CURRENCY -> TextType.valueOf(form.name()).description();
             default -> "";
         };
     }

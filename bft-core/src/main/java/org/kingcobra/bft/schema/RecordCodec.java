@@ -33,10 +33,11 @@ import org.kingcobra.bft.state.MalformedStateException;
 /**
  * Encodes the values of one Java type as a Protocol Buffers message. Each value has exactly one encoding.
  *
- * <p>A type is made of records, enums, sealed interfaces, {@code List}, {@code Optional} and generated protobuf messages
- * without maps. Its scalars are the primitives and their boxes, {@code String}, {@code ByteString}, {@code Duration},
- * {@code Instant}, {@code LocalDate}, {@code UUID}, {@code BigDecimal}, {@code BigInteger}, {@link ClientId} and
- * {@link Digest}. No value is null, and messages nest at most 32 deep.
+ * <p>A type is made of records, enums, sealed interfaces, {@code List}, {@code Set}, {@code Map}, their sorted and navigable
+ * interfaces, {@code Optional} and generated protobuf messages without maps. Its scalars are the primitives and their boxes,
+ * {@code String}, {@code ByteString}, {@code UUID}, {@code BigDecimal}, {@code BigInteger}, {@code Currency}, {@link ClientId},
+ * {@link Digest}, and the values of {@code java.time} that need no zone rules. No value is null, and messages nest at most 32
+ * deep. A decoded set or map is immutable and ascends, whatever class or comparator was encoded.
  *
  * <p>A record's fields have their positions as numbers, so a record grows only at its end ({@link Since}). Decoding calls
  * the canonical constructor, so its checks hold for every decoded value. A codec is safe to use from any thread.
@@ -257,7 +258,8 @@ public final class RecordCodec<T> implements Codec<T> {
 
     /**
      * Decodes a request from anybody, with at most {@value #REQUEST_VALUES_MAX} values. The bytes are the canonical encoding
-     * of the fields in a version, but a zero may be written. A constructor may tidy the fields, so different bytes can give
+     * of the fields in a version, but a zero may be written, and a set or map may have any order.
+     * A constructor may tidy the fields, so different bytes can give
      * one value.
      *
      * @throws MalformedStateException for any other bytes. Its message is the signed form of a reason, and follows from

@@ -1,9 +1,17 @@
 package org.kingcobra.bft.schema;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -30,8 +38,8 @@ public sealed interface Shape {
             return enumeration.constants().get(0);
         } else if (shape instanceof Converted converted && converted.scalar() == Scalar.INT32) {
             return converted.fromScalar().apply(0);
-        } else if (shape instanceof ListOf) {
-            return List.of();
+        } else if (shape instanceof ListOf list) {
+            return list.collect(ImmutableList.of());
         }
         return shape instanceof OptionalOf ? Optional.empty() : null;
     }
@@ -62,8 +70,65 @@ public sealed interface Shape {
      */
     record Enumeration(String name, Class<?> type, List<Enum<?>> constants, List<Integer> since) implements Shape {}
 
-    /** A {@code List}, as a repeated field. Its element is neither a list nor an optional: those are boxed. */
-    record ListOf(Shape element) implements Shape {}
+    /** The Java interface of a {@link ListOf}. The sorted ones include {@code NavigableSet} and {@code NavigableMap}. */
+    enum Container {
+        LIST,
+        SET,
+        SORTED_SET,
+        MAP,
+        SORTED_MAP
+    }
+
+    /**
+     * A list, a set or a map, as a repeated field.
+     *
+     * @param element neither a container nor an optional: those are boxed. For a map it is a {@link Struct} of the type
+     *     {@link Map.Entry}, with the fields {@code key} and {@code value}
+     * @param order in which a set's elements or a map's keys iterate; a list ignores it
+     */
+    record ListOf(Shape element, Container container, Comparator<Object> order) implements Shape {
+        /** Whether the elements are the entries of a map. */
+        public boolean isMap() {
+            return container == Container.MAP || container == Container.SORTED_MAP;
+        }
+
+        /** The key of a map's entry, or any other element itself. */
+        public Object keyOf(Object element) {
+            return isMap() ? ((Map.Entry<?, ?>) element).getKey() : element;
+        }
+
+        /** The elements or entries of a value, in the order of a decoded value. */
+        public List<?> elementsOf(Object value) {
+            if (container == Container.LIST) {
+                return (List<?>) value;
+            } else if (value instanceof ImmutableSortedSet<?> set
+                    && set.comparator().equals(order)) {
+                return set.asList();
+            } else if (value instanceof ImmutableSortedMap<?, ?> map
+                    && map.comparator().equals(order)) {
+                return map.entrySet().asList();
+            }
+            return ImmutableList.sortedCopyOf(Comparator.comparing(this::keyOf, order), Values.contents(value));
+        }
+
+        /**
+         * The immutable value with these elements or entries.
+         *
+         * @throws IllegalArgumentException if a set's element or a map's key occurs twice
+         */
+        public Object collect(List<?> elements) {
+            if (container == Container.LIST) {
+                return ImmutableList.copyOf(elements);
+            } else if (isMap()) {
+                ImmutableSortedMap.Builder<Object, Object> map = ImmutableSortedMap.orderedBy(order);
+                elements.forEach(entry -> map.put((Map.Entry<?, ?>) entry));
+                return map.buildOrThrow();
+            }
+            Set<Object> set = ImmutableSortedSet.copyOf(order, elements);
+            checkArgument(set.size() == elements.size(), "expected each element of a set once");
+            return set;
+        }
+    }
 
     /** An {@code Optional}, as a field with explicit presence. Its element is boxed as that of a {@link ListOf}. */
     record OptionalOf(Shape element) implements Shape {}
@@ -88,7 +153,7 @@ public sealed interface Shape {
     record Case(String name, int number, Class<?> type, Shape shape, int since) {}
 
     /**
-     * A message: a record, a {@code Duration}, an {@code Instant}, or a box around one value that is no message itself.
+     * A message: a record, a {@code Duration}, an {@code Instant}, a map's entry, or a box around one value that is no message itself.
      *
      * @param name such as {@code Hold}, {@code market.Offer}, {@code google.protobuf.Duration} or {@code ListOfHold}
      * @param type the raw Java type of its values

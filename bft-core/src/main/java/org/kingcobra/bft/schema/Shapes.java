@@ -3,9 +3,11 @@ package org.kingcobra.bft.schema;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.CaseFormat;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Ordering;
 import com.google.common.reflect.TypeResolver;
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
@@ -32,15 +34,19 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Currency;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -48,9 +54,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.text.Currencies;
+import org.kingcobra.bft.internal.text.TextType;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Shape.Container;
 import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;
 import org.kingcobra.bft.schema.Shape.Field;
@@ -95,6 +104,7 @@ final class Shapes {
                     Scalar.STRING,
                     value -> bounded(new BigDecimal(value)).toString(),
                     (String text) -> new BigInteger(shortEnough(text))))
+            .putAll(Stream.of(TextType.values()).map(Shapes::textual).toList())
             .put(Duration.class, time("Duration", Duration.class, Shapes::secondsAndNanos, Duration::ofSeconds))
             .put(
                     Instant.class,
@@ -104,6 +114,22 @@ final class Shapes {
                             instant -> new long[] {instant.getEpochSecond(), instant.getNano()},
                             Instant::ofEpochSecond))
             .buildOrThrow();
+
+    private static final ImmutableMap<Class<?>, Container> CONTAINERS = ImmutableMap.of(
+            List.class,
+            Container.LIST,
+            Set.class,
+            Container.SET,
+            SortedSet.class,
+            Container.SORTED_SET,
+            NavigableSet.class,
+            Container.SORTED_SET,
+            Map.class,
+            Container.MAP,
+            SortedMap.class,
+            Container.SORTED_MAP,
+            NavigableMap.class,
+            Container.SORTED_MAP);
 
     private final Map<TypeToken<?>, Shape> known = new LinkedHashMap<>();
     private int newestVersion = 1;
@@ -147,6 +173,9 @@ final class Shapes {
     /** @param where names the field for people, such as {@code Hold.tags} */
     private Shape of(TypeToken<?> token, String where) {
         Class<?> raw = token.getRawType();
+        if (raw == Currency.class) {
+            Currencies.checkJdk(Currency.getAvailableCurrencies(), where);
+        }
         Shape shape = BUILT_IN.containsKey(raw) ? BUILT_IN.get(raw) : known.get(token);
         if (shape != null) {
             return shape;
@@ -159,13 +188,10 @@ final class Shapes {
                 Values.DEPTH_MAX);
         boolean isConcrete = token.getType() instanceof ParameterizedType
                 || (token.getType() instanceof Class<?> && raw.getTypeParameters().length == 0);
-        if (isConcrete && (raw == List.class || raw == Optional.class)) {
-            TypeToken<?> inner = member(token, raw.getTypeParameters()[0]);
-            Shape element = of(inner, where);
-            if (element instanceof ListOf || element instanceof OptionalOf) {
-                element = box(element, inner.getRawType());
-            }
-            return raw == List.class ? new ListOf(element) : new OptionalOf(element);
+        if (isConcrete && raw == Optional.class) {
+            return new OptionalOf(element(argument(token, 0), where));
+        } else if (isConcrete && CONTAINERS.containsKey(raw)) {
+            return container(token, where);
         } else if (raw.isEnum()) {
             return enumeration(raw);
         } else if (isConcrete && raw.isRecord()) {
@@ -178,6 +204,49 @@ final class Shapes {
         }
         throw new IllegalArgumentException(
                 where + " has the type " + token.getType().getTypeName() + ", " + advice(raw, isConcrete));
+    }
+
+    @SuppressWarnings("unchecked") // The natural order is taken only for a Comparable.
+    private ListOf container(TypeToken<?> token, String where) {
+        Container container = requireNonNull(CONTAINERS.get(token.getRawType()));
+        TypeToken<?> keys = argument(token, 0);
+        Shape key = element(keys, where);
+        boolean isNatural = (container == Container.SORTED_SET || container == Container.SORTED_MAP)
+                && keys.isSubtypeOf(Comparable.class);
+        return new ListOf(
+                token.isSubtypeOf(Map.class) ? entry(key, element(argument(token, 1), where), where) : key,
+                container,
+                isNatural ? (Comparator<Object>) (Comparator<?>) Ordering.natural() : new ValueOrder(key));
+    }
+
+    private Shape element(TypeToken<?> token, String where) {
+        Shape shape = of(token, where);
+        return shape instanceof ListOf || shape instanceof OptionalOf ? box(shape, token.getRawType()) : shape;
+    }
+
+    /** The message that Protocol Buffers defines for the entries of a map. */
+    private static Struct entry(Shape key, Shape value, String where) {
+        String keyPlace = "a key of " + where;
+        String valuePlace = "a value of " + where;
+        List<Field> fields = List.of(
+                new Field("key", 1, key, 1, entry -> notNull(((Map.Entry<?, ?>) entry).getKey(), keyPlace)),
+                new Field("value", 2, value, 1, entry -> notNull(((Map.Entry<?, ?>) entry).getValue(), valuePlace)));
+        return new Struct(
+                shortName(key) + "To" + shortName(value),
+                Map.Entry.class,
+                /* isBox= */ false,
+                () -> fields,
+                values -> Map.entry(values[0], values[1]));
+    }
+
+    private static TypeToken<?> argument(TypeToken<?> token, int index) {
+        return member(token, token.getRawType().getTypeParameters()[index]);
+    }
+
+    /** Such as {@code SortedMap}. */
+    static String interfaceOf(ListOf list) {
+        return CaseFormat.UPPER_UNDERSCORE.to(
+                CaseFormat.UPPER_CAMEL, list.container().name());
     }
 
     /** Kotlin compiles {@code List<Invoice>} to {@code List<? extends Invoice>}. */
@@ -212,9 +281,7 @@ final class Shapes {
     }
 
     private static String advice(Class<?> raw, boolean isConcrete) {
-        if (Map.class.isAssignableFrom(raw) || Set.class.isAssignableFrom(raw)) {
-            return "whose order may differ between replicas: use a List, or a map of the service";
-        } else if (raw.isArray()) {
+        if (raw.isArray()) {
             return "which can be changed: use " + (raw == byte[].class ? "a ByteString" : "a List");
         } else if (raw == Void.class) {
             return "which has no value: use Answer.Done";
@@ -222,13 +289,31 @@ final class Shapes {
             return "which is a Kotlin class: mark a data class with @JvmRecord, and use an enum with one constant for an object";
         } else if (!isConcrete) {
             return "which does not say what it holds: name its type arguments, in a record if need be";
-        } else if (raw.getPackageName().equals("java.time")) {
-            return "which is not supported: use an Instant, a Duration or a LocalDate";
-        } else if (Collection.class.isAssignableFrom(raw)) {
-            return "which is not supported: declare it as a List";
         }
-        return "which cannot be replicated: use a record, an enum, a sealed interface, a List, an Optional, a number, "
-                + "a String or a generated protobuf message";
+        return Stream.of(NavigableMap.class, Map.class, NavigableSet.class, Set.class)
+                .filter(type -> type.isAssignableFrom(raw))
+                .findFirst()
+                .map(type -> "which is an implementation: declare it as a " + type.getSimpleName())
+                .orElseGet(() -> replacement(raw));
+    }
+
+    private static String replacement(Class<?> raw) {
+        return switch (raw.getName()) {
+            case "java.time.ZonedDateTime", "java.util.Calendar", "java.util.GregorianCalendar" ->
+                "whose zone rules differ between hosts: use an OffsetDateTime or an Instant";
+            case "java.time.ZoneId", "java.util.TimeZone" ->
+                "whose rules differ between hosts: use a ZoneOffset, or the zone's name as a String";
+            case "java.util.Date", "java.sql.Timestamp" -> "which can be changed: use an Instant";
+            case "java.sql.Date", "java.sql.Time" -> "which can be changed: use a LocalDate or a LocalTime";
+            case "java.util.Locale", "java.net.URI", "java.net.URL" -> "which JDKs parse differently: use a String";
+            case "java.util.OptionalInt", "java.util.OptionalLong", "java.util.OptionalDouble" ->
+                "which is not supported: use an Optional";
+            default ->
+                Iterable.class.isAssignableFrom(raw)
+                        ? "which is not supported: declare it as a List"
+                        : "which cannot be replicated: use a record, an enum, a sealed interface, a List, a Set, a Map, an Optional, "
+                                + "a number, a String or a generated protobuf message";
+        };
     }
 
     private static boolean isKotlin(Class<?> type) {
@@ -417,7 +502,7 @@ final class Shapes {
         } else if (shape instanceof Enumeration enumeration) {
             return enumeration.type().getSimpleName();
         } else if (shape instanceof ListOf list) {
-            return "ListOf" + shortName(list.element());
+            return interfaceOf(list) + "Of" + shortName(list.element());
         } else if (shape instanceof OptionalOf optional) {
             return "OptionalOf" + shortName(optional.element());
         } else if (shape instanceof Generated generated) {
@@ -490,6 +575,12 @@ final class Shapes {
             Class<T> type, Scalar scalar, Function<T, S> to, Function<S, T> from) {
         return Map.entry(
                 type, new Converted(type, scalar, value -> to.apply(type.cast(value)), base -> from.apply((S) base)));
+    }
+
+    private static Map.Entry<Class<?>, Shape> textual(TextType text) {
+        return Map.entry(
+                text.type(),
+                new Converted(text.type(), Scalar.STRING, text::format, base -> text.parse((String) base)));
     }
 
     private static BigDecimal decimal(String text) {

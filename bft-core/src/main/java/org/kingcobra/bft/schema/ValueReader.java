@@ -1,6 +1,9 @@
 package org.kingcobra.bft.schema;
 
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
@@ -11,13 +14,18 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.time.LocalDate;
+import java.time.Period;
+import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.util.Wire;
+import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.schema.Shape.Case;
 import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;
@@ -31,10 +39,17 @@ import org.kingcobra.bft.schema.Shape.Union;
 
 /**
  * Reads one value. A reader of {@linkplain #ofRequest requests} accepts the bytes that {@link ValueWriter} writes for the
- * given fields, and written zeros besides. So every parser finds the same fields in them. Other readers do not check the form.
+ * given fields, written zeros, and sets and maps in any order, but without duplicates.
+ * So every parser finds the same fields in them. Other readers do not check the form.
  */
 final class ValueReader {
     private static final int VARINT_BITS = 7;
+
+    /** The largest set or map of a request that a constructor may pass to {@code Set.copyOf} or {@code Map.copyOf}. */
+    private static final int REHASHED_MAX = 256;
+
+    /** The parsers of {@code java.time} allocate about as much as this many further values. */
+    private static final int PARSED_TIME_VALUES = 4;
 
     private final CodedInputStream input;
     private final int version;
@@ -127,13 +142,19 @@ final class ValueReader {
         }
         for (int i = 0; i < values.length; i++) {
             Object value = values[i] == null ? Shape.zeroOf(fields.get(i).shape()) : values[i];
+            atField = fields.get(i);
             if (value == null) {
-                atField = fields.get(i);
                 throw new IOException("expected the field " + fields.get(i).name() + " of " + struct.name());
             }
-            values[i] = value instanceof ImmutableList.Builder<?> list ? list.build() : value;
+            values[i] = value instanceof ImmutableList.Builder<?> list
+                    ? collect((ListOf) fields.get(i).shape(), list.build())
+                    : value;
         }
+        atField = null;
         isConstructing = struct.type().isRecord();
+        if (isRequest && isConstructing) {
+            checkRehashing(struct, values);
+        }
         Object value = struct.constructor().apply(values);
         checkStaysEmpty(struct, values, value);
         if (isRequest) {
@@ -141,6 +162,52 @@ final class ValueReader {
         }
         isConstructing = false;
         return value;
+    }
+
+    /** The elements of a set in an answer may differ only in fields that this code skips. */
+    private Object collect(ListOf list, List<?> elements) {
+        boolean isSet = !list.isMap() && list.container() != Shape.Container.LIST;
+        return isSet && skipsUnknown ? ImmutableSortedSet.copyOf(list.order(), elements) : list.collect(elements);
+    }
+
+    /**
+     * {@code Set.copyOf} and {@code Map.copyOf} take quadratic time for keys with equal hash codes. So before a constructor gets
+     * a large set or map, a call with its first elements shows whether it makes such a copy.
+     */
+    @SuppressWarnings("IllegalCatch") // A constructor that others wrote may throw anything.
+    private static void checkRehashing(Struct struct, Object[] values) throws IOException {
+        Object[] shortened = null;
+        for (int i = 0; i < values.length; i++) {
+            if (isLargeTable(values[i])) {
+                ListOf list = (ListOf) struct.fields().get(i).shape();
+                shortened = shortened == null ? values.clone() : shortened;
+                shortened[i] = list.collect(list.elementsOf(values[i]).subList(0, REHASHED_MAX));
+            }
+        }
+        if (shortened == null) {
+            return;
+        }
+        Object[] kept;
+        try {
+            kept = fieldsOf(struct, struct.constructor().apply(shortened));
+        } catch (RuntimeException refused) {
+            Invariants.stopUnlessCommon(refused);
+            return; // It may accept the whole value.
+        }
+        for (int i = 0; i < values.length; i++) {
+            if (isLargeTable(values[i])
+                    && kept[i].getClass().getNestHost() == Set.of().getClass().getNestHost()) {
+                throw new IOException(
+                        "expected at most " + REHASHED_MAX + " elements in "
+                                + struct.fields().get(i).name()
+                                + ", because the constructor calls Set.copyOf or Map.copyOf: remove that copy, since a decoded value is immutable");
+            }
+        }
+    }
+
+    private static boolean isLargeTable(Object value) {
+        return (value instanceof ImmutableSet<?> || value instanceof ImmutableMap<?, ?>)
+                && Values.contents(value).size() > REHASHED_MAX;
     }
 
     /** @param advance the field's number less that of the field before it */
@@ -301,6 +368,9 @@ final class ValueReader {
         } else if (shape instanceof Converted converted) {
             Object scalar = scalar(converted.scalar());
             Object value = converted.fromScalar().apply(scalar);
+            if (value instanceof Period || (value instanceof TemporalAccessor && !(value instanceof LocalDate))) {
+                count(PARSED_TIME_VALUES);
+            }
             require(
                     !isRequest || converted.toScalar().apply(value).equals(scalar),
                     "expected a value in its range and in its usual spelling");

@@ -9,9 +9,14 @@ import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.internal.text.ElementKeys;
 import org.kingcobra.bft.schema.Shape.Case;
+import org.kingcobra.bft.schema.Shape.Container;
 import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;
 import org.kingcobra.bft.schema.Shape.Field;
@@ -21,9 +26,15 @@ import org.kingcobra.bft.schema.Shape.Scalar;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
 
-/** Writes the one encoding of a value: fields by number, zero values left out, lists packed, the shortest varints. */
+/**
+ * Writes the one encoding of a value: fields by number, zero values left out, lists packed, the shortest varints. Sets and
+ * maps ascend by the bytes of each element or key, without its tag and length. So other languages need no Java order.
+ */
 final class ValueWriter {
     private static final int INITIAL_BYTES = 96;
+
+    /** An element as it follows its tag. */
+    private record Encoded(ByteString bytes) {}
 
     private final int version;
     private byte[] bytes = new byte[INITIAL_BYTES];
@@ -64,13 +75,35 @@ final class ValueWriter {
         if (field.shape() instanceof OptionalOf optional) {
             ((Optional<?>) value).ifPresent(present -> tagged(field.number(), optional.element(), present));
         } else if (field.shape() instanceof ListOf list) {
-            list(field, list.element(), (List<?>) value);
+            list(
+                    field,
+                    list.element(),
+                    list.container() == Container.LIST ? (List<?>) value : sorted(field, list, value));
         } else if (!value.equals(Shape.zeroOf(field.shape()))) {
             tagged(field.number(), field.shape(), value);
         }
     }
 
-    private void list(Field field, Shape element, List<?> values) {
+    /** Each key is encoded only once, because sets may nest. */
+    private Collection<Encoded> sorted(Field field, ListOf list, Object container) {
+        SortedMap<ByteString, Encoded> sorted = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+        for (Object each : Values.contents(container)) {
+            checkArgument(each != null, "the set %s holds null: use an Optional", field.name());
+            int start = size;
+            value(list.element(), each);
+            ByteString encoded = ByteString.copyFrom(bytes, start, size - start);
+            size = start;
+            boolean isNew = sorted.put(
+                            ElementKeys.of(encoded, list.isMap(), Values.isPacked(list.element())),
+                            new Encoded(encoded))
+                    == null;
+            // Elements that differ only in the fields of a later version are one element for older code too.
+            checkArgument(isNew || !list.isMap(), "two keys of the map %s have the same encoding", field.name());
+        }
+        return sorted.values();
+    }
+
+    private void list(Field field, Shape element, Collection<?> values) {
         if (values.isEmpty()) {
             return;
         }
@@ -99,7 +132,9 @@ final class ValueWriter {
 
     @SuppressWarnings("EnumOrdinal") // The ordinal is the number on the wire.
     private void value(Shape shape, Object value) {
-        if (shape instanceof Scalar scalar) {
+        if (value instanceof Encoded encoded) {
+            raw(encoded.bytes().toByteArray());
+        } else if (shape instanceof Scalar scalar) {
             scalar(scalar, value);
         } else if (shape instanceof Converted converted) {
             scalar(converted.scalar(), converted.toScalar().apply(value));

@@ -1,6 +1,8 @@
 package org.kingcobra.bft.schema;
 
 import com.google.protobuf.WireFormat;
+import java.util.Collection;
+import java.util.Map;
 import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;
 import org.kingcobra.bft.schema.Shape.Scalar;
@@ -24,6 +26,11 @@ final class Values {
             };
         }
         return plain instanceof Enumeration ? WireFormat.WIRETYPE_VARINT : WireFormat.WIRETYPE_LENGTH_DELIMITED;
+    }
+
+    /** The elements of a collection or the entries of a map, in the order of its class. */
+    static Collection<?> contents(Object container) {
+        return container instanceof Map<?, ?> map ? map.entrySet() : (Collection<?>) container;
     }
 
     /** Whether a list of these is packed into one field. */

@@ -37,7 +37,8 @@ import org.kingcobra.bft.state.WorkMeter;
  * on disk if the replica has a folder. As a {@link MapRange}, it is the range of all its entries.
  *
  * <p>Records sort field by field, and scalars in their natural order. An empty optional or a shorter list comes first.
- * Enums sort by ordinal, and the cases of a sealed interface by name. A {@code UUID} sorts as its text does, and a
+ * Enums sort by ordinal, and the cases of a sealed interface by name. A set or map sorts as the list of its ascending
+ * elements. A {@code UUID}, a {@code Currency} or a {@code Period} sorts as its text does, and a
  * {@code ByteString} or a generated message by its unsigned bytes.
  */
 @API(status = API.Status.STABLE)
@@ -147,9 +148,10 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         put(key, sortKey, find(sortKey), value);
     }
 
-    private void put(K plainKey, SortKey key, @Nullable StoredValue<V> old, V value) {
+    /** Returns the value as a read would find it; null before the version of this map. */
+    private @Nullable V put(K plainKey, SortKey key, @Nullable StoredValue<V> old, V value) {
         if (!state.admitsWrite(name, since)) {
-            return;
+            return null;
         }
         checkState(
                 !state.isDefining() || since == Mount.FIRST_VERSION,
@@ -161,7 +163,8 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
             requireShort(key, name);
             state.encode(keys, plainKey, version); // A key that no answer could hold is refused here.
         }
-        write(key, old, stored(old, value, version), /* keepsAccount= */ false);
+        StoredValue<V> next = stored(old, value, version);
+        write(key, old, next, /* keepsAccount= */ false);
         if (state.isDefining()) {
             Digest entry = Digest.hasher()
                     .addSized(keys.encode(plainKey, version))
@@ -169,6 +172,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
                     .digest();
             state.settings().fill(name, since, entry.bytes());
         }
+        return next.value();
     }
 
     /** Writes an old entry under the version in force. Its owner pays for any growth, even beyond its quota. */
@@ -201,7 +205,8 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         V kept = values.readBack(encoded);
         int elementSteps = hasElements ? StoredValue.elementSteps(values.shape(), kept) : 0;
         work().spend(elementSteps); // So a value that could be written can be read.
-        return StoredValue.of(values, new StoredValue.Header(account, version, elementSteps), encoded);
+        return StoredValue.of(values, new StoredValue.Header(account, version, elementSteps), encoded)
+                .decodedAs(kept);
     }
 
     /** The entry under a key; null if there is none. A lookup that reads no block is free. */
@@ -266,14 +271,15 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
         return account;
     }
 
-    /** Replaces the value under a key, or the initial value if there is none, by a function of it. Returns the new value. */
+    /** Replaces the value under a key, or the initial value if there is none, by a function of it. Returns the value as stored. */
     public V update(K key, V initial, UnaryOperator<V> change) {
         SortKey sortKey = sortKey(key);
         StoredValue<V> old = find(sortKey);
         long writesBefore = writes;
         V changed = change.apply(old == null ? initial : valueOf(old));
-        put(key, sortKey, writesBefore == writes ? old : find(sortKey), changed); // The function may have written here.
-        return changed;
+        // The function may have written here.
+        V stored = put(key, sortKey, writesBefore == writes ? old : find(sortKey), changed);
+        return stored == null ? values.copy(changed, RecordCodec.NEWEST) : stored;
     }
 
     /** Removes an entry, and returns its value if there was one. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
@@ -48,6 +49,17 @@ final class ServiceSettings {
     private static Digest hashOf(Object value, int version) {
         if (value instanceof Optional<?> optional) {
             return hashOf(optional.stream().toList(), version);
+        } else if (value instanceof Map<?, ?> map) {
+            return hashOf(map.entrySet(), version);
+        } else if (value instanceof Map.Entry<?, ?> entry) {
+            return hashOf(List.of(entry.getKey(), entry.getValue()), version);
+        } else if (value instanceof Set<?> set) {
+            return hashOf(
+                    set.stream()
+                            .map(each -> hashOf(each, version).bytes())
+                            .sorted(ByteString.unsignedLexicographicalComparator())
+                            .toList(),
+                    version);
         } else if (value instanceof List<?> list) {
             Digest.Hasher hasher = Digest.hasher();
             list.forEach(each -> hasher.add(hashOf(each, version)));

@@ -1,11 +1,13 @@
 package org.kingcobra.bft.service;
 
+import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
+import java.math.RoundingMode;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -96,7 +98,11 @@ final class StoredValue<V> {
                         : elementSteps(field.shape(), field.accessor().apply(value));
             }
         } else if (shape instanceof Shape.ListOf list) {
-            for (Object each : (List<?>) value) {
+            List<?> elements = list.elementsOf(value);
+            if (list.container() != Shape.Container.LIST && !elements.isEmpty()) {
+                steps += elements.size() * IntMath.log2(elements.size(), RoundingMode.CEILING); // Decoding sorts them.
+            }
+            for (Object each : elements) {
                 steps += each instanceof Long || each instanceof Integer
                         ? 1
                         : ELEMENT_STEPS + elementSteps(list.element(), each);
@@ -125,6 +131,12 @@ final class StoredValue<V> {
             }
         }
         return value;
+    }
+
+    /** Keeps a value that was just decoded from these bytes. */
+    StoredValue<V> decodedAs(V decoded) {
+        value = decoded;
+        return this;
     }
 
     StoredValue<V> chargedTo(long payer) {

@@ -3,20 +3,27 @@ package org.kingcobra.sim.service;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Ordering;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.chrono.ChronoLocalDate;
+import java.time.Period;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.time.temporal.TemporalAccessor;
+import java.util.Currency;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +31,8 @@ import java.util.stream.Collectors;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape.Container;
+import org.kingcobra.bft.schema.Shape.ListOf;
 import org.kingcobra.bft.schema.Shape.Struct;
 
 /** Writes values as Java expressions, and collects the imports that they need. */
@@ -46,19 +55,40 @@ final class JavaLiterals {
                 part.children().stream().map(child -> of(child, variables)).collect(Collectors.joining(", ", "(", ")"));
         if (variables.containsKey(part.path())) {
             return variables.get(part.path());
-        } else if (value instanceof List<?>) {
-            return name(List.class) + ".of" + children;
+        } else if (part.shape() instanceof ListOf list) {
+            return container(list, children);
+        } else if (part.shape() instanceof Struct struct && struct.type() == Map.Entry.class) {
+            return name(Map.class) + ".entry" + children;
+        } else if (value instanceof ZoneOffset || value instanceof Currency) {
+            return name(value.getClass()) + (value instanceof Currency ? ".getInstance" : ".of") + "(\"" + value
+                    + "\")";
         } else if (value instanceof Optional<?> optional) {
             return name(Optional.class) + (optional.isEmpty() ? ".empty" : ".of") + children;
         } else if (value instanceof Duration duration) {
             return name(Duration.class) + duration(duration);
-        } else if (value instanceof Instant || value instanceof ChronoLocalDate) {
+        } else if ((value instanceof TemporalAccessor && !(value instanceof Enum<?>)) || value instanceof Period) {
             return name(value.getClass()) + ".parse(\"" + value + "\")";
         } else if (part.shape() instanceof Struct) {
             return "new " + name(value.getClass()) + (value.getClass().getTypeParameters().length > 0 ? "<>" : "")
                     + children;
         }
         return value instanceof Number number ? number(number) : scalar(value);
+    }
+
+    private String container(ListOf list, String elements) {
+        if (list.container() == Container.LIST) {
+            return name(List.class) + ".of" + elements;
+        }
+        String plain = (list.isMap() ? name(Map.class) + ".ofEntries" : name(Set.class) + ".of") + elements;
+        if (list.container() == Container.SET || list.container() == Container.MAP) {
+            return plain;
+        } else if (list.order().equals(Ordering.natural())) {
+            return "new " + name(list.isMap() ? TreeMap.class : TreeSet.class) + "<>(" + plain + ")";
+        }
+        String anyOrder = name(Ordering.class) + ".usingToString()";
+        return list.isMap()
+                ? name(ImmutableSortedMap.class) + ".copyOf(" + plain + ", " + anyOrder + ")"
+                : name(ImmutableSortedSet.class) + ".copyOf(" + anyOrder + ", " + plain + ")";
     }
 
     private String scalar(Object value) {

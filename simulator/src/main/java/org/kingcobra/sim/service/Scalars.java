@@ -37,6 +37,8 @@ final class Scalars {
     private static final List<Integer> MINUTES = List.of(1, 5, 10, 15, 30, 60, 120, 720);
     private static final List<Integer> DAYS = List.of(1, 1, 2, 3, 7, 14, 30, 31, 90, 365);
 
+    private static final List<String> OFFSETS = List.of("Z", "Z", "+01:00", "-08:00", "+05:45", "+14:00");
+
     private final RandomStream random;
     private final Magnitude magnitude;
 
@@ -103,6 +105,11 @@ final class Scalars {
             case 1 -> midnight(nowMicros).toInstant();
             default -> now.plus(durationMicros(), ChronoUnit.MICROS);
         };
+    }
+
+    /** An {@link #instant} at an offset, which often has another date than UTC. */
+    OffsetDateTime dateTime(long nowMicros) {
+        return instant(nowMicros).atOffset(ZoneOffset.of(random.pick(OFFSETS)));
     }
 
     /** The start of a day in UTC: one around the agreed time, or around the end of a month, of a year or of a leap February. */

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.RequestedOperation;
@@ -121,7 +122,7 @@ final class ValuePart {
         return parent == null ? this : parent.root();
     }
 
-    /** The components of a record, the elements of a list, or the content of an optional. */
+    /** The components of a record, the elements of a collection, the entries of a map, or the content of an optional. */
     List<ValuePart> children() {
         return children(Integer.MAX_VALUE);
     }
@@ -130,7 +131,9 @@ final class ValuePart {
         List<ValuePart> children = new ArrayList<>();
         if (shape instanceof Struct struct && !(value instanceof Duration || value instanceof Instant)) {
             for (Shape.Field field : struct.fields()) {
-                Label name = new Label(struct.type().getSimpleName(), field.name());
+                Label name = struct.type() == Map.Entry.class
+                        ? label
+                        : new Label(struct.type().getSimpleName(), field.name());
                 children.add(new ValuePart(
                         this,
                         children.size(),
@@ -139,7 +142,7 @@ final class ValuePart {
                         field.accessor().apply(value)));
             }
         } else if (shape instanceof ListOf list) {
-            for (Object element : Iterables.limit((List<?>) value, elementsMax)) {
+            for (Object element : Iterables.limit(list.elementsOf(value), elementsMax)) {
                 children.add(new ValuePart(this, children.size(), label, list.element(), element));
             }
         } else if (shape instanceof OptionalOf optional) {
@@ -162,8 +165,11 @@ final class ValuePart {
     String path() {
         if (parent == null) {
             return "";
-        } else if (parent.shape instanceof ListOf) {
-            return parent.path() + ".get(" + position + ")";
+        } else if (parent.shape instanceof ListOf list) {
+            String asList = list.container() == Shape.Container.LIST ? "" : ".stream().toList()";
+            return parent.path() + (list.isMap() ? ".entrySet()" : "") + asList + ".get(" + position + ")";
+        } else if (parent.shape instanceof Struct struct && struct.type() == Map.Entry.class) {
+            return parent.path() + (position == 0 ? ".getKey()" : ".getValue()");
         }
         return parent.path() + (parent.shape instanceof OptionalOf ? ".orElseThrow()" : "." + label.name() + "()");
     }
@@ -189,7 +195,9 @@ final class ValuePart {
             return parent.replacedBy(
                     parent.shape instanceof Struct struct
                             ? struct.constructor().apply(siblings)
-                            : parent.shape instanceof ListOf ? List.of(siblings) : Optional.of(replacement));
+                            : parent.shape instanceof ListOf list
+                                    ? list.collect(List.of(siblings))
+                                    : Optional.of(replacement));
         } catch (RuntimeException rejected) {
             return Optional.empty();
         }

@@ -8,10 +8,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.chrono.ChronoLocalDate;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.schema.Shape.Container;
+import org.kingcobra.bft.schema.Shape.ListOf;
 
 /**
  * Proposes simpler values for a part of a request. A test may rely on its generator: an invariant over the accounts of Alice and Bob
@@ -25,7 +29,9 @@ final class ValueSimplifier {
         Domain(ValuePart part) {
             this(
                     part.label(),
-                    part.value() instanceof List<?> ? List.class : part.value().getClass());
+                    part.shape() instanceof ListOf list
+                            ? (list.isMap() ? Map.class : list.container() == Container.LIST ? List.class : Set.class)
+                            : part.value().getClass());
         }
     }
 
@@ -47,9 +53,10 @@ final class ValueSimplifier {
         List<Object> candidates = new ArrayList<>(samples.get(new Domain(part)));
         candidates.removeIf(sample -> isFixed(part) || compare(sample, value) >= 0);
         candidates.sort(ValueSimplifier::compare);
-        if (isDefaultGenerator && value instanceof List<?> list && !candidates.isEmpty()) {
+        if (isDefaultGenerator && part.shape() instanceof ListOf shape && !candidates.isEmpty()) {
+            List<?> list = shape.elementsOf(value);
             return IntStream.range(0, list.size())
-                    .<Object>mapToObj(index -> without(list, index))
+                    .<Object>mapToObj(index -> shape.collect(without(list, index)))
                     .toList();
         }
         List<Object> chosen = new ArrayList<>();
@@ -125,7 +132,9 @@ final class ValueSimplifier {
             return Math.abs(date.toEpochDay());
         } else if (value instanceof Optional<?> optional) {
             return optional.isPresent() ? 1 : 0;
+        } else if (value instanceof Map<?, ?> map) {
+            return map.size();
         }
-        return value instanceof List<?> list ? list.size() : value instanceof String text ? text.length() : 0;
+        return value instanceof Collection<?> all ? all.size() : value instanceof String text ? text.length() : 0;
     }
 }

@@ -104,12 +104,10 @@ public final class JsonDecoder {
         for (Member member : type.members()) {
             List<String> found = values.get(member.number());
             String value = switch (member.label()) {
-                case LIST, UNPACKED_LIST -> "[" + String.join(",", found) + "]";
+                case MAP -> "{" + String.join(",", found) + "}";
+                case LIST, UNPACKED_LIST, SET, PAIRS -> "[" + String.join(",", found) + "]";
                 case OPTIONAL -> found.isEmpty() ? "null" : found.get(found.size() - 1);
-                case ONE ->
-                    found.isEmpty()
-                            ? value(schema.type(member.type()), CodedInputStream.newInstance(new byte[Long.BYTES]))
-                            : found.get(found.size() - 1);
+                case ONE -> single(member, values);
             };
             if (type.form() == Form.BOX) {
                 return value;
@@ -120,13 +118,31 @@ public final class JsonDecoder {
         return object.toString();
     }
 
+    private String single(Member member, ListMultimap<Integer, String> values)
+            throws IOException, MalformedStateException {
+        List<String> found = values.get(member.number());
+        return found.isEmpty()
+                ? value(schema.type(member.type()), CodedInputStream.newInstance(new byte[Long.BYTES]))
+                : found.get(found.size() - 1);
+    }
+
+    /** An entry of a map, as the member of an object. */
+    private String property(DataType entry, ByteString bytes) throws IOException, MalformedStateException {
+        ListMultimap<Integer, String> values = fields(entry, bytes.newCodedInput());
+        String key = single(entry.members().get(0), values);
+        return (key.startsWith("\"") ? key : quoted(key)) + ":"
+                + single(entry.members().get(1), values);
+    }
+
     private ListMultimap<Integer, String> fields(DataType type, CodedInputStream input)
             throws IOException, MalformedStateException {
         ListMultimap<Integer, String> values = ArrayListMultimap.create();
         for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
             Member member = member(type, WireFormat.getTagFieldNumber(tag));
             DataType inner = schema.type(member.type());
-            if (WireFormat.getTagWireType(tag) == wireType(inner.form())) {
+            if (member.label() == Label.MAP) {
+                values.put(member.number(), property(inner, input.readBytes()));
+            } else if (WireFormat.getTagWireType(tag) == wireType(inner.form())) {
                 values.put(member.number(), value(inner, input));
             } else {
                 CodedInputStream packed = input.readBytes().newCodedInput();
@@ -163,7 +179,19 @@ public final class JsonDecoder {
             case FLOAT -> real(Float.toString(input.readFloat()));
             case DOUBLE -> real(Double.toString(input.readDouble()));
             case CHARACTER -> "\"" + escaped((char) input.readInt32()) + "\"";
-            case STRING, UUID, LOCAL_DATE -> SafeText.json(input.readBytes());
+            case STRING,
+                    UUID,
+                    LOCAL_DATE,
+                    LOCAL_TIME,
+                    LOCAL_DATE_TIME,
+                    OFFSET_TIME,
+                    OFFSET_DATE_TIME,
+                    YEAR,
+                    YEAR_MONTH,
+                    MONTH_DAY,
+                    ZONE_OFFSET,
+                    PERIOD,
+                    CURRENCY -> SafeText.json(input.readBytes());
             case BIG_DECIMAL, BIG_INTEGER -> quoted(new BigDecimal(input.readString()).toString());
             case BYTES, CLIENT_ID, DIGEST -> quoted(HexFormat.of().formatHex(input.readByteArray()));
         };

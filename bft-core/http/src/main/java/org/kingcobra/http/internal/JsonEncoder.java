@@ -28,10 +28,13 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.kingcobra.bft.internal.text.ElementKeys;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.internal.text.TextType;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
@@ -194,15 +197,39 @@ public final class JsonEncoder {
             boolean isZero = !type.form().isMessage() && value.equals(ByteString.copyFrom(new byte[value.size()]));
             return isZero ? ByteString.EMPTY : tag.concat(value);
         }
-        checkArgument(node.token == JsonToken.START_ARRAY, "expected an array as %s, got %s", path, node);
-        boolean isPacked = member.label() == Label.LIST && wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED;
-        List<ByteString> parts = new ArrayList<>();
-        for (Node element : node.elements) {
-            ByteString value = value(type, path + "[" + parts.size() + "]", element);
-            parts.add(isPacked ? value : tag.concat(value));
+        boolean isPacked = member.label() != Label.UNPACKED_LIST && wireType != WireFormat.WIRETYPE_LENGTH_DELIMITED;
+        List<ByteString> parts = member.label() == Label.MAP ? entries(type, path, node) : elements(type, path, node);
+        if (member.label() != Label.LIST && member.label() != Label.UNPACKED_LIST) {
+            Map<ByteString, ByteString> sorted = new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+            boolean isMap = member.label() != Label.SET;
+            parts.forEach(part -> sorted.put(ElementKeys.of(part, isMap, isPacked), part));
+            checkArgument(
+                    sorted.size() == parts.size(), "expected each %s once in %s", isMap ? "key" : "element", path);
+            parts = List.copyOf(sorted.values());
         }
-        ByteString all = ByteString.copyFrom(parts);
+        ByteString all = ByteString.copyFrom(isPacked ? parts : Lists.transform(parts, tag::concat));
         return isPacked && !all.isEmpty() ? written(out -> out.writeBytes(member.number(), all)) : all;
+    }
+
+    private List<ByteString> elements(DataType type, String path, Node node) throws IOException {
+        checkArgument(node.token == JsonToken.START_ARRAY, "expected an array as %s, got %s", path, node);
+        List<ByteString> elements = new ArrayList<>();
+        for (Node element : node.elements) {
+            elements.add(value(type, path + "[" + elements.size() + "]", element));
+        }
+        return elements;
+    }
+
+    private List<ByteString> entries(DataType entry, String path, Node node) throws IOException {
+        checkArgument(node.token == JsonToken.START_OBJECT, "expected an object as %s, got %s", path, node);
+        List<ByteString> entries = new ArrayList<>();
+        for (Map.Entry<String, Node> each : node.fields.entrySet()) {
+            Node key = new Node(JsonToken.VALUE_STRING, each.getKey(), Map.of(), List.of());
+            ByteString body = field(entry.members().get(0), "a key of " + path, key)
+                    .concat(field(entry.members().get(1), path + "[" + key + "]", each.getValue()));
+            entries.add(written(out -> out.writeBytesNoTag(body)));
+        }
+        return entries;
     }
 
     /** A value as it follows its tag. */
@@ -260,6 +287,16 @@ public final class JsonEncoder {
             case DIGEST -> out.writeBytesNoTag(new Digest(ByteString.fromHex(text)).bytes());
             case UUID -> out.writeStringNoTag(UUID.fromString(text).toString());
             case LOCAL_DATE -> out.writeStringNoTag(LocalDate.parse(text).toString());
+            case LOCAL_TIME,
+                    LOCAL_DATE_TIME,
+                    OFFSET_TIME,
+                    OFFSET_DATE_TIME,
+                    YEAR,
+                    YEAR_MONTH,
+                    MONTH_DAY,
+                    ZONE_OFFSET,
+                    PERIOD,
+                    CURRENCY -> out.writeStringNoTag(canonical(type.form(), text));
             case BIG_DECIMAL -> out.writeStringNoTag(new BigDecimal(digits(text)).toString());
             case BIG_INTEGER -> out.writeStringNoTag(new BigInteger(digits(text)).toString());
             case DURATION -> out.writeRawBytes(RecordCodec.of(Duration.class).encode(duration(text)));
@@ -273,6 +310,11 @@ public final class JsonEncoder {
             case RECORD, BOX, UNION, GENERATED ->
                 throw new IllegalStateException("expected no message, got " + type.name());
         }
+    }
+
+    private static String canonical(Form form, String text) {
+        TextType type = TextType.valueOf(form.name());
+        return type.format(type.parse(text));
     }
 
     /** Parsing takes quadratic time, so a number in quotes has the limit of one without. */
@@ -313,6 +355,16 @@ public final class JsonEncoder {
             case DIGEST -> "64 hexadecimal digits";
             case UUID -> "a UUID";
             case LOCAL_DATE -> "a date such as \"2030-12-31\"";
+            case LOCAL_TIME,
+                    LOCAL_DATE_TIME,
+                    OFFSET_TIME,
+                    OFFSET_DATE_TIME,
+                    YEAR,
+                    YEAR_MONTH,
+                    MONTH_DAY,
+                    ZONE_OFFSET,
+                    PERIOD,
+                    CURRENCY -> TextType.valueOf(type.form().name()).description();
             case DURATION -> "a duration such as \"90s\", \"500ms\" or \"PT1M30S\"";
             case INSTANT -> "a time such as \"2030-12-31T12:00:00Z\"";
             case ENUM -> "one of " + Lists.transform(type.members(), Member::name);

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.internal.text.TextType;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.ApiSchema.DataType;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
@@ -337,7 +338,13 @@ public final class OpenApi {
                         "A key of 64 hexadecimal digits, or its name in the gateway's folder.");
             case UUID -> typed("string", "uuid");
             case LOCAL_DATE -> typed("string", "date");
-            case INSTANT -> typed("string", "date-time");
+            case INSTANT, OFFSET_DATE_TIME -> typed("string", "date-time");
+            case LOCAL_TIME, LOCAL_DATE_TIME, OFFSET_TIME, YEAR, YEAR_MONTH, MONTH_DAY, ZONE_OFFSET, PERIOD, CURRENCY ->
+                ImmutableMap.of(
+                        "type",
+                        "string",
+                        "description",
+                        TextType.valueOf(type.form().name()).description());
             case DURATION -> DURATION;
         };
     }
@@ -359,11 +366,16 @@ public final class OpenApi {
     }
 
     private Map<String, Object> schema(Member field, boolean takesNumbers) {
-        Map<String, Object> value = schema(field.type(), takesNumbers);
+        int values = field.label() == Label.MAP
+                ? routes.schema().type(field.type()).members().get(1).type()
+                : field.type();
+        Map<String, Object> value = schema(values, takesNumbers);
         return switch (field.label()) {
             case ONE -> value;
             case OPTIONAL -> ImmutableMap.of("anyOf", List.of(value, ImmutableMap.of("type", "null")));
-            case LIST, UNPACKED_LIST -> ImmutableMap.of("type", "array", "items", value);
+            case MAP -> ImmutableMap.of("type", "object", "additionalProperties", value);
+            case SET -> ImmutableMap.of("type", "array", "items", value, "uniqueItems", true);
+            case LIST, UNPACKED_LIST, PAIRS -> ImmutableMap.of("type", "array", "items", value);
         };
     }
 

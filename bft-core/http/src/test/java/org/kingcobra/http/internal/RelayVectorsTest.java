@@ -1,6 +1,7 @@
 package org.kingcobra.http.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -18,12 +19,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.Currency;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -86,6 +99,22 @@ class RelayVectorsTest {
             ratio "NaN" "-Infinity" -0.0
             single 0.1 3.4028235e38 "NaN" 1e39
             tiny -128 128
+            time "12:30" "00:00:10.500" "23:59:00.000" "24:00:00"
+            local "2030-12-31t12:30" "+10000-01-01T00:00:00.000000001" "2030-12-31"
+            opens "12:30-00:00" "12:30:00+05:45:00" "12:30"
+            moment "2030-12-31T12:30:00.120+01:00" "2030-12-31T00:00z" "2030-12-31T12:30:00+18:01" "2030-12-31T12:30:00"
+            year "2030" "-0001" "30"
+            month "2030-12" "+10000-01" "2030-13"
+            birthday "--02-29" "--02-30"
+            offset "+00:00" "-08:00:30" "Europe/Zurich"
+            period "P1Y0M2W" "-p1m-1d" "P0Y" "P" "P2147483648D"
+            currency "CHF" "chf"
+            tags ["b","","aa"] ["a","a"] {}
+            sizes [256,-1,129,0]
+            stock {"b":1,"aa":0,"":2,"__proto__":3} {} []
+            notes {"256":"a","-1":null,"0":""}
+            rates {"2030-01-01T00:00:00Z":["BLUE","RED"]} {"2030-01-01T00:00:00Z":[],"2030-01-01T01:00:00+01:00":[]}
+            areas [{"key":{"radius":0.5},"value":true},{"key":{"radius":0},"value":false}]
             generated {} {"value":{"value":"00FF"}}
             """;
 
@@ -129,7 +158,23 @@ class RelayVectorsTest {
             Optional<Double> ratio,
             Optional<Float> single,
             Optional<Byte> tiny,
-            Optional<Option> generated)
+            Optional<Option> generated,
+            Optional<LocalTime> time,
+            Optional<LocalDateTime> local,
+            Optional<OffsetTime> opens,
+            Optional<OffsetDateTime> moment,
+            Optional<Year> year,
+            Optional<YearMonth> month,
+            Optional<MonthDay> birthday,
+            Optional<ZoneOffset> offset,
+            Optional<Period> period,
+            Optional<Currency> currency,
+            Set<String> tags,
+            SortedSet<Integer> sizes,
+            Map<String, Long> stock,
+            Map<Integer, Optional<String>> notes,
+            Map<Instant, Set<Colour>> rates,
+            Map<Circle, Boolean> areas)
             implements Command<Long> {}
 
     private final ObjectMapper json = new ObjectMapper();
@@ -185,6 +230,7 @@ class RelayVectorsTest {
                 try {
                     ByteString bytes =
                             new JsonEncoder(schema, Map.of()).encode(type, "", "{\"" + field + "\":" + given + "}");
+                    assertTrue(RecordCodec.of(Spelling.class).tryDecode(bytes).isPresent(), given);
                     String answer = new JsonDecoder(schema).decode(type, bytes);
                     vector.put("bytes", hex(bytes))
                             .put("answered", json.readTree(answer).path(field).toString());

@@ -162,11 +162,19 @@ public final class DeterminismCheck {
             for (CodeSite use : orders.unsafeUses(table)) {
                 report.add(
                         use,
-                        "the order of the set or map from " + table.place()
-                                + " can differ in every process: use a TreeMap, a TreeSet, a LinkedHashMap or a List",
+                        "the order of the set or map from " + table.place() + " can differ in every process: "
+                                + replacementOf(table),
                         isOwn(table) || isOwn(use));
             }
         }
+    }
+
+    private static String replacementOf(CodeSite table) {
+        boolean isDefensiveCopy = table.code().owner().recordComponents != null
+                && table.code().method().name.equals("<init>");
+        return isDefensiveCopy
+                ? "remove this copy from the constructor, because a decoded set or map is already immutable and sorted"
+                : "use a TreeMap, a TreeSet, a LinkedHashMap or a List";
     }
 
     private boolean isOwn(CodeSite site) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.FieldInsnNode;
@@ -38,7 +39,8 @@ final class HashOrders {
             Pattern.compile("java/util/stream/Collectors.to(Unmodifiable)?List|java/util/ArrayList.<init>");
     private static final Pattern PER_ELEMENT = Pattern.compile("java/util/(stream/|.*[.](removeIf|replaceAll))");
 
-    private record Value(CodeSite site, int depth) {}
+    /** @param encodedBy the constructor that the value has entered, if its record is {@linkplain EncodedValues only encoded} */
+    private record Value(CodeSite site, int depth, @Nullable MethodCode encodedBy) {}
 
     private final ClassFiles files;
     private final ReachedCode reached;
@@ -46,6 +48,9 @@ final class HashOrders {
     private final Set<Value> seen = new HashSet<>();
     private final Queue<Value> pending = new ArrayDeque<>();
     private boolean hasHashedValues;
+
+    /** That of the value which is being followed. */
+    private @Nullable MethodCode encodedBy;
 
     HashOrders(ClassFiles files, ReachedCode reached, ObjectMethodCalls objectMethods) {
         this.files = files;
@@ -62,9 +67,11 @@ final class HashOrders {
         Set<CodeSite> unsafe = new LinkedHashSet<>();
         hasHashedValues = table.signature().contains("/HashMultimap.")
                 || table.signature().contains(".hashSetValues");
+        encodedBy = null;
         addResult(table, table.calls(COLLECTOR) ? 1 : 0);
         while (!pending.isEmpty()) {
             Value value = pending.remove();
+            encodedBy = value.encodedBy();
             ValueFlow flow = value.site().flow();
             for (ValueFlow.Use use : flow.uses(value.site().instruction())) {
                 CodeSite user = value.site().at(use.user());
@@ -81,7 +88,10 @@ final class HashOrders {
     }
 
     private void add(CodeSite site, int depth) {
-        Value value = new Value(site, depth);
+        add(new Value(site, depth, site.code().equals(encodedBy) ? encodedBy : null));
+    }
+
+    private void add(Value value) {
         if (seen.add(value)) {
             pending.add(value);
         }
@@ -100,7 +110,8 @@ final class HashOrders {
     private boolean follow(CodeSite site, int position, int depth) {
         int opcode = site.instruction().getOpcode();
         if (site.instruction() instanceof FieldInsnNode field) {
-            if (position == 1 || opcode == Opcodes.PUTSTATIC) {
+            boolean isEncoded = encodedBy != null && field.owner.equals(encodedBy.owner().name);
+            if ((position == 1 && !isEncoded) || opcode == Opcodes.PUTSTATIC) {
                 reached.readers(files.nameOf(field)).forEach(reader -> add(reader, depth));
                 return opcode == Opcodes.PUTSTATIC || !objectMethods.isPrintedRecord(field.owner);
             }
@@ -118,8 +129,11 @@ final class HashOrders {
                     || opcode == Opcodes.MONITOREXIT;
         }
         Set<MethodCode> targets = reached.targets(site);
-        targets.forEach(target -> reached.parameter(target, position).ifPresent(parameter -> add(parameter, depth)));
+        boolean isOnlyEncoded = EncodedValues.fillsEncodedRecord(reached, site, position);
+        targets.forEach(target -> reached.parameter(target, position)
+                .ifPresent(parameter -> add(new Value(parameter, depth, isOnlyEncoded ? target : null))));
         return (!targets.isEmpty() && targets.stream().allMatch(target -> files.isFollowed(target.owner().name)))
+                || EncodedValues.answersWithTable(site, position)
                 || followKnownCall(site, position, depth);
     }
 

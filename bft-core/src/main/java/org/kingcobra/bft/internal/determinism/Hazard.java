@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.determinism;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.kingcobra.bft.internal.text.Currencies;
 import org.objectweb.asm.tree.AbstractInsnNode;
 
 /** The methods and fields of known libraries whose results differ between replicas, as patterns for their signatures. */
@@ -101,6 +102,9 @@ enum Hazard {
             java/(lang/String.valueOf|lang/StringBu(ilder|ffer).append|math/BigDecimal.valueOf)[(][DF][)]
             [+][(](L[^;]*;|[BCIJSZ])*([DF]|Ljava/lang/(Double|Float);)
             """),
+    CURRENCIES(
+            "depends on the currencies that the host's JDK knows: take a Currency from a record, or name a common one by a constant",
+            "java/util/Currency.get(Instance|Available|Numeric)|java/util/Currency.availableCurrencies"),
     ROUNDING(
             "rounds differently between Java versions and processors: use StrictMath",
             "java/lang/Math.(a?(sin|cos|tan)|exp|log|pow[(]|cbrt|hypot)"),
@@ -112,6 +116,8 @@ enum Hazard {
     private static final Pattern PLAIN_FORMAT = Pattern.compile("(?:[^%]++|%[-#0-9$.]*[sbcxo%])*+");
     private static final Pattern NUMERIC_DATE = Pattern.compile("(?!.*MMM)(?:[uyMdHmsSXx\\W]|'[^']*')*");
     private static final Pattern FIXED_ZONE = Pattern.compile("(Z|UTC|GMT)?([-+][0-9:]+)?");
+
+    private static final Pattern LISTED_CURRENCY = Pattern.compile(String.join("|", Currencies.codes()));
 
     private final String advice;
     private final Pattern signatures;
@@ -156,6 +162,7 @@ enum Hazard {
                         : ((signature.contains(".ofPattern") && flow.takesConstant(call, NUMERIC_DATE))
                                 || hasLocale(site));
             case TABLES -> flow.takesConstant(call, FIXED_ZONE);
+            case CURRENCIES -> flow.takesConstant(call, LISTED_CURRENCY);
             case CLOCK ->
                 !flow.sources(call, 0).isEmpty()
                         && flow.sources(call, 0).stream()

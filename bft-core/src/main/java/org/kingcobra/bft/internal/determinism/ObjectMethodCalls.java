@@ -118,7 +118,11 @@ final class ObjectMethodCalls {
 
     private Optional<Hazard> hazardOf(String type, String method) {
         boolean isHash = method.equals(HASH_CODE);
-        if (type.equals(WITHOUT_METHODS) || (isHash && (type.equals("java/lang/Class") || files.isEnum(type)))) {
+        if (type.equals(WITHOUT_METHODS)
+                || (isHash
+                        && (type.equals("java/lang/Class")
+                                || type.equals("java/util/Currency")
+                                || files.isEnum(type)))) {
             return Optional.of(Hazard.IDENTITY);
         } else if (!files.isFollowed(type)) {
             return switch (isHash ? "" : type) {

@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -188,8 +187,8 @@ public final class KeyCodec<K> {
                     add(END);
                 }
             } else if (shape instanceof Converted converted) {
-                if (converted.type() == LocalDate.class) {
-                    scalar(Scalar.INT64, ((LocalDate) value).toEpochDay());
+                if (TimeKeys.covers(converted.type())) {
+                    TimeKeys.numbersOf(converted.type().cast(value)).forEach(number -> scalar(Scalar.INT64, number));
                 } else {
                     scalar(converted.scalar(), converted.toScalar().apply(value));
                 }
@@ -198,7 +197,7 @@ public final class KeyCodec<K> {
             } else if (shape instanceof OptionalOf optional) {
                 elements(optional.element(), ((Optional<?>) value).stream().toList());
             } else if (shape instanceof ListOf list) {
-                elements(list.element(), (List<?>) value);
+                elements(list.element(), list.elementsOf(value));
             } else if (shape instanceof Union union) {
                 Case chosen = union.caseOf(value);
                 scalar(Scalar.STRING, chosen.name());

@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.LocalDate;
 import java.util.List;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.schema.Shape;
@@ -41,15 +40,15 @@ final class KeyReader {
         } else if (shape instanceof Struct struct) {
             return struct(struct);
         } else if (shape instanceof Converted converted) {
-            return converted.type() == LocalDate.class
-                    ? LocalDate.ofEpochDay((Long) scalar(Scalar.INT64))
+            return TimeKeys.covers(converted.type())
+                    ? TimeKeys.read(converted.type(), () -> (Long) scalar(Scalar.INT64))
                     : converted.fromScalar().apply(scalar(converted.scalar()));
         } else if (shape instanceof Enumeration enumeration) {
             return enumeration.constants().get(bytes.getChar());
         } else if (shape instanceof OptionalOf optional) {
             return elements(optional.element()).stream().findFirst();
         } else if (shape instanceof ListOf list) {
-            return elements(list.element());
+            return list.collect(elements(list.element()));
         } else if (shape instanceof Union union) {
             String name = text();
             return value(union.cases().stream()

@@ -141,6 +141,11 @@ final class TypedVerbs {
     }
 
     private static String nameOf(ApiSchema schema, Member field) {
+        if (field.label() == Label.MAP) {
+            return schema.type(field.type()).members().stream()
+                    .map(part -> nameOf(schema, part))
+                    .collect(Collectors.joining(": ", "{", ", ...}"));
+        }
         String name = nameOf(schema, field.type());
         return field.label() == Label.ONE ? name : field.label() == Label.OPTIONAL ? name + "?" : "[" + name + "]";
     }

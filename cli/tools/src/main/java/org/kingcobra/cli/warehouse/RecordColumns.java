@@ -10,6 +10,9 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,13 +27,14 @@ import org.kingcobra.bft.schema.ApiSchema;
 
 /**
  * The Parquet columns of one type, which it fills from the JSON of {@link JsonDecoder}. A record gives a column for each field, such
- * as {@code value_id_number}. Lists, unions and records that contain themselves stay JSON.
+ * as {@code value_id_number}. Lists, sets, maps, unions and records that contain themselves stay JSON.
  */
 final class RecordColumns {
     static final String TEXT = "optional binary %s (STRING);";
     static final String TIME = "optional int64 %s (TIMESTAMP(MICROS,true));";
     static final String NUMBER = "optional int64 %s;";
     static final String TRUTH = "optional boolean %s;";
+    private static final String OFFSET = ".offset_seconds";
     private static final JsonFactory JSON = new JsonFactory();
 
     private record Cell(int position, Function<String, Object> parser) {}
@@ -74,13 +78,18 @@ final class RecordColumns {
             case UINT64, FIXED64 -> addColumn(path, "optional int64 %s (INTEGER(64,false));", Long::parseUnsignedLong);
             case FLOAT -> addColumn(path, "optional float %s;", Float::valueOf);
             case DOUBLE -> addColumn(path, "optional double %s;", Double::valueOf);
-            case INSTANT ->
+            case INSTANT -> addColumn(path, TIME, text -> micros(Instant.parse(text)));
+            case OFFSET_DATE_TIME -> {
+                addColumn(path, TIME, text -> micros(OffsetDateTime.parse(text).toInstant()));
+                addColumn(path + OFFSET, NUMBER, text ->
+                        (long) OffsetDateTime.parse(text).getOffset().getTotalSeconds());
+            }
+            case LOCAL_DATE_TIME ->
                 addColumn(
                         path,
-                        TIME,
-                        text -> Math.max(
-                                -Long.MAX_VALUE,
-                                TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, Instant.parse(text)))));
+                        "optional int64 %s (TIMESTAMP(MICROS,false));",
+                        text -> micros(LocalDateTime.parse(text).toInstant(ZoneOffset.UTC)));
+            case YEAR -> addColumn(path, NUMBER, Long::valueOf);
             case DURATION -> addColumn(path, NUMBER, text -> TimeUnit.MICROSECONDS.convert(Duration.parse(text)));
             case LOCAL_DATE ->
                 addColumn(
@@ -91,6 +100,10 @@ final class RecordColumns {
                                 Ints.saturatedCast(LocalDate.parse(text).toEpochDay())));
             default -> addColumn(path, TEXT, text -> text);
         }
+    }
+
+    private static long micros(Instant time) {
+        return Math.max(-Long.MAX_VALUE, TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, time)));
     }
 
     private void addColumn(String path, String template, Function<String, Object> parser) {
@@ -136,6 +149,10 @@ final class RecordColumns {
                     parser.skipChildren().currentLocation().getCharOffset()));
         } else {
             row.accept(cell.position(), cell.parser().apply(parser.getText()));
+            Cell offset = byPath.get(path + OFFSET);
+            if (offset != null) {
+                row.accept(offset.position(), offset.parser().apply(parser.getText()));
+            }
         }
     }
 }
