@@ -13,7 +13,20 @@ export { GatewayError } from "./gateway.js";
 export { InvalidReceiptError } from "./receipt.js";
 export type { Trust } from "./trust.js";
 
-/** The group's answer is not DONE, and the receipt proves that. */
+/** The group has recorded this key's approval. This is no refusal: the command runs once enough other keys approve it. */
+export class MoreApprovalsNeededError extends Error {
+  override name = "MoreApprovalsNeededError";
+  constructor(
+    /** The number of the proposal that the other keys must approve. */
+    readonly proposal: number,
+    readonly receipt: Bytes,
+    readonly requestId?: RequestId,
+  ) {
+    super(`the approval was recorded, and proposal ${proposal} waits for more`);
+  }
+}
+
+/** The group has refused the request, or it has failed. The receipt proves that. */
 export class RefusedError extends Error {
   override name = "RefusedError";
 
@@ -22,7 +35,7 @@ export class RefusedError extends Error {
     explanation: string,
     /** Whether every attempt under the request id gets this answer. Otherwise the effect is unknown. */
     readonly isFinal: boolean,
-    /** Whether changes remain nevertheless, as those of a recorded approval do. */
+    /** Whether changes remain nevertheless, as after an exception in a StateMachine. */
     readonly effective: boolean,
     readonly receipt: Bytes,
     readonly requestId?: RequestId,
@@ -94,6 +107,7 @@ const READ_EVENTS = record({ start: "INT32", after: POSITION, "topics*": "STRING
 const EVENT = record({ position: POSITION, timeMicros: "INT64", topic: "STRING", body: "RAW" });
 const PAGE = record({ outcome: "INT32", "events*": EVENT, position: POSITION });
 const PAGE_OUTCOMES = ["CAUGHT_UP", "MORE", "BEYOND_RETENTION", "OTHER_HISTORY"];
+const APPROVALS_SO_FAR = /^kingcobra\.APPROVALS_SO_FAR\("(\d+)"/;
 
 /** An older reading of the agreed time would shorten the life of a new request id by more than this. */
 const TIME_AGE_MILLIS_MAX = 10_000;
@@ -130,7 +144,10 @@ export class Client<Paths = unknown> {
     this.#timeoutMillis = timeoutMillis;
   }
 
-  /** Sends a command or a query. A command takes effect at most once. Throws a RefusedError or a NoAnswerError. */
+  /**
+   * Sends a command or a query. A command takes effect at most once.
+   * Throws a RefusedError, a MoreApprovalsNeededError or a NoAnswerError.
+   */
   async call<Name extends keyof Requests<Paths> & string>(
     name: Name,
     ...rest: Arguments<RequestOf<Requests<Paths>[Name]>>
@@ -228,7 +245,10 @@ export class Client<Paths = unknown> {
 
   #requireDone({ status, result, effective }: Reply, isFinal: boolean, receipt: Bytes, requestId?: RequestId): void {
     const name = this.#trust.statuses[status] ?? `STATUS_${status}`;
-    if (name !== "DONE") {
+    const pending = effective && name === "APPROVAL_RECORDED" && APPROVALS_SO_FAR.exec(textOf(result));
+    if (pending) {
+      throw new MoreApprovalsNeededError(Number(pending[1]), receipt, requestId);
+    } else if (name !== "DONE") {
       const [reason, ...rest] = name === "REFUSED" ? textOf(result).split(": ") : [name, textOf(result)];
       throw new RefusedError(reason, rest.join(": "), isFinal, effective, receipt, requestId);
     }

@@ -57,7 +57,7 @@ final class CaseList {
         call.require(
                 List.of(phases).contains(open.phase()),
                 CourtStatus.WRONG_PHASE,
-                "the case is in the phase " + open.phase());
+                CourtReason.CASE_PHASE.with(open.phase()));
         call.require(turns.remove(new Turn(call.client(), number)).isPresent(), CourtStatus.NOT_YOUR_TURN);
         return open;
     }

@@ -36,7 +36,7 @@ final class Citations {
     private void cite(Cite cite, Invocation call) {
         Standing standing = members.standing(call.client());
         call.require(standing != Standing.SUSPENDED, CourtStatus.SUSPENDED);
-        call.require(standing == Standing.GOOD, CourtStatus.NOT_A_MEMBER, "join with a bond before you cite");
+        call.require(standing == Standing.GOOD, CourtStatus.NOT_A_MEMBER, CourtReason.CITATION_NEEDS_BOND.with());
         call.require(!cite.key().equals(call.client()), CourtStatus.CITES_ITSELF);
         Edge edge = new Edge(call.client(), cite.key());
         citations.remove(edge);
@@ -44,7 +44,7 @@ final class Citations {
             call.require(
                     citations.withPrefix(call.client()).size() < CourtLimits.CITATIONS_PER_MEMBER,
                     CourtStatus.TOO_MANY_CITATIONS,
-                    "withdraw one with a rating of 0");
+                    CourtReason.CITATIONS_FULL.with());
             citations.put(edge, new StoredCitation(call.client(), cite.key(), cite.rating(), call.now()));
         }
     }

@@ -146,8 +146,8 @@ public final class Court implements StandingRegistry, MarketCourt {
                 .mapToLong(ledger::value)
                 .sum();
         Spend first = promised.get(0);
-        String subject = "a payment slip for coin " + first.coin().serial() + " at hop " + first.hop() + " to "
-                + attempt.receiver() + " was not honoured";
+        String subject = CourtReason.SLIP_NOT_HONOURED.with(
+                first.coin().serial(), first.hop(), attempt.receiver().abbreviated());
         verdicts.prove(
                 new Offence.Prove(
                         Offence.named(Verdict.DOUBLE_SPEND),
@@ -161,8 +161,7 @@ public final class Court implements StandingRegistry, MarketCourt {
     /** Anybody can open a channel and fill it with keys, so only alarms in the authority's channels reach the record. */
     private void onSensorAccused(SensorAccused accused, Invocation call) {
         if (accused.evidenceClass() == EvidenceClass.PROOF) {
-            String subject =
-                    "it signed two readings for round " + accused.round() + " of the channel " + accused.channel();
+            String subject = CourtReason.TWO_READINGS.with(accused.round(), accused.channel());
             verdicts.prove(
                     new Offence.Prove(
                             Offence.named(Verdict.SENSOR_EQUIVOCATION),
@@ -172,14 +171,10 @@ public final class Court implements StandingRegistry, MarketCourt {
                             Optional.empty()),
                     call);
         } else if (actsAsAuthority(accused.owner(), call)) {
-            String observed = "its readings kept missing the agreed region of the channel " + accused.channel()
-                    + ", up to round " + accused.round();
+            String observed = CourtReason.READINGS_MISSED.with(accused.channel(), accused.round());
             verdicts.alarm(
                     new ScoreKey(accused.sensor(), Offence.named(Verdict.FALSE_READINGS)),
-                    Verdict.Alarm.of(
-                            ContractScore.TEST,
-                            observed,
-                            "at most tau sensors are faulty, and an honest one misses the true value"),
+                    Verdict.Alarm.of(ContractScore.TEST, observed, CourtReason.HONEST_SENSOR_MISSES.with()),
                     call);
         }
     }

@@ -47,8 +47,7 @@ final class DeclineNotes {
                 .orElse(new Declined(request.buyer(), 0, /* hasServedOthers= */ false));
         int lead = old.buyer.equals(request.buyer()) ? Math.min(DECLINES, old.lead + 1) : old.lead - 1;
         if (lead == DECLINES && old.hasServedOthers) {
-            String observed =
-                    "it declined " + DECLINES + " orders of " + old.buyer + ", and served only others meanwhile";
+            String observed = CourtReason.ORDERS_DECLINED.with(DECLINES, old.buyer.abbreviated());
             notes.add(
                     request.provider(), new Note(Note.DECLINES, request.terms().type(), call.now(), observed));
         } else if (lead > 0) {

@@ -218,15 +218,12 @@ final class DisputeWindows {
 
     /** Ends the window of a request for its buyer, who must then {@link #settle} it. */
     Window takeAsBuyer(RequestId request, Invocation call) {
-        call.require(request.buyer().equals(call.client()), CourtStatus.NOT_YOUR_TURN, "only the buyer can do this");
+        call.require(request.buyer().equals(call.client()), CourtStatus.NOT_YOUR_TURN, CourtReason.BUYER_ONLY.with());
         return take(request, call);
     }
 
     private Window take(RequestId request, Invocation call) {
-        call.require(
-                windows.contains(request),
-                CourtStatus.NOT_DISPUTABLE,
-                "the request has no open dispute window: it is unanswered, disputed or settled, or its type has none");
+        call.require(windows.contains(request), CourtStatus.NOT_DISPUTABLE, CourtReason.NO_DISPUTE_WINDOW.with());
         Window window = windows.remove(request).orElseThrow();
         call.cancel(window.end);
         return window;

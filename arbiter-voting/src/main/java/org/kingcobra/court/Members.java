@@ -86,10 +86,7 @@ final class Members {
         call.require(!sentences.contains(key), CourtStatus.SUSPENDED);
         long least = Math.max(rules.bond(), bond(key));
         long bond = join.bond().orElse(least);
-        call.require(
-                bond >= least,
-                CourtStatus.BOND_TOO_SMALL,
-                "expected a bond of at least " + least + ": only leaving frees a bond");
+        call.require(bond >= least, CourtStatus.BOND_TOO_SMALL, CourtReason.LEAST_BOND.with(least));
         treasury.collect(bond - bond(key), "bond", call);
         admit(key, new Member(join.name(), bond, account(key)), capacity.members(), call);
     }

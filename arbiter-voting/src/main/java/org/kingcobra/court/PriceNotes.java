@@ -120,19 +120,19 @@ final class PriceNotes {
                 observe(
                         new Subject(seller, Note.PRICE, type),
                         isMarkedUp(paid.price, median),
-                        "it charged " + paid.price + ", and the median was " + median,
+                        CourtReason.PRICE_ABOVE_MEDIAN.with(paid.price, median),
                         call);
             }
             if (paid.value > 0) {
                 observe(
                         new Subject(seller, Note.PARITY, type),
                         isMarkedUp(paid.price, paid.value),
-                        "it charged " + paid.price + " for a value of " + paid.value,
+                        CourtReason.PRICE_ABOVE_VALUE.with(paid.price, paid.value),
                         call);
                 observe(
                         new Subject(seller, Note.CYCLE, type),
                         isOnCycle(seller, overpaid),
-                        "it was on a cycle of members who each paid the next more than " + paid.value,
+                        CourtReason.OVERPAYMENT_CYCLE.with(paid.value),
                         call);
             }
         }

@@ -173,7 +173,7 @@ final class Procedure {
 
     private void sealVote(SealVote seal, Invocation call) {
         CourtCase open = cases.takeTurn(seal.caseNumber(), call, Phase.SEAL);
-        call.require(seal.round() == open.panels().size() - 1, CourtStatus.WRONG_PHASE, "another panel sits");
+        call.require(seal.round() == open.panels().size() - 1, CourtStatus.WRONG_PHASE, CourtReason.OTHER_PANEL.with());
         call.require(court.members.standing(call.client()) != Standing.SUSPENDED, CourtStatus.SUSPENDED);
         vote(open, new Ballot(call.client(), Optional.of(seal.seal()), Optional.empty()), call);
     }

@@ -34,11 +34,9 @@ final class Scores {
         /** The event whose chance the test's premise bounds. */
         String honestFault() {
             if (type.isEmpty()) {
-                return "an observation of an honest key is bad";
+                return CourtReason.HONEST_KEY_FAILS.with();
             }
-            return victim.isPresent()
-                    ? "an honest seller skips an order, which this one buyer chose,"
-                    : "an honest seller loses a case on an order, which its buyer chose,";
+            return victim.isPresent() ? CourtReason.HONEST_SELLER_SKIPS.with() : CourtReason.HONEST_SELLER_LOSES.with();
         }
     }
 
@@ -156,7 +154,7 @@ final class Scores {
             taken++;
             run = next.get().getValue() == Observation.BAD ? run.afterBad(test) : run;
             if (test.isAlarm(run.points)) {
-                String observed = run.bad + " of the last " + run.observations + " observations were bad";
+                String observed = CourtReason.BAD_OBSERVATIONS.with(run.bad, run.observations);
                 listener.alarm(key, Verdict.Alarm.of(test, observed, key.honestFault()), call);
                 run = Run.EMPTY;
             }

@@ -55,16 +55,24 @@ final class TrackRecords {
     }
 
     private static Verdict.Alarm alarm(Naming naming) {
-        String share = naming.bad + " of its " + naming.all;
+
         Cusum test = test(naming.offence);
         return switch (naming.offence) {
             case Verdict.WRONG_VOTES ->
                 Verdict.Alarm.of(
-                        test, share + " votes were against the verdict", "an honest arbiter votes against a verdict");
+                        test,
+                        CourtReason.VOTES_AGAINST_VERDICT.with(naming.bad, naming.all),
+                        CourtReason.HONEST_ARBITER_DISSENTS.with());
             case Verdict.IDLE_SEATS ->
                 Verdict.Alarm.of(
-                        test, share + " seats gave no vote for either side", "a working arbiter abstains or is absent");
-            default -> Verdict.Alarm.of(test, share + " claims were lost", "an honest buyer loses a claim");
+                        test,
+                        CourtReason.SEATS_WITHOUT_VOTE.with(naming.bad, naming.all),
+                        CourtReason.HONEST_ARBITER_ABSTAINS.with());
+            default ->
+                Verdict.Alarm.of(
+                        test,
+                        CourtReason.CLAIMS_LOST.with(naming.bad, naming.all),
+                        CourtReason.HONEST_BUYER_LOSES.with());
         };
     }
 

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Digest;
@@ -47,7 +48,8 @@ public record Verdict(
     /**
      * Code has verified the offence. The accused is suspended, and loses the bond.
      *
-     * @param subject the subject of the proof, such as a coin. One subject convicts once
+     * @param subject the subject of the proof, such as a coin. One subject convicts once. {@link Statuses#render}
+     *     turns the court's own subjects into sentences
      * @param evidence the verified bytes, or its SHA-256 if it exceeds {@link CourtLimits#EVIDENCE_BYTES}
      * @param forfeited the bond that this verdict takes
      * @param compensation the victim's share of that bond, or of one that was forfeited before. All victims together
@@ -59,8 +61,8 @@ public record Verdict(
      * A sequential test has reached its threshold. If it {@linkplain Verdict#suspends suspends}, the bond stays locked.
      *
      * @param thresholdBits an honest key raises this alarm at most once in 2 to this power observations, on average
-     * @param observed a description of the observations, for people
-     * @param premise the assumption without which the bound does not hold
+     * @param observed the observations, which {@link Statuses#render} turns into a sentence
+     * @param premise the assumption without which the bound does not hold, in the same form
      */
     public record Alarm(int thresholdBits, String observed, String premise) implements Ground {
         /** Two to the power of a sixteenth: the factor of one point of a score. */
@@ -77,8 +79,9 @@ public record Verdict(
             return new Alarm(
                     test.thresholdBits(),
                     observed,
-                    honestFault + " with a chance of at most "
-                            + percent(chance.movePointRight(6).longValue()) + ", given any history");
+                    honestFault + " "
+                            + CourtReason.WITH_PROBABILITY.with(
+                                    percentage(chance.movePointRight(6).longValue())));
         }
     }
 
@@ -155,18 +158,18 @@ public record Verdict(
         return ground instanceof Decision decision ? Optional.of(decision.outcome) : Optional.empty();
     }
 
-    /** The evidence and its error, in plain sentences. */
+    /** The evidence and its error, in plain sentences. A release may reword them, so a service must not store them. */
     public String explanation() {
         if (ground instanceof Proof proof) {
-            return "Proof of " + offence + ": " + proof.subject + ". "
+            return "Proof of " + offence + ": " + Statuses.render(proof.subject) + ". "
                     + (proof.forfeited > 0
                             ? "The bond of " + proof.forfeited + " is forfeited."
                             : "There is no bond to take.")
                     + (proof.compensation > 0 ? " The victim gets " + proof.compensation + "." : "");
         } else if (ground instanceof Alarm alarm) {
-            return "Statistical alarm for " + offence + ": " + alarm.observed
+            return "Statistical alarm for " + offence + ": " + Statuses.render(alarm.observed)
                     + ". An honest key raises such an alarm at most once in 2^" + alarm.thresholdBits
-                    + " observations. The premise is that " + alarm.premise + ".";
+                    + " observations. The premise is that " + Statuses.render(alarm.premise) + ".";
         }
         return explanation((Decision) ground);
     }
@@ -198,10 +201,13 @@ public record Verdict(
 
     /** Formats a share as a percentage with three digits, rounded up. */
     static String percent(long millionths) {
+        return percentage(millionths) + " %";
+    }
+
+    private static String percentage(long millionths) {
         return BigDecimal.valueOf(millionths, 4)
-                        .round(new MathContext(3, RoundingMode.UP))
-                        .stripTrailingZeros()
-                        .toPlainString()
-                + " %";
+                .round(new MathContext(3, RoundingMode.UP))
+                .stripTrailingZeros()
+                .toPlainString();
     }
 }

@@ -169,10 +169,7 @@ final class Verdicts {
     private void suspend(Suspend suspend, Invocation call) {
         Optional<Verdict> alarm =
                 namedSellers.withPrefix(suspend.seller()).values().findFirst();
-        call.require(
-                alarm.isPresent(),
-                CourtStatus.NOT_NAMED,
-                "expected a seller with an alarm of the last 30 days: look at its record");
+        call.require(alarm.isPresent(), CourtStatus.NOT_NAMED, CourtReason.NO_RECENT_ALARM.with());
         sentence(alarm.orElseThrow(), CourtRules.SUSPENSION, Forfeit.of(members.sentence(suspend.seller())), call);
     }
 

@@ -66,9 +66,7 @@ final class Payments {
         } catch (RefusedException refusal) {
             close(price, call);
             throw refusal.is(LedgerStatus.INSUFFICIENT_FUNDS)
-                    ? new RefusedException(
-                            LedgerStatus.INSUFFICIENT_FUNDS,
-                            "beside the price, an order holds " + fee + " for the fee of a dispute")
+                    ? new RefusedException(LedgerStatus.INSUFFICIENT_FUNDS, MarketReason.DISPUTE_FEE_HELD.with(fee))
                     : refusal;
         }
     }
@@ -94,7 +92,7 @@ final class Payments {
         call.require(
                 held.value() == terms.price(),
                 MarketStatus.PAYMENT_IS_NOT_THE_PRICE,
-                "the coins are worth " + held.value());
+                MarketReason.COINS_VALUE.with(held.value()));
         return held.escrow();
     }
 

@@ -102,12 +102,12 @@ final class Registry {
                 !command.terms().isDisputable()
                         || call.context().findService(MarketCourt.class).isPresent(),
                 MarketStatus.NO_COURT,
-                "mount the court, or define the type without a dispute window");
+                MarketReason.COURT_NOT_MOUNTED.with());
         retired.remove(command.type()).ifPresent(former -> {
             call.require(
                     former.definition.equals(command),
                     MarketStatus.TYPE_ALREADY_DEFINED,
-                    "buyers may rely on the terms that this number had within the last 30 days: choose another number");
+                    MarketReason.TYPE_NUMBER_RESERVED.with());
             call.cancel(former.end);
         });
         RequestType type = new RequestType(command.name(), call.client(), command.schema(), command.terms());
@@ -138,12 +138,12 @@ final class Registry {
         call.require(
                 call.standing(call.client()) == Standing.GOOD,
                 MarketStatus.NOT_A_MEMBER,
-                "join the court with a bond before you sell");
+                MarketReason.SELLER_NEEDS_BOND.with());
         RequestType type = requireType(command.type(), command.schema());
         call.require(
                 command.price() <= type.terms().priceMax(),
                 MarketStatus.PRICE_ABOVE_THE_LIMIT,
-                "expected at most " + type.terms().priceMax());
+                MarketReason.PRICE_LIMIT.with(type.terms().priceMax()));
 
         ServiceOffer offer = new ServiceOffer(
                 command.type(),
@@ -190,7 +190,7 @@ final class Registry {
         RefusedException.unless(
                 type.schema().equals(schema),
                 MarketStatus.SCHEMA_MISMATCH,
-                "use the records with which " + type.name() + " was defined, or another type number");
+                MarketReason.TYPE_RECORDS_DIFFER.with(type.name()));
         return type;
     }
 

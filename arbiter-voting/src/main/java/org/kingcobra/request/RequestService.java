@@ -73,7 +73,8 @@ public final class RequestService {
                 .filter(party -> call.standing(party) == Standing.SUSPENDED)
                 .findFirst()
                 .ifPresent(party -> {
-                    throw new RefusedException(MarketStatus.SERVICE_REFUSED, party + " may not trade");
+                    throw new RefusedException(
+                            MarketStatus.SERVICE_REFUSED, MarketReason.MAY_NOT_TRADE.with(party.abbreviated()));
                 });
     }
 

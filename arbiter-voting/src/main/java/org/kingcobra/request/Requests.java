@@ -160,7 +160,7 @@ final class Requests {
         call.require(
                 order.signed().typeTerms().orElse(terms).equals(terms),
                 MarketStatus.TERMS_NOT_MET,
-                "the type has other terms than the order: look it up again");
+                MarketReason.TYPE_TERMS_DIFFER.with());
         return terms;
     }
 
@@ -180,7 +180,7 @@ final class Requests {
         call.require(
                 order.signed().allowsWarranty(offer, terms),
                 MarketStatus.TERMS_NOT_MET,
-                "the offer has a warranty of " + offer.warranty() + ": ask for less, or choose another seller");
+                MarketReason.OFFERED_WARRANTY.with(offer.warranty()));
         if (!Router.isCovered(offer, call.client(), call)) {
             throw Router.uncovered();
         }

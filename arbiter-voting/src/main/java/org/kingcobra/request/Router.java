@@ -95,10 +95,7 @@ final class Router {
                                 1L + book.countOpenAt(offer.provider())),
                         offer))
                 .collect(Collectors.toCollection(() -> new PriorityQueue<>(BEST_FIRST)));
-        call.require(
-                !best.isEmpty(),
-                MarketStatus.NOT_OFFERED,
-                "no other seller in good standing offers it on these terms: look at the offers");
+        call.require(!best.isEmpty(), MarketStatus.NOT_OFFERED, MarketReason.NO_MATCHING_SELLER.with());
 
         while (!best.isEmpty()) {
             ServiceOffer offer = best.remove().offer;
@@ -129,8 +126,6 @@ final class Router {
     }
 
     static RefusedException uncovered() {
-        return new RefusedException(
-                MarketStatus.WARRANTY_NOT_COVERED,
-                "the seller cannot lock another warranty for this buyer: accept earlier goods, or let the seller add coins or raise its limit on the loss");
+        return new RefusedException(MarketStatus.WARRANTY_NOT_COVERED, MarketReason.WARRANTY_NOT_LOCKED.with());
     }
 }

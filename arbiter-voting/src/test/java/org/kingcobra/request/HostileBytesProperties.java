@@ -59,8 +59,8 @@ class HostileBytesProperties {
             assertEquals(before, bench.roots());
         }
         if (status == CoreStatus.MALFORMED_COMMAND) {
-            assertTrue(reply.text().startsWith("expected "), reply::text);
-            assertFalse(reply.text().contains("%s"), reply::text);
+            assertTrue(reply.explanation().startsWith("expected "), reply::text);
+            assertFalse(reply.explanation().contains("%s"), reply::text);
         }
     }
 

@@ -48,7 +48,11 @@ public record Answer<T>(
 
     static <T> Answer<T> notDone(Reply reply) {
         return new Answer<>(
-                Statuses.of(reply), Optional.empty(), reply.explanation(), !reply.effective(), reply.proposal());
+                Statuses.of(reply),
+                Optional.empty(),
+                Statuses.signedExplanationOf(reply),
+                !reply.effective(),
+                reply.proposal());
     }
 
     static <T> T decode(ByteString bytes, RecordCodec<T> codec) {
@@ -60,6 +64,12 @@ public record Answer<T>(
                             + "): build it with the service's current types",
                     e);
         }
+    }
+
+    /** More about a status other than {@code DONE}, for people. As with {@link Reply#explanation}, a service must not store it. */
+    @Override
+    public String explanation() {
+        return Statuses.render(explanation);
     }
 
     /** This answer with a converted value, if it has one. */
@@ -100,11 +110,11 @@ public record Answer<T>(
 
     RuntimeException failure() {
         if (isRefused) {
-            return new RefusedException(status, explanation, /* hasStack= */ true);
+            return RefusedException.forCaller(status, RefusedException.replyOf(status, explanation));
         }
         return proposal.isPresent()
-                ? new Governance.MoreApprovalsNeededException(proposal.getAsLong(), explanation)
+                ? new Governance.MoreApprovalsNeededException(proposal.getAsLong(), explanation())
                 : new IllegalStateException("the command took effect, but ended with " + status.name()
-                        + (explanation.isEmpty() ? "" : ": " + explanation));
+                        + (explanation.isEmpty() ? "" : ": " + explanation()));
     }
 }

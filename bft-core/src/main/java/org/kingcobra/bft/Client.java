@@ -41,6 +41,7 @@ public interface Client extends AutoCloseable {
      *
      * @throws RefusedException if it was refused; {@link RefusedException#is} compares the reason. The reason is
      *     {@link CoreStatus#TYPES_DIFFER} if this program's records do not fit the group's
+     * @throws Governance.MoreApprovalsNeededException if the command is governed, and runs only once other keys approve it
      * @throws ClientException as {@link #execute(int, ByteString)} does
      * @throws IllegalArgumentException if the request cannot be encoded
      */

@@ -1,7 +1,5 @@
 package org.kingcobra.bft;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.protobuf.ByteString;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
@@ -35,15 +33,21 @@ public final class RefusedException extends RuntimeException {
         this(status, explanation, hasStack, null);
     }
 
-    RefusedException(Reply received) {
-        this(Statuses.of(received), received.explanation(), /* hasStack= */ true, received);
-    }
-
     private RefusedException(Status status, String explanation, boolean hasStack, @Nullable Reply received) {
-        super(status.name() + (explanation.isEmpty() ? "" : ": " + explanation), null, true, hasStack);
+        super(withName(status, explanation), null, true, hasStack);
         this.received = received;
         this.status = status;
         this.explanation = explanation;
+    }
+
+    static RefusedException forCaller(Status status, Reply refusal) {
+        return new RefusedException(status, refusal.explanation(), /* hasStack= */ true, refusal);
+    }
+
+    /** The refusal of another service, as a handler sees it. Its texts are the signed ones, which no release rewords. */
+    @API(status = API.Status.INTERNAL)
+    public static RefusedException forHandler(Reply refusal) {
+        return new RefusedException(Statuses.of(refusal), Statuses.signedExplanationOf(refusal), /* hasStack= */ false);
     }
 
     /**
@@ -88,11 +92,16 @@ public final class RefusedException extends RuntimeException {
 
     /** The refusal as a reply. */
     public Reply reply() {
-        if (received != null) {
-            return received;
-        }
+        return received == null ? replyOf(status, explanation) : received;
+    }
+
+    static Reply replyOf(Status status, String explanation) {
         boolean isNamed = status.code() == CoreStatus.REFUSED.code();
         return new Reply(
-                false, status.code(), ByteString.copyFromUtf8(isNamed ? requireNonNull(getMessage()) : explanation));
+                false, status.code(), ByteString.copyFromUtf8(isNamed ? withName(status, explanation) : explanation));
+    }
+
+    private static String withName(Status status, String explanation) {
+        return status.name() + (explanation.isEmpty() ? "" : ": " + explanation);
     }
 }

@@ -128,7 +128,7 @@ public record Reply(boolean effective, int status, ByteString result) {
      */
     public Reply orThrow() {
         if (!isDone()) {
-            throw effective ? Answer.notDone(this).failure() : new RefusedException(this);
+            throw effective ? Answer.notDone(this).failure() : RefusedException.forCaller(Statuses.of(this), this);
         }
         return this;
     }

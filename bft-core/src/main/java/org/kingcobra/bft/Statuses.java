@@ -118,7 +118,7 @@ public final class Statuses {
     }
 
     /** The text of a reply without the name of its status. It is the same in every release. */
-    public static String signedExplanationOf(Reply reply) {
+    static String signedExplanationOf(Reply reply) {
         String text = reply.text();
         if (reply.status() != CoreStatus.REFUSED.code()) {
             return text;

@@ -77,10 +77,9 @@ final class CoinIndex {
         if (value != amount) {
             throw new RefusedException(
                     LedgerStatus.AMOUNT_NOT_PAYABLE,
-                    "the coins that may move now make up only " + value + ": "
-                            + (coins.size() == ChangeMaker.COINS_MAX
-                                    ? "they are too small, so call MergeCoins until it answers 0"
-                                    : "try again in the next period, or pay an amount that the denominations allow"));
+                    coins.size() == ChangeMaker.COINS_MAX
+                            ? LedgerReason.COINS_TOO_SMALL.with(value)
+                            : LedgerReason.COINS_NOT_MOVABLE.with(value));
         }
         return coins;
     }
@@ -97,8 +96,7 @@ final class CoinIndex {
         long balance = search.holder == 0 ? 0 : state.participants.balance(search.holder);
         if (balance < search.amount) {
             throw new RefusedException(
-                    LedgerStatus.INSUFFICIENT_FUNDS,
-                    "expected free coins worth " + search.amount + ", found " + balance);
+                    LedgerStatus.INSUFFICIENT_FUNDS, LedgerReason.BALANCE_TOO_LOW.with(search.amount, balance));
         }
 
         Set<Long> listed = free(search.holder, listed(search.holder));

@@ -75,12 +75,11 @@ final class EscrowCommands {
             case TOO_MANY_ESCROWS ->
                 throw new RefusedException(
                         status,
-                        "now an escrow locks coins worth " + escrows.leastLocked(escrow.payer())
-                                + (escrows.mayDeposit(escrow.payer())
-                                        ? ", which the payer does not have"
-                                        : ", because the party that asks for it has used up its share: settle earlier trades"));
+                        escrows.mayDeposit(escrow.payer())
+                                ? LedgerReason.ESCROW_DEPOSIT_MISSING.with(escrows.leastLocked(escrow.payer()))
+                                : LedgerReason.ESCROW_SHARE_USED.with(escrows.leastLocked(escrow.payer())));
             case DEADLINE_TOO_FAR ->
-                throw new RefusedException(status, "expected one up to " + latestDeadlineMicros(escrow));
+                throw new RefusedException(status, LedgerReason.LATEST_DEADLINE.with(latestDeadlineMicros(escrow)));
             default -> status.orRefuse();
         }
     }
@@ -169,7 +168,7 @@ final class EscrowCommands {
         call.require(isIssuer(id, call), LedgerStatus.HELD_BY_A_SERVICE);
         call.require(escrow.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
         long held = escrows.close(id, escrow);
-        call.require(held >= part.amount(), LedgerStatus.INSUFFICIENT_FUNDS, "the escrow holds " + held);
+        call.require(held >= part.amount(), LedgerStatus.INSUFFICIENT_FUNDS, LedgerReason.ESCROW_VALUE.with(held));
         ChangeMaker.Selection selection = selector.apply(escrow.coins());
         call.require(state.value(selection.coins()) == part.amount(), LedgerStatus.AMOUNT_NOT_PAYABLE);
         Set<Long> paid = new TreeSet<>(selection.coins());

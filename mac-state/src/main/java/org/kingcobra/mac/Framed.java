@@ -20,11 +20,11 @@ record Framed(int field, ByteString body) {
             in.enableAliasing(true);
             int tag = in.readTag();
             if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-                throw new MalformedCommandException("one command");
+                throw new MalformedCommandException(LedgerReason.INVALID_FRAME.with());
             }
             ByteString body = in.readBytes();
             if (!in.isAtEnd()) {
-                throw new MalformedCommandException("nothing after the command");
+                throw new MalformedCommandException(LedgerReason.TRAILING_BYTES.with());
             }
             return new Framed(WireFormat.getTagFieldNumber(tag), body);
         } catch (InvalidProtocolBufferException e) {
@@ -35,12 +35,11 @@ record Framed(int field, ByteString body) {
     }
 
     /**
-     * Reports a malformed command in a fixed text. Replies are replicated state, and a library's texts change with its
-     * version.
+     * Reports a malformed command. Unlike that of its superclass, the message is a signed reason, and may enter a reply.
      */
     static final class MalformedCommandException extends InvalidProtocolBufferException {
-        MalformedCommandException(String expected) {
-            super("expected " + expected);
+        MalformedCommandException(String signedReason) {
+            super(signedReason);
         }
     }
 }

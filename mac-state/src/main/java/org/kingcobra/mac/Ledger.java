@@ -55,7 +55,7 @@ public final class Ledger implements Service, StakeRegistry {
     /** The name of the ledger's mount. */
     public static final String NAME = "mac";
 
-    private static final String COMMAND_EXPECTED = "expected a command of the ledger";
+    private static final String COMMAND_EXPECTED = LedgerReason.INVALID_LEDGER_COMMAND.with();
 
     /** The cost of reading one coin of a command and looking it up, with a likely cache miss. Changes cost extra. */
     private static final int COIN_STEPS = 2;
@@ -214,7 +214,7 @@ public final class Ledger implements Service, StakeRegistry {
     private Reply transfer(Framed framed, Ordered command, Context context) throws InvalidProtocolBufferException {
         boolean isBatch = framed.field() == LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER;
         if (!isBatch && framed.field() != LedgerCommand.TRANSFER_FIELD_NUMBER) {
-            throw new MalformedCommandException("a transfer, got field " + framed.field());
+            throw new MalformedCommandException(LedgerReason.NOT_A_TRANSFER.with(framed.field()));
         }
         columns.read(framed.body());
         state.work.spend((long) COIN_STEPS * columns.count()

@@ -34,11 +34,9 @@ final class LedgerState {
     /** A coin at this position has one move left, by which a payment by amount hands it in for a new one. */
     static final int WORN_POSITION = Hop.POSITION_MAX - 1;
 
-    static final String NO_ROOM_FOR_COINS =
-            "the heap has no room for more coins of this account: merge or retire small coins, or recover into a group with a larger heap";
+    static final String NO_ROOM_FOR_COINS = LedgerReason.NO_ROOM_FOR_COINS.with();
 
-    static final String NO_ROOM_FOR_KEYS =
-            "the heap has no room for a new receiver of this account: pay a key that has had money, or recover into a group with a larger heap";
+    static final String NO_ROOM_FOR_KEYS = LedgerReason.NO_ROOM_FOR_KEYS.with();
 
     /** A nearly full table keeps one such part for the commands that matter most. */
     private static final int RESERVE_PARTS = 16;
@@ -232,7 +230,7 @@ final class LedgerState {
         call.require(
                 !call.context().isRevoked(receiver),
                 LedgerStatus.RECEIVER_REVOKED,
-                "ask the receiver for its present key");
+                LedgerReason.RECEIVER_KEY_OUTDATED.with());
     }
 
     static HopHistory.Stamp stamp(Invocation call) {

@@ -39,8 +39,7 @@ final class Minting {
         ProofOfWork work = state.configuration.proofOfWork();
         if (work.digits() > 0 && !work.isProved(mint, state.group(command), first, state.work)) {
             throw new RefusedException(
-                    LedgerStatus.WORK_NOT_PROVED,
-                    "expected proof of work of " + work.digits() + " digits for each coin");
+                    LedgerStatus.WORK_NOT_PROVED, LedgerReason.PROOF_OF_WORK_DIGITS.with(work.digits()));
         }
         int denomination = state.configuration.denominations().indexOf(mint.denomination());
         int holder = credit(mint.receiver(), mint.denomination() * mint.count(), mint.count(), call);
@@ -50,17 +49,20 @@ final class Minting {
 
     Minted mintAmount(LedgerCommands.MintAmount mint, Invocation call) {
         call.require(mint.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
-        call.require(mint.amount() <= mintable(), LedgerStatus.SUPPLY_CAP_EXCEEDED, "expected at most " + mintable());
+        call.require(
+                mint.amount() <= mintable(),
+                LedgerStatus.SUPPLY_CAP_EXCEEDED,
+                LedgerReason.MINT_LIMIT.with(mintable()));
         call.require(
                 state.configuration.proofOfWork().digits() == 0,
                 LedgerStatus.WORK_NOT_PROVED,
-                "this ledger demands a proof for each coin: send Mint");
+                LedgerReason.PROOF_OF_WORK_REQUIRED.with());
         LedgerState.requireInUse(mint.receiver(), call);
         List<Integer> pieces = change.split(mint.amount());
         call.require(
                 change.sum(pieces) == mint.amount(),
                 LedgerStatus.DENOMINATION_UNKNOWN,
-                "the denominations make up only " + change.sum(pieces) + " in one command: mint that amount");
+                LedgerReason.AMOUNT_NOT_MINTABLE.with(change.sum(pieces)));
         int holder = credit(mint.receiver(), mint.amount(), pieces.size(), call);
         List<Long> coins = new ArrayList<>();
         for (int denomination : pieces) {

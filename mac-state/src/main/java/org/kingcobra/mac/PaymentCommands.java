@@ -83,7 +83,7 @@ final class PaymentCommands {
         call.require(
                 payer.equals(call.client()) || grants.getOrDefault(tag, GRANTED_AT_FIRST.contains(tag)),
                 LedgerStatus.NOT_GRANTED,
-                "the service with tag " + tag + " needs a Money.Grant to take another key's money");
+                LedgerReason.GRANT_MISSING.with(tag));
     }
 
     void grant(Money.Grant grant) {
@@ -92,16 +92,15 @@ final class PaymentCommands {
 
     long collect(Money.Collect collect, Invocation call) {
         ClientId key = collect.formerKey();
-        call.require(call.context().isRevoked(key), LedgerStatus.NOT_COLLECTABLE, "the key is not revoked");
+        call.require(call.context().isRevoked(key), LedgerStatus.NOT_COLLECTABLE, LedgerReason.KEY_NOT_REVOKED.with());
         String party = call.context()
                 .ownerOf(key)
-                .orElseThrow(() -> new RefusedException(
-                        LedgerStatus.NOT_COLLECTABLE,
-                        "the key has not consented to its permit: permit it again, and let it pay"));
+                .orElseThrow(() ->
+                        new RefusedException(LedgerStatus.NOT_COLLECTABLE, LedgerReason.KEY_WITHOUT_CONSENT.with()));
         call.require(
                 call.parties().getOrDefault(party, ClientId.AUTHORITY).equals(call.client()),
                 LedgerStatus.NOT_COLLECTABLE,
-                "expected the own key of " + party + ", or the authority once that party has left");
+                LedgerReason.NOT_THE_PARTY_KEY.with(party));
         int holder = state.participants.number(key);
         long balance = holder == 0 ? 0 : state.participants.balance(holder);
         return balance == 0

@@ -83,7 +83,7 @@ final class QueryHandler {
 
     private CoinState stateOf(CoinId id) {
         if (!state.exists(id.serial())) {
-            throw new RefusedException(LedgerStatus.COIN_UNKNOWN, id.toString());
+            throw new RefusedException(LedgerStatus.COIN_UNKNOWN, LedgerReason.COIN.with(id.serial()));
         }
         long coin = id.serial();
         return new CoinState(state.owner(coin), state.position(coin), state.value(coin), condition(coin));
@@ -129,7 +129,7 @@ final class QueryHandler {
         RefusedException.unless(
                 query.after() <= state.hops.size() - query.count(),
                 CoreStatus.MALFORMED_COMMAND,
-                "expected existing hops");
+                LedgerReason.NO_SUCH_HOPS.with());
         state.work.spend(PAGE_STEPS + (long) HOP_STEPS * query.count());
         List<HopRow> rows = new ArrayList<>();
         List<ClientId> receivers = new ArrayList<>();

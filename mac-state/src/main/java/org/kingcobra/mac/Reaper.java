@@ -75,7 +75,7 @@ final class Reaper {
             LedgerStatus status = rule.check(signer, coin.serial(), coin.hop(), signer);
             boolean mayNotMove = status == LedgerStatus.COIN_WORN_OUT || status == LedgerStatus.COIN_MOVED_TOO_OFTEN;
             if (!status.isDone() && !mayNotMove) {
-                throw new RefusedException(status, "coin " + coin.serial());
+                throw new RefusedException(status, LedgerReason.COIN.with(coin.serial()));
             }
             state.coins.retire(coin.serial());
         }

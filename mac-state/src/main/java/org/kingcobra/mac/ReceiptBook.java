@@ -83,17 +83,16 @@ final class ReceiptBook {
         LedgerConfiguration.Budget budget = state.configuration.budget();
         long latestMicros = LongMath.saturatedAdd(call.nowMicros(), budget.escrowMicros());
         if (goods.expiryMicros() > latestMicros) {
-            throw new RefusedException(LedgerStatus.DEADLINE_TOO_FAR, "expected goods that expire by " + latestMicros);
+            throw new RefusedException(LedgerStatus.DEADLINE_TOO_FAR, LedgerReason.LATEST_EXPIRY.with(latestMicros));
         }
         long account = places.accountOf(goods.issuer());
         boolean isBeyondShare = !places.isSureOfOne(account);
         if (isBeyondShare && receipts.size() >= budget.escrows()) {
-            throw new RefusedException(LedgerStatus.TOO_MANY_RECEIPTS, "all places are taken; try again later");
+            throw new RefusedException(LedgerStatus.TOO_MANY_RECEIPTS, LedgerReason.RECEIPTS_FULL.with());
         }
         if (isBeyondShare && receipts.size() >= budget.escrows() / 2 && !lockDeposit(id, goods, call)) {
             throw new RefusedException(
-                    LedgerStatus.TOO_MANY_RECEIPTS,
-                    "a new receipt now locks free coins of its issuer worth " + escrows.scarcityDeposit());
+                    LedgerStatus.TOO_MANY_RECEIPTS, LedgerReason.RECEIPT_DEPOSIT.with(escrows.scarcityDeposit()));
         }
         add(new Kept(new GoodsReceipt(id, goods, delivery.receiver(), 0), deadlineMicros, false, account));
     }
@@ -123,13 +122,12 @@ final class ReceiptBook {
     void handOver(ClientId signer, Digest id, Delivery delivery, long nowMicros) {
         Optional<Kept> found = receipts.get(id).filter(kept -> !kept.returned && nowMicros < kept.endMicros());
         if (found.isEmpty()) {
-            throw new RefusedException(LedgerStatus.RECEIPT_UNKNOWN, "receipt " + id.abbreviated());
+            throw new RefusedException(LedgerStatus.RECEIPT_UNKNOWN, LedgerReason.RECEIPT.with(id.abbreviated()));
         }
         Kept kept = found.get();
         if (!kept.receipt.equals(new GoodsReceipt(id, delivery.goods(), signer, delivery.hop()))) {
             throw new RefusedException(
-                    LedgerStatus.NOT_AS_DESCRIBED,
-                    "receipt " + id.abbreviated() + " has other goods, another holder or another hop");
+                    LedgerStatus.NOT_AS_DESCRIBED, LedgerReason.RECEIPT_DIFFERS.with(id.abbreviated()));
         }
         remove(kept);
         GoodsReceipt moved = new GoodsReceipt(id, delivery.goods(), delivery.receiver(), delivery.hop() + 1);

@@ -50,7 +50,7 @@ final class SlipCommands {
 
     Redeemed redeem(Redeem redeem, Invocation call) {
         state.work.spend(SIGNATURE_STEPS);
-        PaymentSlip slip = Encodings.orRefuse(PaymentSlip.decode(redeem.slip()), "expected a payment slip");
+        PaymentSlip slip = Encodings.orRefuse(PaymentSlip.decode(redeem.slip()), LedgerReason.INVALID_SLIP.with());
         Ordered command = call.ordered();
         call.require(slip.isSigned(state.group(command), signatures), LedgerStatus.SLIP_NOT_SIGNED);
         call.require(slip.receiver().equals(call.client()), LedgerStatus.NOT_THE_RECEIVER);

@@ -81,9 +81,9 @@ final class SpendColumns {
         } catch (IOException e) {
             throw new InvalidProtocolBufferException(e);
         }
-        expect(count() > 0, "at least one coin");
-        expect(hops.size == count(), "as many hops as coins");
-        expect(receivers.size == 1 || receivers.size == count(), "one receiver, or as many as coins");
+        expect(count() > 0, LedgerReason.NO_COINS);
+        expect(hops.size == count(), LedgerReason.HOP_COUNT_DIFFERS);
+        expect(receivers.size == 1 || receivers.size == count(), LedgerReason.RECEIVER_COUNT_DIFFERS);
     }
 
     private void clear() {
@@ -102,17 +102,19 @@ final class SpendColumns {
             receivers.readSmall(in, bytes);
         } else if (tag == TABLE) {
             ByteString key = in.readBytes();
-            expect(key.size() == ClientId.BYTES, "receivers of 32 bytes");
-            expect(table.size() < COINS_MAX, "at most " + COINS_MAX + " receivers");
+            expect(key.size() == ClientId.BYTES, LedgerReason.INVALID_RECEIVER);
+            if (table.size() >= COINS_MAX) {
+                throw new MalformedCommandException(LedgerReason.TOO_MANY_RECEIVERS.with(COINS_MAX));
+            }
             table.add(new ClientId(key));
         } else {
-            throw new MalformedCommandException("packed columns of coins, hops and receivers");
+            throw new MalformedCommandException(LedgerReason.UNKNOWN_COLUMN.with());
         }
     }
 
-    private static void expect(boolean condition, String expected) throws InvalidProtocolBufferException {
+    private static void expect(boolean condition, LedgerReason reason) throws InvalidProtocolBufferException {
         if (!condition) {
-            throw new MalformedCommandException(expected);
+            throw new MalformedCommandException(reason.with());
         }
     }
 
@@ -136,7 +138,7 @@ final class SpendColumns {
         /** Reads non-negative 32-bit numbers. */
         void readSmall(CodedInputStream in, byte[] bytes) throws IOException {
             if ((int) read(in, bytes) < 0) {
-                throw new MalformedCommandException(name + " below 2^31");
+                throw new MalformedCommandException(LedgerReason.COLUMN_VALUE_TOO_LARGE.with(name));
             }
         }
 
@@ -188,7 +190,7 @@ final class SpendColumns {
             int length = in.readRawVarint32();
             in.skipRawBytes(length);
             int end = in.getTotalBytesRead();
-            expect(length == 0 || bytes[end - 1] >= 0, "whole numbers");
+            expect(length == 0 || bytes[end - 1] >= 0, LedgerReason.TRUNCATED_VARINT);
             int most = Math.min(COINS_MAX, size + length);
             if (most > elements.length) {
                 elements = Arrays.copyOf(elements, Math.min(COINS_MAX, 2 * most));
@@ -201,7 +203,7 @@ final class SpendColumns {
                 int next = bytes[at++];
                 long number = next & 0x7F;
                 for (int shift = 7; next < 0; shift += 7) {
-                    expect(shift < Long.SIZE, "numbers of at most 10 bytes");
+                    expect(shift < Long.SIZE, LedgerReason.VARINT_TOO_LONG);
                     next = bytes[at++];
                     number |= (next & 0x7FL) << shift;
                 }
@@ -209,7 +211,7 @@ final class SpendColumns {
                 all |= number;
             }
             if (at < end) {
-                throw new MalformedCommandException("at most " + COINS_MAX + " " + name);
+                throw new MalformedCommandException(LedgerReason.COLUMN_TOO_LONG.with(COINS_MAX, name));
             }
             size = count;
             return all;

@@ -76,7 +76,7 @@ final class TransactionCommands {
 
     private JointTransaction decode(ByteString bytes) {
         state.work.spend(DECODE_STEPS + (long) BYTE_STEPS * bytes.size());
-        return Encodings.orRefuse(JointTransaction.decode(bytes), "expected a joint transaction");
+        return Encodings.orRefuse(JointTransaction.decode(bytes), LedgerReason.INVALID_TRANSACTION.with());
     }
 
     long nextDueMicros() {
@@ -95,13 +95,15 @@ final class TransactionCommands {
         call.require(
                 !transaction.payments().isEmpty() || !transaction.deliveries().isEmpty(),
                 LedgerStatus.COIN_COUNT_OUT_OF_RANGE,
-                "expected at least one coin or receipt");
+                LedgerReason.EMPTY_TRANSACTION.with());
         call.require(!isKnownAsCommitted(transaction), LedgerStatus.ALREADY_COMMITTED);
         call.require(transaction.deadlineMicros() > call.nowMicros(), LedgerStatus.DEADLINE_PASSED);
         state.work.spend((long) SIGNATURE_STEPS * transaction.parts().size());
         List<ClientId> missing = transaction.missingSigners();
         if (!missing.isEmpty()) {
-            throw new RefusedException(LedgerStatus.SIGNATURE_MISSING, "expected a signature of " + missing.get(0));
+            throw new RefusedException(
+                    LedgerStatus.SIGNATURE_MISSING,
+                    LedgerReason.SIGNER_MISSING.with(missing.get(0).abbreviated()));
         }
         transaction
                 .payments()
@@ -121,10 +123,13 @@ final class TransactionCommands {
             for (CoinPayment payment : part.payments()) {
                 LedgerStatus status = pay(payer, payment, stamp, element++);
                 if (!status.isDone()) {
-                    String again = status == LedgerStatus.COIN_MOVED_TOO_OFTEN
-                            ? " may move again at " + state.periodEndsMicros()
-                            : "";
-                    throw new RefusedException(status, payment.spend().coin() + " of " + part.signer() + again);
+                    long coin = payment.spend().coin().serial();
+                    String signer = part.signer().abbreviated();
+                    throw new RefusedException(
+                            status,
+                            status == LedgerStatus.COIN_MOVED_TOO_OFTEN
+                                    ? LedgerReason.COIN_MOVES_AGAIN_AT.with(coin, signer, state.periodEndsMicros())
+                                    : LedgerReason.COIN_OF_CLIENT.with(coin, signer));
                 }
             }
         }

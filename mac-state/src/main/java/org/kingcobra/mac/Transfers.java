@@ -81,7 +81,7 @@ final class Transfers {
         long coin = columns.coin(i);
         boolean isOfThisCommand = state.exists(coin) && Coins.hop(state.coins.newest(coin)) > hopsBefore;
         return Reply.refused(
-                isOfThisCommand ? LedgerStatus.COIN_NAMED_TWICE : status, "transfer " + i + " of coin " + coin);
+                isOfThisCommand ? LedgerStatus.COIN_NAMED_TWICE : status, LedgerReason.TRANSFER.with(i, coin));
     }
 
     /** Answers with one status each, or with nothing if all are done. */

@@ -197,7 +197,7 @@ class EscrowTest {
         crowded.refused(LedgerStatus.TOO_MANY_ESCROWS, dave, another);
         assertEquals(
                 "now an escrow locks coins worth 41, which the payer does not have",
-                crowded.does(dave, another).text());
+                crowded.does(dave, another).explanation());
         crowded.done(dave, new Money.Release(EscrowId.of(new OperationId(dave.id(), 1))));
         assertEquals(44, crowded.ledger().balance(dave.id()), "the deposit comes back");
         assertEquals(1, crowded.ledger().balance(BOB.id()));

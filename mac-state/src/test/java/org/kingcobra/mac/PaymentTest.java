@@ -183,7 +183,7 @@ class PaymentTest {
         Pay large = new Pay(CAROL.id(), 10_000);
         assertTrue(assertThrows(RefusedException.class, () -> run(BOB, large))
                 .reply()
-                .text()
+                .explanation()
                 .contains("MergeCoins"));
         assertTrue(run(BOB, new LedgerCommands.MergeCoins()) > 4_000);
         assertTrue(run(BOB, new LedgerCommands.MergeCoins()) > 4_000);

@@ -96,7 +96,7 @@ class TranscriptTest {
 
     private static String told(Reply reply) {
         String how = reply.effective() ? "" : ", no effect";
-        String text = reply.effective() ? "" : reply.text().isEmpty() ? "" : " (" + reply.text() + ")";
+        String text = reply.effective() ? "" : reply.explanation().isEmpty() ? "" : " (" + reply.explanation() + ")";
         return LedgerStatus.of(reply.status()).name().toLowerCase(Locale.ROOT).replace('_', ' ') + how + text;
     }
 

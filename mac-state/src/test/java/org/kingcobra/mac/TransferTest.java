@@ -196,7 +196,7 @@ class TransferTest {
                 .build();
         Reply reply = cast.does(ALICE, command(columns));
         assertTrue(reply.is(CoreStatus.MALFORMED_COMMAND), reply::text);
-        assertEquals("expected a command of the ledger: expected as many hops as coins", reply.text());
+        assertEquals("expected a command of the ledger: expected as many hops as coins", reply.explanation());
     }
 
     @Test
@@ -212,9 +212,9 @@ class TransferTest {
     void noReplyContainsALibrarysText() {
         ByteString cutShort = LedgerCommands.transfer(List.of(spend(1, 0, BOB))).substring(0, 9);
         assertEquals(
-                "expected a command of the ledger", cast.does(ALICE, cutShort).text());
+                "expected a command of the ledger", cast.does(ALICE, cutShort).explanation());
         Redeem slip = new Redeem(ByteString.copyFromUtf8("no slip"), 0);
-        assertEquals("expected a payment slip", cast.does(ALICE, slip).text());
+        assertEquals("expected a payment slip", cast.does(ALICE, slip).explanation());
     }
 
     /** A trail is followed only so far, and each step is charged: anybody can name a very old hop. */

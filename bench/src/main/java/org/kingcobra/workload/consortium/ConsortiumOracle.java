@@ -49,6 +49,7 @@ import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.TileStore;
+import org.kingcobra.sim.internal.check.SignedProse;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.workload.consortium.FactoringApi.Book;
@@ -255,7 +256,7 @@ final class ConsortiumOracle {
         };
     }
 
-    /** The models do not predict the words with which the library explains its own statuses. */
+    /** The models do not predict the reasons with which the library explains its own statuses. */
     private void compare(Reply expected, Reply actual, RequestedOperation operation, ModelCall call) {
         answers++;
         boolean knowsResult = expected.isDone() || !expected.result().isEmpty();
@@ -266,6 +267,11 @@ final class ConsortiumOracle {
                             + shown(actual.result()) + " instead of " + expected.statusName() + " "
                             + shown(expected.result()) + " for " + shown(operation.payload()));
         } else if (!actual.isDone()) {
+            Breach.unless(
+                    knowsResult || !SignedProse.isIn(actual),
+                    "I0",
+                    "library bug: a reply holds the sentence %s",
+                    actual.text());
             marks.refuse(actual.statusName());
         }
     }

@@ -41,6 +41,8 @@ final class TrackedClient implements Client, Relay.Source {
         DONE,
         /** The group answered, and the call had no effect. */
         REFUSED,
+        /** The group has recorded an approval, and waits for more. */
+        PENDING,
         /** The call ended with an error, and its changes stand. */
         FAILED,
         NOT_SENT,
@@ -111,6 +113,8 @@ final class TrackedClient implements Client, Relay.Source {
     private static CallOutcome outcomeOf(Reply reply) {
         if (reply.isDone()) {
             return CallOutcome.DONE;
+        } else if (reply.proposal().isPresent()) {
+            return CallOutcome.PENDING;
         }
         return reply.effective() ? CallOutcome.FAILED : CallOutcome.REFUSED;
     }

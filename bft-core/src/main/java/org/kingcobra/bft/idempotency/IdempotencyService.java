@@ -18,6 +18,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Status;
 import org.kingcobra.bft.idempotency.OutcomeStore.Recorded;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.text.TypeCheck;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.Namespace;
@@ -190,9 +191,8 @@ public final class IdempotencyService {
                 IdempotencyStatus.ID_TOO_OLD);
         if (!outcomes.makeRoom(call)) {
             // The command is effective, because the ids that it has dropped must stay dropped.
-            RefusedException full = new RefusedException(
-                    IdempotencyStatus.NO_ROOM_FOR_IDS,
-                    "this account's request ids fill its share of the storage: repeat the command later, under the same id");
+            RefusedException full =
+                    new RefusedException(IdempotencyStatus.NO_ROOM_FOR_IDS, CoreReason.REQUEST_IDS_FULL.with());
             return new Outcome(full.reply(), false, call.ordered().sequence(), call.nowMicros());
         }
         // Nothing can undo a StateMachine's command. So nothing after this line may refuse, or run out of work.

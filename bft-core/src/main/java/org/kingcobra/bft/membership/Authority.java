@@ -1,7 +1,5 @@
 package org.kingcobra.bft.membership;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.common.collect.ImmutableBiMap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableSortedMap;
@@ -13,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
@@ -41,28 +40,18 @@ public record Authority(List<ClientId> keys, int threshold, SortedMap<ClientId, 
      */
     public Authority {
         keys = ImmutableList.sortedCopyOf(keys);
-        checkArgument(
-                !keys.isEmpty() && keys.size() <= KEYS_MAX,
-                "expected 1 to %s keys for the authority, got %s",
-                KEYS_MAX,
-                keys.size());
-        checkArgument(keys.stream().distinct().count() == keys.size(), "expected each key of the authority once");
-        checkArgument(
-                threshold >= 1 && threshold <= keys.size(),
-                "expected a threshold from 1 to %s, got %s",
-                keys.size(),
-                threshold);
+        CoreReason.INVALID_AUTHORITY_SIZE.check(!keys.isEmpty() && keys.size() <= KEYS_MAX, KEYS_MAX, keys.size());
+        CoreReason.DUPLICATE_AUTHORITY_KEY.check(keys.stream().distinct().count() == keys.size());
+        CoreReason.INVALID_THRESHOLD.check(threshold >= 1 && threshold <= keys.size(), keys.size(), threshold);
         parties = ImmutableSortedMap.copyOf(parties);
-        checkArgument(
-                parties.isEmpty()
-                        || (List.copyOf(parties.keySet()).equals(keys)
-                                && parties.values().stream()
-                                                .filter(Charter::isName)
-                                                .distinct()
-                                                .count()
-                                        == keys.size()),
-                "expected a different party for each key, named by at most 32 lower-case letters, digits and hyphens");
-        checkArgument(threshold > parties.size() / 2, "expected a majority of the parties as the threshold");
+        CoreReason.INVALID_PARTY_NAMES.check(parties.isEmpty()
+                || (List.copyOf(parties.keySet()).equals(keys)
+                        && parties.values().stream()
+                                        .filter(Charter::isName)
+                                        .distinct()
+                                        .count()
+                                == keys.size()));
+        CoreReason.THRESHOLD_BELOW_MAJORITY.check(threshold > parties.size() / 2);
     }
 
     /** The keys of one owner. */
@@ -110,7 +99,7 @@ public record Authority(List<ClientId> keys, int threshold, SortedMap<ClientId, 
         List<ClientId> keys = encoded.getKeysList().stream()
                 .map(key -> new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())))
                 .toList();
-        checkArgument(encoded.getPartiesCount() <= keys.size(), "expected a key for each party");
+        CoreReason.PARTY_WITHOUT_KEY.check(encoded.getPartiesCount() <= keys.size());
         SortedMap<ClientId, String> parties = new TreeMap<>();
         for (int i = 0; i < encoded.getPartiesCount(); i++) {
             parties.put(keys.get(i), encoded.getParties(i));

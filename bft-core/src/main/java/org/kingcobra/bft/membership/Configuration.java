@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.ConfigurationProto;
 import org.kingcobra.bft.internal.wire.MemberProto;
 import org.kingcobra.bft.model.Charter;
@@ -55,11 +56,10 @@ public final class Configuration {
          * @throws IllegalArgumentException if a standby votes, or the address is too long or not visible ASCII
          */
         public Member {
-            checkArgument(party.isEmpty() || Charter.isName(party), "expected the name of a party");
+            CoreReason.INVALID_PARTY_NAME.check(party.isEmpty() || Charter.isName(party));
             checkArgument(!votes || !isStandby, "expected a standby that does not vote");
-            checkArgument(
+            CoreReason.INVALID_ADDRESS.check(
                     address.length() <= ADDRESS_CHARACTERS_MAX && ADDRESS_CHARACTERS.matchesAllOf(address),
-                    "expected an address of at most %s visible ASCII characters",
                     ADDRESS_CHARACTERS_MAX);
         }
     }
@@ -86,11 +86,8 @@ public final class Configuration {
         this.members = ImmutableSortedMap.copyOf(members);
         ImmutableMap.Builder<ClientId, Integer> byKey = ImmutableMap.builder();
         this.members.forEach((replicaId, holder) -> {
-            checkArgument(
-                    replicaId >= 0 && replicaId < GroupSize.MAX_REPLICAS,
-                    "expected a replica id from 0 to %s, got %s",
-                    GroupSize.MAX_REPLICAS - 1,
-                    replicaId);
+            CoreReason.INVALID_REPLICA_ID.check(
+                    replicaId >= 0 && replicaId < GroupSize.MAX_REPLICAS, GroupSize.MAX_REPLICAS - 1, replicaId);
             byKey.put(holder.key(), replicaId);
         });
         this.idsByKey = byKey.buildOrThrow();

@@ -28,6 +28,7 @@ import org.kingcobra.bft.Request;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.schema.Since;
@@ -100,7 +101,8 @@ public final class Definition {
 
     /**
      * Declares commands that only the group's authority gives. The call of one of its keys opens a {@link org.kingcobra.bft.Proposal},
-     * and ends as {@link CoreStatus#APPROVAL_RECORDED}. The handler runs at the last approval, as the client {@link ClientId#AUTHORITY}.
+     * and throws {@link org.kingcobra.bft.Governance.MoreApprovalsNeededException}.
+     * The handler runs at the last approval, as the client {@link ClientId#AUTHORITY}.
      * Where one approval suffices, it runs at once. Other clients are refused as {@link CoreStatus#NOT_THE_AUTHORITY}.
      */
     public Definition governed() {
@@ -121,7 +123,7 @@ public final class Definition {
     /** The same definition, for commands that only other services may call. The clients' schema omits them. */
     public Definition onlyForServices(Enum<?> refusal) {
         Consumer<Invocation> check =
-                call -> call.require(call.caller().isPresent(), refusal, "expected a call from a service's handler");
+                call -> call.require(call.caller().isPresent(), refusal, CoreReason.HANDLERS_ONLY.with());
         return new Definition(service, since, guard.andThen(check), isGoverned, /* isHidden= */ true);
     }
 

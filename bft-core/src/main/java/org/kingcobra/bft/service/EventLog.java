@@ -15,6 +15,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.store.NumberedMap;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.typed.ReadEvents.Event;
 import org.kingcobra.bft.internal.typed.ReadEvents.Outcome;
@@ -149,7 +150,7 @@ final class EventLog {
                         || (after.events() <= retention.events() / parts
                                 && after.bytes() <= bytesMax(retention) / parts),
                 CoreStatus.STORAGE_QUOTA_EXHAUSTED,
-                "this party has published its share of the retained events: wait for the next period, or retain more in a new version");
+                CoreReason.RETAINED_EVENTS_FULL.with());
         published.put(account, after);
     }
 

@@ -192,6 +192,9 @@ public final class Invocation implements Requester {
                 "this service's records of %s differ from those of the service that it calls, so use those: %s",
                 codec.name(),
                 reply);
+        if (!reply.isDone()) {
+            throw RefusedException.forHandler(reply);
+        }
         return NamedRequest.answer(request, reply).orThrow();
     }
 

@@ -17,6 +17,7 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.KeyCodec;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -154,8 +155,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
                 droppedIn,
                 name);
         if (isBuilding()) {
-            throw new RefusedException(
-                    CoreStatus.INDEX_NOT_READY, "the group is still building the index " + name + ": ask again later");
+            throw new RefusedException(CoreStatus.INDEX_NOT_READY, CoreReason.INDEX_BUILDING.with(name));
         }
         return postings;
     }

@@ -26,6 +26,7 @@ import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.store.KeyBounds;
 import org.kingcobra.bft.internal.store.RunMap;
 import org.kingcobra.bft.internal.store.SortKey;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.KeyCodec;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -193,9 +194,7 @@ public final class ServiceMap<K, V> extends MapRange<K, V> {
     static void requireShort(SortKey key, String collection) {
         if (key.size() > KEY_BYTES_MAX) {
             throw new RefusedException(
-                    CoreStatus.KEY_TOO_LONG,
-                    "a key of " + collection + " takes " + key.size() + " bytes, and may take " + KEY_BYTES_MAX
-                            + ": use a shorter one, or its digest");
+                    CoreStatus.KEY_TOO_LONG, CoreReason.MAP_KEY_TOO_LONG.with(collection, key.size(), KEY_BYTES_MAX));
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting.InForce;
@@ -112,18 +113,18 @@ final class SettingTable {
             throw new RefusedException(
                     CoreStatus.MALFORMED_COMMAND,
                     isFixed
-                            ? change.name() + " is fixed: a later version of the service must declare it with a parser"
-                            : "the service has no such setting: name one of "
-                                    + String.join(", ", inForce().keySet()));
+                            ? CoreReason.SETTING_FIXED.with(change.name())
+                            : CoreReason.NO_SUCH_SETTING.with(
+                                    String.join(", ", inForce().keySet())));
         }
         RefusedException.unless(
                 change.value().length() <= ChangeSetting.VALUE_LENGTH_MAX,
                 CoreStatus.MALFORMED_COMMAND,
-                "the value is too long: give at most " + ChangeSetting.VALUE_LENGTH_MAX + " characters");
+                CoreReason.SETTING_TOO_LONG.with(ChangeSetting.VALUE_LENGTH_MAX));
         RefusedException.unless(
                 accepts(setting, charged(change.value())),
                 CoreStatus.MALFORMED_COMMAND,
-                "the service rejects this value of " + change.name() + ": give one like '" + setting.first + "'");
+                CoreReason.SETTING_REJECTED.with(change.name(), setting.first));
     }
 
     @SuppressWarnings("IllegalCatch") // A parser that others wrote may throw anything.

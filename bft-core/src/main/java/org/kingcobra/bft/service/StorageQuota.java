@@ -7,6 +7,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.store.StorageUsage;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.bft.state.StorageBudget;
@@ -73,12 +74,13 @@ final class StorageQuota {
         if (held > free && held > group.shareBytes(account, capacityIn(version))) {
             throw new RefusedException(
                     CoreStatus.STORAGE_QUOTA_EXHAUSTED,
-                    (account.isKeyless() ? "this party" : "this client") + " would hold " + held + " bytes, with "
-                            + Math.max(0, free)
-                            + " left free: remove entries, or "
+                    (account.isKeyless() ? CoreReason.PARTY_STORAGE_FULL : CoreReason.CLIENT_STORAGE_FULL)
+                                    .with(held, Math.max(0, free))
+                            + ": "
                             + (free == freeInService
-                                    ? "raise the service's capacity in a new version"
-                                    : "recover into a group with a folder and a larger heap"));
+                                            ? CoreReason.SERVICE_CAPACITY_REACHED
+                                            : CoreReason.GROUP_CAPACITY_REACHED)
+                                    .with());
         }
     }
 

@@ -119,7 +119,7 @@ final class TypedService implements Dispatcher {
                 factory.apply(new Definition(this, Mount.FIRST_VERSION)), "expected the factory to return the service");
         untyped = implementation instanceof Service own
                 ? own
-                : (command, context) -> Reply.malformed("expected a named request, as Client.call sends it");
+                : (command, context) -> Reply.malformed(CoreReason.UNNAMED_REQUEST.with());
         state.endDefinition();
     }
 
@@ -232,7 +232,7 @@ final class TypedService implements Dispatcher {
                 offeredEvents.stream()
                         .anyMatch(event -> event.since() <= state.version() && names.contains(event.name())),
                 CoreStatus.MALFORMED_COMMAND,
-                state.space().name() + " declares none of these events: declare them with service.event(...)");
+                CoreReason.UNDECLARED_EVENTS.with(state.space().name()));
         for (int i = 0; i < read.hashes().size(); i++) {
             refusalOfEvent(names.get(i), read.hashes().get(i)).ifPresent(this::refuseTypes);
         }
@@ -415,7 +415,7 @@ final class TypedService implements Dispatcher {
         Handler handler = requireNonNull(inForce(requests, query.name()));
         return handler.declaration().kind() == Kind.QUERY
                 ? state.readOnly(() -> answer(handler, query, reader))
-                : Reply.refused(CoreStatus.NOT_READABLE, query.name() + " is a command");
+                : Reply.refused(CoreStatus.NOT_READABLE, CoreReason.NOT_A_QUERY.with(query.name()));
     }
 
     /** The charge and the refusal follow from the bytes and the version alone, so all releases agree on them. */

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
@@ -198,7 +199,7 @@ public final class EventNetService {
                         event.number() <= newest(net, event.process())
                                 ? EventNetStatus.EVENT_FORGOTTEN
                                 : EventNetStatus.EVENT_UNKNOWN,
-                        "event " + event));
+                        CoreReason.NET_EVENT.with(event.process(), event.number())));
     }
 
     private RecordedEvent decode(ByteString entry) {

@@ -67,12 +67,13 @@ class GroupSettingTest {
         ServiceHarness group = group();
         assertEquals(
                 "the service rejects this value of shop.max: give one like '5'",
-                change(group, "a", "shop.max", "many").text());
+                change(group, "a", "shop.max", "many").explanation());
         assertEquals(
                 "the service has no such setting: name one of shop.max",
-                change(group, "a", "shop.mxa", "1").text());
-        assertTrue(change(group, "a", "shop.fee", "1").text().startsWith("shop.fee is fixed"));
-        assertTrue(change(group, "a", "shop.max", "0".repeat(1_025)).text().contains("too long"));
+                change(group, "a", "shop.mxa", "1").explanation());
+        assertTrue(change(group, "a", "shop.fee", "1").explanation().startsWith("shop.fee is fixed"));
+        assertTrue(
+                change(group, "a", "shop.max", "0".repeat(1_025)).explanation().contains("too long"));
         assertEquals(List.of(), new GroupAuthority(group.client("a")).proposals());
     }
 

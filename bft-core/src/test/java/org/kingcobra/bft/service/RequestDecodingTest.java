@@ -20,6 +20,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -82,7 +83,7 @@ class RequestDecodingTest {
         Reply reply = Explain.withReason(harness.client("bob"), NamedRequest.TAG, payload, execute(payload));
         return reply.isDone()
                 ? Answer.of(reply, RecordCodec.of(String.class)).orThrow()
-                : reply.text().replaceFirst(".* has it: ", "");
+                : reply.explanation().replaceFirst(".* has it: ", "");
     }
 
     @Test
@@ -102,8 +103,8 @@ class RequestDecodingTest {
     @Test
     void noMessageOfAnExceptionIsSigned() {
         assertEquals(
-                Reply.malformed(
-                        "expected a valid Trick as version 1 of shop has it: the constructor of Trick refuses its fields"),
+                Reply.malformed(CoreReason.INVALID_REQUEST.with("Trick", 1, "shop") + ": "
+                        + CoreReason.CONSTRUCTOR_FAILED.with("Trick")),
                 execute(trick("local")));
         assertTrue(execute(NamedRequest.payloadOf(new Explain(trick("local")))).is(CoreStatus.UNKNOWN_REQUEST));
     }

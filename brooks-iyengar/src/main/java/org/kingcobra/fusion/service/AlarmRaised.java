@@ -9,6 +9,6 @@ import java.util.List;
  *
  * @param time as in {@link ClosedRound}
  * @param sensors their names
- * @param premise what must hold for the alarms to be sound: {@link ContractScore#premise}
+ * @param premise what must hold for the alarms to be sound. {@link org.kingcobra.bft.Statuses#render} turns it into a sentence
  */
 public record AlarmRaised(String channel, long round, Instant time, List<String> sensors, String premise) {}

@@ -35,7 +35,7 @@ final class Channels {
                         .period()
                         .equals(reconfigure.rules().closeRule().period()),
                 FusionStatus.PERIOD_IS_FIXED,
-                "the period numbers the rounds: delete the channel, and create it again");
+                FusionReason.PERIOD_FIXED.with());
         Channel channel = nextEpoch(old.name(), reconfigure.rules(), call);
         state.dropOpenRounds(old, call);
         state.channels.replace(channel.name(), channel);

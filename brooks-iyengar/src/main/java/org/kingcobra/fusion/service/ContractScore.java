@@ -2,6 +2,7 @@ package org.kingcobra.fusion.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
 
@@ -44,8 +45,6 @@ public record ContractScore(int score, boolean isAlarmed) {
 
     /** The premise of an alarm in a channel with this tau, as a clause for people. */
     public static String premise(int tau) {
-        return "at most " + tau
-                + " of the sensors may be faulty, and an honest one misses the true value with a chance of at most"
-                + " 0.27 % in each round, whatever came before";
+        return Statuses.render(FusionReason.ALARM_PREMISE.with(tau));
     }
 }

@@ -119,7 +119,7 @@ final class Rounds {
 
     /** Closes those of the rounds that are open, in the order given. */
     List<RoundAnswer> closeByOwner(List<Long> rounds) {
-        call.require(!rule.hasPeriod(), FusionStatus.PERIOD_IS_FIXED, "the rounds of this channel close by themselves");
+        call.require(!rule.hasPeriod(), FusionStatus.PERIOD_IS_FIXED, FusionReason.ROUNDS_CLOSE_BY_TIME.with());
         state.service.spend((long) rounds.size() * FusionLimits.LOOK_UP_STEPS);
         List<RoundAnswer> answers = new ArrayList<>();
         for (long round : rounds) {
@@ -189,7 +189,7 @@ final class Rounds {
                             round,
                             time,
                             raised,
-                            ContractScore.premise(channel.rules().tau())));
+                            FusionReason.ALARM_PREMISE.with(channel.rules().tau())));
         }
         return kept.round();
     }

@@ -222,7 +222,7 @@ class PeriodsTest {
             pass(1);
         }
         assertEquals(
-                List.of(new AlarmRaised(ROOM, START + 3, second(3), List.of("S2"), ContractScore.premise(1))),
+                List.of(new AlarmRaised(ROOM, START + 3, second(3), List.of("S2"), FusionReason.ALARM_PREMISE.with(1))),
                 retained(AlarmRaised.class));
         assertEquals(List.of(rig.config().sensor(1).id()), Lists.transform(rig.accused, SensorAccused::sensor));
         assertNotEquals(BRIDGE.id(), rig.accused.get(0).sensor());

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Merit;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
@@ -74,7 +75,7 @@ final class AdviceSection {
                                         "<li>{} <span class='badge'>{}</span><small><bdi>{}</bdi>; {}</small></li>",
                                         names.of(member.key()),
                                         note.kind(),
-                                        note.observed(),
+                                        Statuses.render(note.observed()),
                                         note.at())))
                         .toList());
     }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.advice.Qos;
 import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.console.ConsolePage.Section;
 import org.kingcobra.console.ConsoleSnapshot.CourtState;
 import org.kingcobra.court.MemberRecord;
@@ -64,7 +65,9 @@ final class MemberSection {
                     track.votesWith() + " with the verdict, " + track.votesAgainst() + " against it, "
                             + Html.count(track.seatsIdle(), "idle seat")));
         }
-        member.notes().forEach(note -> facts.add(Html.fact("Note", Html.of("<bdi>{}</bdi>", note.observed()))));
+        member.notes()
+                .forEach(note ->
+                        facts.add(Html.fact("Note", Html.of("<bdi>{}</bdi>", Statuses.render(note.observed())))));
         return new Section(
                 "record",
                 "Record",

@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ProofFile;
@@ -176,9 +177,9 @@ final class VerdictSection {
     /** The ground of a verdict in a few words. */
     static String gist(Verdict verdict) {
         if (verdict.ground() instanceof Verdict.Proof proof) {
-            return proof.subject();
+            return Statuses.render(proof.subject());
         } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
-            return alarm.observed();
+            return Statuses.render(alarm.observed());
         }
         Verdict.Decision decision = (Verdict.Decision) verdict.ground();
         return switch (decision.outcome()) {
@@ -204,7 +205,9 @@ final class VerdictSection {
     private Stream<Html> ground(Verdict verdict) {
         if (verdict.ground() instanceof Verdict.Proof proof) {
             return Stream.of(
-                    fact("Evidence", Html.of("<bdi>{}</bdi>{}", proof.subject(), bytes(proof.evidence()))),
+                    fact(
+                            "Evidence",
+                            Html.of("<bdi>{}</bdi>{}", Statuses.render(proof.subject()), bytes(proof.evidence()))),
                     fact("Error", "None, if the code that verified it is right."),
                     fact(
                             "Bond",
@@ -212,14 +215,16 @@ final class VerdictSection {
                                     + " paid to the victim."));
         } else if (verdict.ground() instanceof Verdict.Alarm alarm) {
             return Stream.of(
-                    fact("Evidence", Html.of("<bdi>{}</bdi>", alarm.observed())),
+                    fact("Evidence", Html.of("<bdi>{}</bdi>", Statuses.render(alarm.observed()))),
                     fact(
                             "Error",
                             Html.of(
                                     "An honest key raises this alarm at most once in {} observations, on average.",
                                     String.format(
                                             Locale.ROOT, "%,d", BigInteger.ONE.shiftLeft(alarm.thresholdBits())))),
-                    fact("Premise", Html.of("That bound holds only if <bdi>{}</bdi>.", alarm.premise())));
+                    fact(
+                            "Premise",
+                            Html.of("That bound holds only if <bdi>{}</bdi>.", Statuses.render(alarm.premise()))));
         }
         Verdict.Decision decision = (Verdict.Decision) verdict.ground();
         return Stream.concat(hearing(decision.matter(), decision.panels()), Stream.of(fact("Error", error(decision))));

@@ -115,7 +115,7 @@ public final class StockExchange {
         call.require(
                 place.quantity() <= cap / stock.tick() / place.price(),
                 ExchangeStatus.ORDER_EXCEEDS_SUPPLY,
-                "expected an order worth at most " + cap + ": split it");
+                ExchangeReason.ORDER_VALUE_LIMIT.with(cap));
         call.require(call.nowMicros() > 0, ExchangeStatus.EXCHANGE_HAS_NO_TIME_YET);
         call.require(
                 order.buys() || clearing.shares(order.symbol(), order.owner()) >= order.quantity(),

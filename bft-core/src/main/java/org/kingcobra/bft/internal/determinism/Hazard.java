@@ -105,6 +105,10 @@ enum Hazard {
     CURRENCIES(
             "depends on the currencies that the host's JDK knows: take a Currency from a record, or name a common one by a constant",
             "java/util/Currency.get(Instance|Available|Numeric)|java/util/Currency.availableCurrencies"),
+    WORDING("uses a sentence that a release of KingCobra may reword: use the status, or Reply.text()", """
+            org/kingcobra/(bft/Reply|bft/Answer|court/Verdict).explanation
+            org/kingcobra/bft/(Reply.toString|Statuses.render)
+            """),
     ROUNDING(
             "rounds differently between Java versions and processors: use StrictMath",
             "java/lang/Math.(a?(sin|cos|tan)|exp|log|pow[(]|cbrt|hypot)"),

@@ -128,6 +128,7 @@ final class ObjectMethodCalls {
             return switch (isHash ? "" : type) {
                 case "java/lang/Double", "java/lang/Float" -> Optional.of(Hazard.DIGITS);
                 case "java/util/Date", "java/sql/Timestamp" -> Optional.of(Hazard.ZONE);
+                case "org/kingcobra/bft/Reply" -> Optional.of(Hazard.WORDING);
                 default -> Optional.empty();
             };
         }

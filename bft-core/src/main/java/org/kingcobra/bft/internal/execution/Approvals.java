@@ -78,8 +78,7 @@ final class Approvals {
                 ? Optional.empty()
                 : Optional.of(Reply.refused(
                         CoreStatus.CONFIGURATION_CHANGED,
-                        "the command is for configuration " + command.getConfiguration() + ", and the newest is "
-                                + newest.number()));
+                        CoreReason.OTHER_CONFIGURATION.with(command.getConfiguration(), newest.number())));
     }
 
     /**
@@ -105,7 +104,7 @@ final class Approvals {
                 .findFirst()
                 .orElseGet(() -> new Proposal(lastNumber.get() + 1, command.getConfiguration(), encoded, List.of()));
         if (command.getProposal() != 0 && !open.contains(found.number())) {
-            return Reply.refused(CoreStatus.PROPOSAL_REFUSED, "no open proposal has this number and this command");
+            return Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.NO_SUCH_PROPOSAL.with());
         }
         Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
         return command.hasRequest()
@@ -145,13 +144,9 @@ final class Approvals {
                         each.number() != proposal.number() && each.approvers().contains(sender))
                 .count();
         if (others >= OPEN_PER_KEY_MAX) {
-            return Reply.refused(
-                    CoreStatus.PROPOSAL_REFUSED,
-                    "this key has " + OPEN_PER_KEY_MAX + " open approvals: have them completed, or retract them");
+            return Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.TOO_MANY_APPROVALS.with(OPEN_PER_KEY_MAX));
         } else if (proposal.encoded().size() > COMMAND_BYTES_MAX) {
-            return Reply.refused(
-                    CoreStatus.PROPOSAL_REFUSED,
-                    "expected a command of at most " + COMMAND_BYTES_MAX + " bytes: propose it in parts");
+            return Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.PROPOSAL_TOO_LARGE.with(COMMAND_BYTES_MAX));
         }
         lastNumber.set(Math.max(lastNumber.get(), proposal.number()));
         store(proposal);

@@ -22,6 +22,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -43,9 +44,7 @@ final class CommandContext {
             // A subject often comes from the request, so a long one is no bug of the service.
             if (Utf8.encodedLength(topic) > Limits.TOPIC_BYTES_MAX) {
                 throw new RefusedException(
-                        CoreStatus.MALFORMED_COMMAND,
-                        "expected an event whose name and subject take at most " + Limits.TOPIC_BYTES_MAX
-                                + " bytes: use a shorter subject");
+                        CoreStatus.MALFORMED_COMMAND, CoreReason.TOPIC_TOO_LONG.with(Limits.TOPIC_BYTES_MAX));
             }
         }
     }

@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.base.Throwables;
 import com.google.common.collect.Collections2;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
@@ -22,6 +21,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
@@ -188,11 +188,8 @@ final class Configurations {
     /** An approver must read whose replica changes. Only that of a former party can pass to another. */
     private static ReconfigureProto namingItsParty(Configuration now, ReconfigureProto change) {
         String party = now.holder(change.getReplica()).map(Member::party).orElse("");
-        checkArgument(
-                !now.parties().containsValue(party) || party.equals(change.getParty()),
-                "replica %s is run by %s: name that party, or choose another replica",
-                change.getReplica(),
-                party);
+        CoreReason.REPLICA_OF_OTHER_PARTY.check(
+                !now.parties().containsValue(party) || party.equals(change.getParty()), change.getReplica(), party);
         return change;
     }
 
@@ -201,22 +198,20 @@ final class Configurations {
         return propose(
                 now -> {
                     Authority next = successor(command.getAuthority());
-                    checkArgument(
+                    CoreReason.PARTIES_NOT_NAMED.check(
                             command.hasReplaced()
                                     ? command.getReplaced()
                                             .toByteString()
                                             .equals(Authority.CODEC.encode(
                                                     now.authority().orElseThrow()))
-                                    : now.parties().isEmpty(),
-                            "expected a command that names the present parties, so that its approvers read the difference: propose it anew");
+                                    : now.parties().isEmpty());
                     next.parties()
-                            .forEach((key, party) -> checkArgument(
+                            .forEach((key, party) -> CoreReason.PARTY_KEY_TAKEN.check(
                                     party.equals(now.parties().get(key))
                                             || (!key.isKeyless()
                                                     && ownerOf.apply(key)
                                                             .orElse(party)
                                                             .equals(party)),
-                                    "the new key of %s belongs to another party or to the group: generate a new one",
                                     party));
                     return withReplicas(now.with(next), command.getReplicasList());
                 },
@@ -225,14 +220,13 @@ final class Configurations {
 
     /** A party comes and goes with its replicas. As in any other change, one voter leaves at most. */
     private Configuration withReplicas(Configuration handedOver, List<ReconfigureProto> changes) {
-        checkArgument(
+        CoreReason.TOO_MANY_REPLICA_CHANGES.check(
                 changes.stream().map(ReconfigureProto::getReplica).distinct().count() == changes.size()
                         && changes.stream()
                                         .map(ReconfigureProto::getReplica)
                                         .filter(handedOver::votes)
                                         .count()
-                                <= 1,
-                "expected one change of each replica, and one of a voter at most: change the others first");
+                                <= 1);
         // An approver reads which parties change, and need not know whose replica has which id.
         Set<String> concerned =
                 Sets.symmetricDifference(
@@ -245,20 +239,15 @@ final class Configurations {
         for (ReconfigureProto change : changes) {
             String party =
                     handedOver.holder(change.getReplica()).map(Member::party).orElse(change.getParty());
-            checkArgument(
-                    concerned.contains(party)
-                            && (change.getParty().isEmpty() || change.getParty().equals(party)),
-                    "expected only the own replicas of a party that comes, goes or gets a new key");
-            checkArgument(
-                    !change.getMayLowerF() || change.getKind() == ReconfigureProto.Kind.REMOVE,
-                    "expected a lower f only with a removal");
-            checkArgument(
-                    Stream.concat(
-                                    next.authority().orElseThrow().keys().stream(),
-                                    next.members().values().stream().map(Member::key))
-                            .map(ClientId::key)
-                            .noneMatch(change.getKey()::equals),
-                    "expected a key of its own for each replica");
+            CoreReason.UNRELATED_REPLICA_CHANGE.check(concerned.contains(party)
+                    && (change.getParty().isEmpty() || change.getParty().equals(party)));
+            CoreReason.LOWER_F_WITHOUT_REMOVAL.check(
+                    !change.getMayLowerF() || change.getKind() == ReconfigureProto.Kind.REMOVE);
+            CoreReason.DUPLICATE_REPLICA_KEY.check(Stream.concat(
+                            next.authority().orElseThrow().keys().stream(),
+                            next.members().values().stream().map(Member::key))
+                    .map(ClientId::key)
+                    .noneMatch(change.getKey()::equals));
             next = changed(next, change);
         }
         return new Configuration(handedOver.number(), next.members(), next.authority());
@@ -266,17 +255,16 @@ final class Configurations {
 
     /** A replica's key signs the replica's own commands only, so it could approve nothing. */
     private Authority successor(AuthorityProto encoded) {
+        encoded.getKeysList()
+                .forEach(key -> CoreReason.INVALID_KEY_SIZE.check(key.size() == ClientId.BYTES, key.size()));
         Authority next;
         try {
             next = Authority.CODEC.decode(encoded.toByteString());
         } catch (MalformedStateException e) {
-            throw new IllegalArgumentException(Throwables.getRootCause(e).getMessage(), e);
+            throw new IllegalArgumentException(e);
         }
         for (ClientId key : next.keys()) {
-            checkArgument(
-                    chain.lastWith(key).isEmpty(),
-                    "key %s is or was a replica's: generate a new one",
-                    key.abbreviated());
+            CoreReason.KEY_OF_A_REPLICA.check(chain.lastWith(key).isEmpty(), key.abbreviated());
         }
         return next;
     }
@@ -293,8 +281,8 @@ final class Configurations {
         try {
             next = change.apply(chain.newest());
             checkQuorum(chain.newest(), next, mayLowerF);
-        } catch (IllegalArgumentException e) { // Each message is our own, so it is equal at all replicas.
-            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, String.valueOf(e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.INVALID_CHANGE.orCauseOf(e));
         }
         links.put(next.number(), StoredLink.proposing(next));
         return Reply.done(Codec.LONG.encode(next.number()));
@@ -302,7 +290,7 @@ final class Configurations {
 
     private Reply withdraw() {
         if (!lacksConsent()) {
-            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "no replacement waits for consent");
+            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.NOTHING_TO_WITHDRAW.with());
         }
         links.remove(proposal().configuration().number());
         return Reply.DONE;
@@ -311,24 +299,23 @@ final class Configurations {
     private Configuration changed(Configuration now, ReconfigureProto change) {
         int replicaId = change.getReplica();
         String address = change.getAddress();
-        checkArgument(
+        CoreReason.NO_SUCH_PARTY.check(
                 change.getParty().isEmpty() || now.parties().containsValue(change.getParty()),
-                "expected one of the parties %s",
-                new TreeSet<>(now.parties().values()));
+                String.join(", ", new TreeSet<>(now.parties().values())));
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
         if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
-            checkArgument(
-                    now.holder(replicaId).isEmpty(),
-                    "replica id %s is taken: replace it, or choose a free one",
-                    replicaId);
+            CoreReason.REPLICA_ID_TAKEN.check(now.holder(replicaId).isEmpty(), replicaId);
             return now.with(
                     replicaId,
                     new Member(unusedKey(change), address, /* votes= */ false, isStandby, change.getParty()));
         }
-        checkArgument(now.holder(replicaId).isPresent(), "the group has no replica %s", replicaId);
+        CoreReason.NO_SUCH_REPLICA.check(now.holder(replicaId).isPresent(), replicaId);
         Member old = now.holder(replicaId).orElseThrow();
         return switch (change.getKind()) {
-            case REMOVE -> now.without(replicaId);
+            case REMOVE -> {
+                CoreReason.LAST_VOTER.check(!now.voters().equals(List.of(replicaId)));
+                yield now.without(replicaId);
+            }
             case REPLACE ->
                 now.with(
                         replicaId,
@@ -339,7 +326,7 @@ final class Configurations {
                                 old.isStandby(),
                                 change.getParty().isEmpty() ? old.party() : change.getParty()));
             case MOVE -> {
-                checkArgument(!address.isEmpty(), "expected an address to move to");
+                CoreReason.ADDRESS_MISSING.check(!address.isEmpty());
                 yield now.with(replicaId, new Member(old.key(), address, old.votes(), old.isStandby(), old.party()));
             }
             default -> throw new IllegalArgumentException("expected add, remove, replace or move");
@@ -353,30 +340,25 @@ final class Configurations {
 
     /** A key joins the group only once. So a convicted key never returns, and neither does an old REJOIN. */
     private ClientId unusedKey(ReconfigureProto change) {
+        CoreReason.INVALID_KEY_SIZE.check(
+                change.getKey().size() == ClientId.BYTES, change.getKey().size());
         ClientId key = new ClientId(change.getKey());
-        checkArgument(
-                !key.isKeyless() && !hasUsed(key),
-                "the group has used key %s before: generate a new one",
-                key.abbreviated());
+        CoreReason.KEY_USED_BEFORE.check(!key.isKeyless() && !hasUsed(key), key.abbreviated());
         return key;
     }
 
     /** A new replica joins by an ordered command, so the others must be a quorum. */
     private void checkQuorum(Configuration now, Configuration next, boolean mayLowerF) {
-        checkArgument(
+        CoreReason.LOWER_F_NOT_ALLOWED.check(
                 mayLowerF || next.size().f() >= now.size().f(),
-                "the group would tolerate %s faults instead of %s: allow a lower f explicitly",
                 next.size().f(),
                 now.size().f());
         long joined = next.voters().stream()
                 .filter(replicaId -> next.sharesVoter(now, replicaId)
                         && !memberships.get().last().isVacant(replicaId))
                 .count();
-        checkArgument(
-                joined >= next.size().quorum(),
-                "%s replicas would vote, and a quorum is %s: let new replicas join first",
-                joined,
-                next.size().quorum());
+        CoreReason.TOO_FEW_VOTERS.check(
+                joined >= next.size().quorum(), joined, next.size().quorum());
     }
 
     /** On an accepted REJOIN, if the replica is a learner: propose that it votes. */
@@ -398,7 +380,7 @@ final class Configurations {
                                 ? signature.equals(statement.bytes())
                                 : signatures.verify(command.client(), statement, signature))
                         .isEmpty()) {
-            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "no proposal lacks this endorsement");
+            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.ENDORSEMENT_NOT_NEEDED.with());
         }
         int voter = now.replicaIdOf(command.client());
         long number = proposal().configuration().number();

@@ -17,6 +17,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.Attestation;
@@ -98,7 +99,7 @@ final class Convictions {
      */
     Decoded<Charge> judge(AccusationProto accusation, long executed, SignatureCheck signatures) {
         if (accusation.getSerializedSize() > Limits.ACCUSATION_BYTES_MAX) {
-            return Decoded.invalid("expected evidence of at most " + Limits.ACCUSATION_BYTES_MAX + " bytes");
+            return Decoded.invalid(CoreReason.EVIDENCE_TOO_LARGE.with(Limits.ACCUSATION_BYTES_MAX));
         }
         Decoded<Charge> charge = accusation.hasReply()
                 ? judgeReply(accusation.getReply(), executed, signatures)
@@ -109,11 +110,11 @@ final class Convictions {
     private Decoded<Charge> judgeVotes(ByteString bytes, SignatureCheck signatures) {
         ConfigurationChain chain = configurations.chain();
         if (!MessageCodec.historyIdOf(bytes, chain.groupId()).equals(Optional.of(historyId))) {
-            return Decoded.invalid("expected votes of this history");
+            return Decoded.invalid(CoreReason.VOTES_OF_OTHER_HISTORY.with());
         }
         Optional<ClientId> key = BatchValidation.convicted(bytes, chain, signatures);
         if (key.isEmpty()) {
-            return Decoded.invalid("expected signed votes that no correct replica casts");
+            return Decoded.invalid(CoreReason.VOTES_PROVE_NOTHING.with());
         }
         Evidence votes = MessageCodec.decodeEvidence(bytes).orElseThrow();
         return Decoded.valid(new Charge(
@@ -130,13 +131,13 @@ final class Convictions {
         try {
             reply = Wire.parse(SignedReply.getDefaultInstance(), bytes);
         } catch (InvalidProtocolBufferException e) {
-            return Decoded.invalid("expected a signed reply");
+            return Decoded.invalid(CoreReason.INVALID_SIGNED_REPLY.with());
         }
         ConfigurationChain chain = configurations.chain();
         Optional<Attestation> signed =
                 SignedReplies.signedAttestation(reply, chain.groupId(), chain.newest(), signatures);
         if (signed.isEmpty()) {
-            return Decoded.invalid("expected a reply that a present member has signed");
+            return Decoded.invalid(CoreReason.REPLY_OF_NO_MEMBER.with());
         }
         Attestation batch = signed.get();
         ByteString named = batch.getHistory().isEmpty() ? chain.groupId().bytes() : batch.getHistory();
@@ -145,15 +146,14 @@ final class Convictions {
                 .isPresent()) {
             offence = Kind.SIGNED_NONSENSE;
         } else if (!named.equals(historyId.bytes())) {
-            return Decoded.invalid("expected a reply of this history");
+            return Decoded.invalid(CoreReason.REPLY_OF_OTHER_HISTORY.with());
         } else if (batch.getSequence() > executed) {
             // That batch's chain head covers this accusation, so no replica can have computed it before signing.
             offence = Kind.CONTRADICTS_ITS_BATCH;
         } else if (!batches.holds(batch.getSequence(), executed)) {
-            return Decoded.invalid(
-                    "expected a reply of one of the last " + BatchFingerprints.BATCHES_KEPT + " batches");
+            return Decoded.invalid(CoreReason.REPLY_TOO_OLD.with(BatchFingerprints.BATCHES_KEPT));
         } else if (!batches.contradicts(batch.getSequence(), batch.getChainHead(), batch.getRoot())) {
-            return Decoded.invalid("the replica has signed the true results of batch " + batch.getSequence());
+            return Decoded.invalid(CoreReason.REPLY_IS_CORRECT.with(batch.getSequence()));
         } else {
             offence = Kind.CONTRADICTS_ITS_BATCH;
         }
@@ -164,13 +164,13 @@ final class Convictions {
     private Decoded<Charge> unlessSettled(Charge charge) {
         Optional<Conviction> last = newestOf(charge.key());
         if (!isMember(charge.key())) {
-            return Decoded.invalid("the key has left the group");
+            return Decoded.invalid(CoreReason.ACCUSED_HAS_LEFT.with());
         } else if (last.filter(known -> known.lift().isEmpty()).isPresent()) {
-            return Decoded.invalid("the key is convicted already");
+            return Decoded.invalid(CoreReason.ALREADY_CONVICTED.with());
         } else if (last.flatMap(Conviction::lift)
                 .filter(lift -> charge.sequence() <= lift.sequence())
                 .isPresent()) {
-            return Decoded.invalid("the authority has lifted the key's conviction since that batch");
+            return Decoded.invalid(CoreReason.CONVICTION_LIFTED.with());
         }
         return Decoded.valid(charge);
     }

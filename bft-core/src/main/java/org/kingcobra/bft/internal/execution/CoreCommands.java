@@ -19,6 +19,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.message.Roster;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AccusationProto;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
@@ -234,7 +235,7 @@ public final class CoreCommands {
                 case ENDORSE ->
                     endorsedThisBatch.add(command.client()) // Each costs a signature check.
                             ? state.configurations.endorse(command, decoded.getEndorse(), signatures)
-                            : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "expected one endorsement a batch");
+                            : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.SECOND_ENDORSEMENT.with());
                 case MEMBERSHIP_STATUS -> metered(state.configurations.membershipStatus(command.sequence()));
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
                 case STARTED -> started(command, decoded.getStarted());
@@ -243,15 +244,15 @@ public final class CoreCommands {
                 case CONFIRM_CONVICTED ->
                     isLatest(command)
                             ? state.sanctions.confirm(command.client(), decoded.getConfirmConvicted())
-                            : Reply.refused(CoreStatus.ACCUSATION_REFUSED, "expected the voter's latest operation");
+                            : Reply.refused(CoreStatus.ACCUSATION_REFUSED, CoreReason.STALE_CONFIRMATION.with());
                 case TAKE_OVER -> state.sanctions.takeOver(command, decoded.getTakeOver());
                 case RECALL -> checkRecall(command, decoded.getRecall());
                 case FAULT_RECORD, EVIDENCE_OF, PROPOSALS_AFTER, PERMITS_AFTER, PARTY_USAGE, ERASURE ->
                     query(command.client(), command.payload());
-                case COMMAND_NOT_SET -> Reply.malformed("expected a clock reading, a rejoin or a read");
+                case COMMAND_NOT_SET -> Reply.malformed(CoreReason.EMPTY_CORE_COMMAND.with());
             };
         } catch (InvalidProtocolBufferException e) {
-            return Reply.malformed("expected a CoreCommandProto");
+            return Reply.malformed(CoreReason.INVALID_CORE_COMMAND.with());
         }
     }
 
@@ -266,7 +267,7 @@ public final class CoreCommands {
                 || count < 1
                 || count > Limits.ENVELOPE_OPERATIONS_MAX
                 || first > own - count) {
-            return Reply.malformed("expected the numbers of one envelope, below those of the recall's envelope");
+            return Reply.malformed(CoreReason.INVALID_RECALL.with());
         }
         return Reply.DONE;
     }
@@ -292,7 +293,7 @@ public final class CoreCommands {
     private Reply answerParty(ClientId key, CoreCommandProto asked) {
         String party = state.configurations.chain().newest().parties().get(key);
         if (party == null) {
-            return Reply.refused(CoreStatus.NOT_THE_AUTHORITY, "only a party's own key may ask this");
+            return Reply.refused(CoreStatus.NOT_THE_AUTHORITY, CoreReason.PARTY_KEYS_ONLY.with());
         }
         Optional<ClientId> last = Optional.of(asked.getPermitsAfter())
                 .filter(bytes -> bytes.size() == ClientId.BYTES)
@@ -346,9 +347,7 @@ public final class CoreCommands {
         if (Stream.concat(Stream.of(command.getReconfigure()), command.getReplicasList().stream())
                 .map(ReconfigureProto::getKey)
                 .anyMatch(key -> key.size() == ClientId.BYTES && state.parties.isBoundClient(new ClientId(key)))) {
-            return Reply.refused(
-                    CoreStatus.RECONFIGURATION_REFUSED,
-                    "the replica's key is that of a party's client: generate a new one");
+            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.KEY_OF_A_CLIENT.with());
         }
         return switch (command.getCommandCase()) {
             case RECONFIGURE -> reconfigure(command.getReconfigure());
@@ -364,8 +363,8 @@ public final class CoreCommands {
             case RESUME -> state.sanctions.resume();
             case ORDERED_BYTES_PER_DAY -> state.orderedBytes.limitTo(command.getOrderedBytesPerDay());
             case FREE_STORAGE -> state.sweeps.order(command.getFreeStorage(), services);
-            case DROP_PERMITS_SINCE -> Reply.malformed("expected a group of parties: revoke each client instead");
-            case REQUEST, RETRACT, COMMAND_NOT_SET -> Reply.malformed("expected a command of the authority");
+            case DROP_PERMITS_SINCE -> Reply.malformed(CoreReason.NO_PARTIES.with());
+            case REQUEST, RETRACT, COMMAND_NOT_SET -> Reply.malformed(CoreReason.EMPTY_AUTHORITY_COMMAND.with());
         };
     }
 
@@ -382,15 +381,14 @@ public final class CoreCommands {
         if (lift.getKey().size() != ClientId.BYTES
                 || lift.getReason().isEmpty()
                 || lift.getReasonBytes().size() > AuthorityCommands.REASON_BYTES_MAX) {
-            return Reply.malformed(
-                    "expected a public key, and a reason of 1 to " + AuthorityCommands.REASON_BYTES_MAX + " bytes");
+            return Reply.malformed(CoreReason.INVALID_LIFT.with(AuthorityCommands.REASON_BYTES_MAX));
         }
         ClientId key = new ClientId(lift.getKey());
         boolean wasConvicted = state.convictions.lift(ordered, key, lift.getReason());
         boolean wasSanctioned = state.sanctions.lift(key);
         return wasConvicted || wasSanctioned
                 ? Reply.DONE
-                : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "the key is not convicted");
+                : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.NOT_CONVICTED.with());
     }
 
     /** An owner that gives up its key goes on the list of clients, so that it learns the outcome. An expelled party does not. */
@@ -424,8 +422,7 @@ public final class CoreCommands {
                 >= state.clients.firstFree(command.operation().sender());
         return isLatest && announcedThisBatch.add(command.client())
                 ? state.versions.announce(command.client(), announcement)
-                : Reply.refused(
-                        CoreStatus.UPGRADE_REFUSED, "expected the latest operation, and one announcement a batch");
+                : Reply.refused(CoreStatus.UPGRADE_REFUSED, CoreReason.STALE_ANNOUNCEMENT.with());
     }
 
     private Reply started(Ordered command, long nonce) {
@@ -441,17 +438,17 @@ public final class CoreCommands {
         Configuration newest = state.configurations.chain().newest();
         int replicaId = newest.replicaIdOf(command.client());
         if (nonce.equals(Roster.VACANT.bytes())) {
-            return Reply.malformed("expected a random nonce");
+            return Reply.malformed(CoreReason.RESERVED_NONCE.with());
         }
         if (nonce.size() != NONCE_BYTES) {
-            return Reply.malformed("expected a nonce of " + NONCE_BYTES + " bytes, got " + nonce.size());
+            return Reply.malformed(CoreReason.INVALID_NONCE_SIZE.with(NONCE_BYTES, nonce.size()));
         }
         if (replicaId < 0) {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);
         }
         if (state.clients.floor(command.operation().sender())
                 < command.operation().number()) {
-            return Reply.malformed("expected the floor at the number of a rejoin, so that no earlier one comes back");
+            return Reply.malformed(CoreReason.REJOIN_ABOVE_FLOOR.with());
         }
         if (!newest.votes(replicaId) && state.configurations.isProposed()) {
             return Reply.refused(CoreStatus.RECONFIGURATION_UNDER_WAY);

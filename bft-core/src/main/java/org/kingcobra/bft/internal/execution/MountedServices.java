@@ -168,7 +168,7 @@ final class MountedServices {
         }
         Optional<NamedRequest> request = NamedRequest.decode(payload);
         if (request.isEmpty()) {
-            return Route.nowhere(Reply.malformed("expected a NamedRequest"));
+            return Route.nowhere(Reply.malformed(CoreReason.INVALID_NAMED_REQUEST.with()));
         }
         String name = request.get().name();
         for (int i = mounted.size() - 1; i >= 0; i--) {
@@ -215,7 +215,7 @@ final class MountedServices {
                     .encode(new Describe.Page(
                             whole.digest, rest.substring(0, Math.min(rest.size(), Describe.PAGE_BYTES))))));
         } catch (MalformedStateException e) {
-            return Optional.of(Reply.malformed("expected the number of a page"));
+            return Optional.of(Reply.malformed(CoreReason.INVALID_PAGE_NUMBER.with()));
         }
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.order.Validation;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
@@ -52,7 +53,7 @@ final class OrderedBytes {
     /** On the authority's command. All parties begin the new budget with an empty bucket. */
     Reply limitTo(long bytes) {
         if (bytes < BYTES_PER_DAY_MIN || bytes > BYTES_PER_DAY_MAX) {
-            return Reply.malformed("expected a budget from 1 MiB to 32 TiB");
+            return Reply.malformed(CoreReason.INVALID_BUDGET.with());
         }
         bytesPerDay.set(bytes);
         List.copyOf(buckets.view().keySet()).forEach(buckets::remove);

@@ -13,6 +13,7 @@ import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
@@ -158,7 +159,7 @@ final class PartyKeys implements Accounts {
             work.spend(SIGNATURE_STEPS);
             if (!signatures.verify(
                     key, AuthorityCommands.consentTo(configurations.chain().groupId(), command.client()), consent)) {
-                return refused("the key has not signed this consent for the present key of " + party);
+                return refused(CoreReason.INVALID_CONSENT.with(party));
             }
         }
         Optional<Permit> known = permits.get(key);
@@ -166,15 +167,15 @@ final class PartyKeys implements Accounts {
         if (key.isKeyless()
                 || configurations.hasUsed(key)
                 || known.filter(permit -> permit.state() == Permit.State.BANNED).isPresent()) {
-            return refused("the key belongs to the group: generate a new one");
+            return refused(CoreReason.KEY_OF_THE_GROUP.with());
         } else if (own.isEmpty() && known.isPresent() && (known.get().hasConsented() || consent.isEmpty())) {
-            return refused("the key belongs to " + known.get().party()
-                    + (known.get().hasConsented()
-                            ? ": generate a new one"
-                            : " without its consent: send the permit with its consent"));
+            return refused(
+                    known.get().hasConsented()
+                            ? CoreReason.KEY_OF_OTHER_PARTY.with(known.get().party())
+                            : CoreReason.KEY_NEEDS_CONSENT.with(known.get().party()));
         } else if (own.filter(permit -> permit.state() != Permit.State.DROPPED).isEmpty()
                 && keyCount(party) >= keysPerPartyMax) {
-            return refused(party + " has used its quota of " + keysPerPartyMax + " client keys, revoked ones included");
+            return refused(CoreReason.TOO_MANY_CLIENT_KEYS.with(party, keysPerPartyMax));
         }
         store(new Permit(
                 key,

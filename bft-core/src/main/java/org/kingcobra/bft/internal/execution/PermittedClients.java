@@ -9,6 +9,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.membership.ClientPolicy;
@@ -90,8 +91,7 @@ final class PermittedClients {
         }
         return Optional.of(
                 listed.contains(client)
-                        ? Reply.refused(
-                                CoreStatus.RECONFIGURATION_REFUSED, "the key belongs to the group: generate a new one")
+                        ? Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.KEY_OF_THE_GROUP.with())
                         : parties.permit(ordered, client, command.getConsent(), signatures));
     }
 
@@ -122,13 +122,13 @@ final class PermittedClients {
             policy.set(ClientPolicy.CODEC.decode(encoded.toByteString()));
             return Reply.DONE;
         } catch (MalformedStateException e) {
-            return Reply.malformed("expected a client policy");
+            return Reply.malformed(CoreReason.INVALID_CLIENT_POLICY.with());
         }
     }
 
     Reply edit(Ordered command, ByteString key, boolean permits) {
         if (key.size() != ClientId.BYTES) {
-            return Reply.malformed("expected a public key of 32 bytes, got " + key.size());
+            return Reply.malformed(CoreReason.INVALID_KEY_SIZE.with(key.size()));
         }
         ClientId client =
                 new ClientId(ByteString.copyFrom(key.asReadOnlyByteBuffer())); // A slice would keep its envelope.
@@ -141,7 +141,9 @@ final class PermittedClients {
         } else if (!listed.contains(client) && (!permits || listed.size() >= LISTED_MAX)) {
             return Reply.refused(
                     CoreStatus.RECONFIGURATION_REFUSED,
-                    permits ? "the list is full: revoke a client first" : client + " is not on the list");
+                    permits
+                            ? CoreReason.CLIENT_LIST_FULL.with()
+                            : CoreReason.CLIENT_NOT_LISTED.with(client.abbreviated()));
         }
         if (permits) {
             listed.put(client, command.sequence());

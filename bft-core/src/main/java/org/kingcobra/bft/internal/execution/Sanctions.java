@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
@@ -87,7 +88,7 @@ final class Sanctions {
         if (!isVoter(voter)) {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);
         } else if (list.size() % ClientId.BYTES != 0 || list.size() > GroupSize.MAX_REPLICAS * ClientId.BYTES) {
-            return Reply.malformed("expected at most " + GroupSize.MAX_REPLICAS + " public keys");
+            return Reply.malformed(CoreReason.INVALID_KEY_LIST.with(GroupSize.MAX_REPLICAS));
         }
         confirmations.put(voter, ByteString.copyFrom(list.asReadOnlyByteBuffer()));
         countConfirmations();
@@ -194,9 +195,9 @@ final class Sanctions {
     Reply takeOver(Ordered command, long executed) {
         Optional<String> refusal = Optional.empty();
         if (rankToTakeOver(command.client()).isEmpty()) {
-            refusal = Optional.of("no convicted voter waits for this standby");
+            refusal = Optional.of(CoreReason.NO_VOTER_TO_REPLACE.with());
         } else if (executed < command.sequence() - STANDBY_LAG_BATCHES_MAX) {
-            refusal = Optional.of("the standby has not caught up");
+            refusal = Optional.of(CoreReason.STANDBY_BEHIND.with());
         }
         return refusal.map(reason -> Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, reason))
                 .orElseGet(() -> configurations.proposeTakeOver(

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.state.TileException;
@@ -18,15 +19,24 @@ import org.kingcobra.bft.state.TileException;
  */
 public record ServiceFailure(String service, String during, Throwable thrown) {
     private static final String ERROR_NAME = Error.class.getName();
+    private static final List<String> IMPLEMENTATION_PACKAGES =
+            List.of("org.kingcobra.bft.", "com.google.common.", "com.google.protobuf.", "sun.", "jdk.internal.");
 
     /**
      * The reply to a command in which a service threw: the name of the exception's class, and whether changes remain.
      * All errors have one name, because a stack that overflows within the JDK may end in another error.
      */
     public static Reply reply(Throwable thrown, boolean isUndone) {
-        String name = thrown instanceof Error ? ERROR_NAME : thrown.getClass().getName();
+        String name = thrown instanceof Error ? ERROR_NAME : stableName(thrown.getClass());
         Reply refused = Reply.refused(CoreStatus.SERVICE_FAILED, name);
         return isUndone ? refused : Reply.ended(CoreStatus.SERVICE_FAILED, refused.result());
+    }
+
+    /** A release may rename or replace the exception classes of its implementation, so their superclass stands for them. */
+    private static String stableName(Class<?> type) {
+        boolean mayChange = type != RefusedException.class
+                && IMPLEMENTATION_PACKAGES.stream().anyMatch(type.getName()::startsWith);
+        return mayChange ? stableName(type.getSuperclass()) : type.getName();
     }
 
     /** Whether an exception may have caused the reply, inside the service or outside. */

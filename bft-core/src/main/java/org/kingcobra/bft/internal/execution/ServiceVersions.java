@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ServiceStatus;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;
 import org.kingcobra.bft.internal.wire.ServiceInForceState;
 import org.kingcobra.bft.internal.wire.ServicesInForceState;
@@ -119,12 +120,12 @@ final class ServiceVersions {
     /** On a replica's announcement: it replaces that replica's last one, even if it names older versions. */
     Reply announce(ClientId replica, AnnouncementProto announcement) {
         if (announcement.getSerializedSize() > ANNOUNCEMENT_BYTES_MAX) {
-            return Reply.malformed("expected an announcement of at most " + ANNOUNCEMENT_BYTES_MAX + " bytes");
+            return Reply.malformed(CoreReason.ANNOUNCEMENT_TOO_LARGE.with(ANNOUNCEMENT_BYTES_MAX));
         }
         try {
             announcements.put(replica, ServiceRange.decodeAll(announcement));
         } catch (IllegalArgumentException e) {
-            return Reply.malformed("expected services by ascending tag, each with a digest and ascending versions");
+            return Reply.malformed(CoreReason.INVALID_ANNOUNCEMENT.with());
         }
         hasNewAnnouncement = true;
         return Reply.DONE;
@@ -135,9 +136,7 @@ final class ServiceVersions {
         int current = table().version(tag);
         if (version < 1 || version < current) {
             return Reply.refused(
-                    CoreStatus.UPGRADE_REFUSED,
-                    "expected a version from " + Math.max(1, current) + ", got " + version
-                            + ": a service never goes back");
+                    CoreStatus.UPGRADE_REFUSED, CoreReason.VERSION_TOO_LOW.with(Math.max(1, current), version));
         } else if (version == current) {
             return Reply.DONE;
         }
@@ -154,8 +153,8 @@ final class ServiceVersions {
                 ? Reply.DONE
                 : Reply.refused(
                         CoreStatus.UPGRADE_REFUSED,
-                        "expected " + deciding.get(0).size().quorum() + " voters that have announced version " + version
-                                + " of the service with tag " + tag + ": upgrade more replicas first");
+                        CoreReason.VERSION_NOT_ANNOUNCED.with(
+                                deciding.get(0).size().quorum(), version, tag));
     }
 
     /**

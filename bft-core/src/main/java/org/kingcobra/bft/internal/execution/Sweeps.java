@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.wire.FreeStorageProto;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -37,10 +38,10 @@ final class Sweeps {
                 .map(Dispatcher::sweepableMaps)
                 .orElse(ImmutableSet.of());
         if (!parties.hasLeft(wanted.getParty())) {
-            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, "expected a party that has left the group");
+            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.PARTY_HAS_NOT_LEFT.with());
         } else if (!maps.contains(wanted.getMap())) {
             return Reply.refused(
-                    CoreStatus.RECONFIGURATION_REFUSED, "expected a typed service and one of its maps " + maps);
+                    CoreStatus.RECONFIGURATION_REFUSED, CoreReason.NO_SUCH_MAP.with(String.join(", ", maps)));
         }
         open.put(
                 String.join("/", wanted.getParty(), wanted.getService(), wanted.getMap()),

@@ -1,12 +1,18 @@
 package org.kingcobra.bft.internal.text;
 
 import com.google.common.base.Enums;
+import com.google.common.base.Throwables;
+import java.lang.constant.Constable;
 import org.kingcobra.bft.model.Reason;
 
 /** The explanations of bft-core. Sentences may be reworded freely, but names and arguments are signed, and never change. */
 public enum CoreReason implements Reason {
     // Approvals
     APPROVALS_SO_FAR("proposal {0} has {1} of {2} approvals"),
+    OTHER_CONFIGURATION("the command is for configuration {0}, and the newest is {1}"),
+    NO_SUCH_PROPOSAL("no open proposal has this number and this command"),
+    TOO_MANY_APPROVALS("this key has {0} open approvals: have them completed, or retract them"),
+    PROPOSAL_TOO_LARGE("expected a command of at most {0} bytes: propose it in parts"),
 
     // Decoding a request
     INVALID_REQUEST("expected a valid {0} as version {1} of {2} has it"),
@@ -14,10 +20,123 @@ public enum CoreReason implements Reason {
     CONSTRUCTOR_FAILED("the constructor of {0} refuses its fields"),
     INVALID_FIELD_ORDER("check the numbers and the order of the fields of {0}"),
     INVALID_FIELD("check the field {0} of {1}"),
+    INVALID_NAMED_REQUEST("expected a NamedRequest"),
+    INVALID_PAGE_NUMBER("expected the number of a page"),
+    UNNAMED_REQUEST("expected a named request, as Client.call sends it"),
+    NOT_A_QUERY("{0} is a command"),
+    GROUP_TYPES("{0} has these types in the group:\n{1}"),
+    ANSWER_TYPES("the answer has these types in the group:\n{1}"),
+    HANDLERS_ONLY("expected a call from a service's handler"),
 
     // Typed services
     NO_HANDLER("no active service handles {0}"),
     NO_HANDLER_FOR_INVALID_NAME("no active service handles this name"),
+
+    // Storage and events
+    UNDECLARED_EVENTS("{0} declares none of these events: declare them with service.event(...)"),
+    REQUEST_IDS_FULL(
+            "this account's request ids fill its share of the storage: repeat the command later, under the same id"),
+    TOPIC_TOO_LONG("expected an event whose name and subject take at most {0} bytes: use a shorter subject"),
+    RETAINED_EVENTS_FULL(
+            "this party has published its share of the retained events: wait for the next period, or retain more in a new version"),
+    INDEX_BUILDING("the group is still building the index {0}: ask again later"),
+    MAP_KEY_TOO_LONG("a key of {0} takes {1} bytes, and may take {2}: use a shorter one, or its digest"),
+    PARTY_STORAGE_FULL("this party would hold {0} bytes, with {1} left free"),
+    CLIENT_STORAGE_FULL("this client would hold {0} bytes, with {1} left free"),
+    SERVICE_CAPACITY_REACHED("remove entries, or raise the service's capacity in a new version"),
+    GROUP_CAPACITY_REACHED("remove entries, or recover into a group with a folder and a larger heap"),
+    NET_EVENT("event {0}.{1}"),
+    PARTY_HAS_NOT_LEFT("expected a party that has left the group"),
+    NO_SUCH_MAP("expected a typed service and one of its maps [{0}]"),
+    INVALID_BUDGET("expected a budget from 1 MiB to 32 TiB"),
+
+    // Settings and versions
+    SETTING_FIXED("{0} is fixed: a later version of the service must declare it with a parser"),
+    NO_SUCH_SETTING("the service has no such setting: name one of {0}"),
+    SETTING_TOO_LONG("the value is too long: give at most {0} characters"),
+    SETTING_REJECTED("the service rejects this value of {0}: give one like '{1}'"),
+    ANNOUNCEMENT_TOO_LARGE("expected an announcement of at most {0} bytes"),
+    INVALID_ANNOUNCEMENT("expected services by ascending tag, each with a digest and ascending versions"),
+    VERSION_TOO_LOW("expected a version from {0}, got {1}: a service never goes back"),
+    VERSION_NOT_ANNOUNCED(
+            "expected {0} voters that have announced version {1} of the service with tag {2}: upgrade more replicas first"),
+
+    // Core commands
+    SECOND_ENDORSEMENT("expected one endorsement a batch"),
+    STALE_CONFIRMATION("expected the voter's latest operation"),
+    EMPTY_CORE_COMMAND("expected a clock reading, a rejoin or a read"),
+    INVALID_CORE_COMMAND("expected a CoreCommandProto"),
+    INVALID_RECALL("expected the numbers of one envelope, below those of the recall's envelope"),
+    PARTY_KEYS_ONLY("only a party's own key may ask this"),
+    KEY_OF_A_CLIENT("the replica's key is that of a party's client: generate a new one"),
+    NO_PARTIES("expected a group of parties: revoke each client instead"),
+    EMPTY_AUTHORITY_COMMAND("expected a command of the authority"),
+    INVALID_LIFT("expected a public key, and a reason of 1 to {0} bytes"),
+    NOT_CONVICTED("the key is not convicted"),
+    STALE_ANNOUNCEMENT("expected the latest operation, and one announcement a batch"),
+    RESERVED_NONCE("expected a random nonce"),
+    INVALID_NONCE_SIZE("expected a nonce of {0} bytes, got {1}"),
+    REJOIN_ABOVE_FLOOR("expected the floor at the number of a rejoin, so that no earlier one comes back"),
+
+    // Accusations
+    EVIDENCE_TOO_LARGE("expected evidence of at most {0} bytes"),
+    VOTES_OF_OTHER_HISTORY("expected votes of this history"),
+    VOTES_PROVE_NOTHING("expected signed votes that no correct replica casts"),
+    INVALID_SIGNED_REPLY("expected a signed reply"),
+    REPLY_OF_NO_MEMBER("expected a reply that a present member has signed"),
+    REPLY_OF_OTHER_HISTORY("expected a reply of this history"),
+    REPLY_TOO_OLD("expected a reply of one of the last {0} batches"),
+    REPLY_IS_CORRECT("the replica has signed the true results of batch {0}"),
+    ACCUSED_HAS_LEFT("the key has left the group"),
+    ALREADY_CONVICTED("the key is convicted already"),
+    CONVICTION_LIFTED("the authority has lifted the key's conviction since that batch"),
+    INVALID_KEY_LIST("expected at most {0} public keys"),
+    NO_VOTER_TO_REPLACE("no convicted voter waits for this standby"),
+    STANDBY_BEHIND("the standby has not caught up"),
+
+    // Permits
+    INVALID_CONSENT("the key has not signed this consent for the present key of {0}"),
+    KEY_OF_THE_GROUP("the key belongs to the group: generate a new one"),
+    KEY_OF_OTHER_PARTY("the key belongs to {0}: generate a new one"),
+    KEY_NEEDS_CONSENT("the key belongs to {0} without its consent: send the permit with its consent"),
+    TOO_MANY_CLIENT_KEYS("{0} has used its quota of {1} client keys, revoked ones included"),
+    INVALID_CLIENT_POLICY("expected a client policy"),
+    INVALID_KEY_SIZE("expected a public key of 32 bytes, got {0}"),
+    CLIENT_LIST_FULL("the list is full: revoke a client first"),
+    CLIENT_NOT_LISTED("client {0} is not on the list"),
+
+    // Membership changes
+    INVALID_CHANGE("expected a valid change: add, remove, replace or move a replica, or name a new authority"),
+    LAST_VOTER("the group would have no voter: add another replica first"),
+    NOTHING_TO_WITHDRAW("no replacement waits for consent"),
+    ENDORSEMENT_NOT_NEEDED("no proposal lacks this endorsement"),
+    REPLICA_OF_OTHER_PARTY("replica {0} is run by {1}: name that party, or choose another replica"),
+    PARTIES_NOT_NAMED(
+            "expected a command that names the present parties, so that its approvers read the difference: propose it anew"),
+    PARTY_KEY_TAKEN("the new key of {0} belongs to another party or to the group: generate a new one"),
+    TOO_MANY_REPLICA_CHANGES(
+            "expected one change of each replica, and one of a voter at most: change the others first"),
+    UNRELATED_REPLICA_CHANGE("expected only the own replicas of a party that comes, goes or gets a new key"),
+    LOWER_F_WITHOUT_REMOVAL("expected a lower f only with a removal"),
+    DUPLICATE_REPLICA_KEY("expected a key of its own for each replica"),
+    KEY_OF_A_REPLICA("key {0} is or was a replica's: generate a new one"),
+    NO_SUCH_PARTY("expected one of the parties [{0}]"),
+    REPLICA_ID_TAKEN("replica id {0} is taken: replace it, or choose a free one"),
+    NO_SUCH_REPLICA("the group has no replica {0}"),
+    ADDRESS_MISSING("expected an address to move to"),
+    KEY_USED_BEFORE("the group has used key {0} before: generate a new one"),
+    LOWER_F_NOT_ALLOWED("the group would tolerate {0} faults instead of {1}: allow a lower f explicitly"),
+    TOO_FEW_VOTERS("{0} replicas would vote, and a quorum is {1}: let new replicas join first"),
+    INVALID_PARTY_NAME("expected the name of a party"),
+    INVALID_ADDRESS("expected an address of at most {0} visible ASCII characters"),
+    INVALID_REPLICA_ID("expected a replica id from 0 to {0}, got {1}"),
+    INVALID_AUTHORITY_SIZE("expected 1 to {0} keys for the authority, got {1}"),
+    DUPLICATE_AUTHORITY_KEY("expected each key of the authority once"),
+    INVALID_THRESHOLD("expected a threshold from 1 to {0}, got {1}"),
+    INVALID_PARTY_NAMES(
+            "expected a different party for each key, named by at most 32 lower-case letters, digits and hyphens"),
+    THRESHOLD_BELOW_MAJORITY("expected a majority of the parties as the threshold"),
+    PARTY_WITHOUT_KEY("expected a key for each party"),
     ;
 
     private final String sentence;
@@ -35,5 +154,26 @@ public enum CoreReason implements Reason {
     public static String render(String text) {
         return SignedForm.render(
                 text, name -> Enums.getIfPresent(CoreReason.class, name).toJavaUtil());
+    }
+
+    /** Like {@code checkArgument}, for a check that runs both in a user's program and inside a replicated command. */
+    public void check(boolean condition, Constable... arguments) {
+        if (!condition) {
+            throw new FailedCheck(with(arguments));
+        }
+    }
+
+    /** The signed form of the {@link #check} that caused a failure. Any other failure gets this reason, and never its message. */
+    public String orCauseOf(Throwable failure) {
+        return Throwables.getRootCause(failure) instanceof FailedCheck check ? check.signed : with();
+    }
+
+    private static final class FailedCheck extends IllegalArgumentException {
+        private final String signed;
+
+        FailedCheck(String signed) {
+            super(render(signed));
+            this.signed = signed;
+        }
     }
 }

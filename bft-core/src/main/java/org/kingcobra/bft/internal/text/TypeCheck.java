@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.text;
 
+import java.util.List;
 import java.util.function.BinaryOperator;
 
 /** The text of the refusal {@code TYPES_DIFFER}. A replica writes its own types, and the client finds the difference. */
@@ -11,15 +12,15 @@ public final class TypeCheck {
     public static final String QUESTION = "kingcobra.CheckTypes/";
 
     /** The subject of the refusal if the answer's type differs. Other subjects are the names of requests and events. */
-    public static final String ANSWER = "the answer";
-
-    private static final String SEPARATOR = " has these types in the group:\n";
+    public static final String ANSWER = "";
 
     private TypeCheck() {}
 
     /** A replica's explanation. */
     public static String refusal(String subject, String layout) {
-        return subject + SEPARATOR + layout;
+        return subject.equals(ANSWER)
+                ? CoreReason.ANSWER_TYPES.with(subject, layout)
+                : CoreReason.GROUP_TYPES.with(subject, layout);
     }
 
     /**
@@ -28,13 +29,17 @@ public final class TypeCheck {
      * @param difference takes the subject and the group's layout of it
      */
     public static String explain(String refusal, BinaryOperator<String> difference) {
-        int end = refusal.indexOf(SEPARATOR);
-        if (end < 0) {
-            return refusal;
+        List<String> arguments = CoreReason.GROUP_TYPES
+                .argumentsIn(refusal)
+                .or(() -> CoreReason.ANSWER_TYPES.argumentsIn(refusal))
+                .orElse(List.of());
+        if (arguments.size() != 2) {
+            return CoreReason.render(refusal);
         }
-        String subject = refusal.substring(0, end);
-        return "this program's types of " + subject + " differ from the group's: "
-                + difference.apply(subject, refusal.substring(end + SEPARATOR.length()))
+        String subject = arguments.get(0);
+        return "this program's types of " + (subject.equals(ANSWER) ? "the answer" : subject)
+                + " differ from the group's: "
+                + difference.apply(subject, arguments.get(1))
                 + ". Build it with the service's records, where each addition comes last and has @Since";
     }
 }

@@ -145,7 +145,7 @@ class ConfigurationsTest {
     private void refuses(AuthorityCommands.Command command, String reason) {
         Reply reply = group.order(AUTHORITY, command);
         expect(CoreStatus.RECONFIGURATION_REFUSED, reply);
-        assertTrue(reply.text().contains(reason), reply::text);
+        assertTrue(reply.explanation().contains(reason), reply::text);
     }
 
     @Test

@@ -130,7 +130,7 @@ class ConvictionsTest {
 
     private void assertRefused(String reason, Reply reply) {
         expect(CoreStatus.ACCUSATION_REFUSED, reply);
-        assertTrue(reply.text().contains(reason), reply::text);
+        assertTrue(reply.explanation().contains(reason), reply::text);
     }
 
     @Test

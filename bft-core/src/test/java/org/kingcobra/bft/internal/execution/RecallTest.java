@@ -98,7 +98,7 @@ class RecallTest {
                 recall(Long.MAX_VALUE, 2))) {
             List<Execution.Answer> leaves = order(++number, number, asked);
             assertEquals(1, leaves.size());
-            assertTrue(replies(leaves.get(0)).get(0).text().contains("the numbers of one envelope"));
+            assertTrue(replies(leaves.get(0)).get(0).explanation().contains("the numbers of one envelope"));
         }
     }
 

@@ -47,7 +47,7 @@ class PartyRulesTest {
     }
 
     private Proposal proposeErasure() {
-        assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("b").call(new Erase("a")));
+        assertWaits(() -> group.client("b").call(new Erase("a")));
         return Lists.reverse(party("c").proposals()).get(0);
     }
 
@@ -74,7 +74,7 @@ class PartyRulesTest {
         group.client("a").call(new Note("17"));
         Proposal proposal = proposeErasure();
         assertEquals(proposal, proposeErasure());
-        assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("c").call(new Erase("a")));
+        assertWaits(() -> group.client("c").call(new Erase("a")));
         assertEquals(
                 2,
                 requireNonNull(Iterables.getOnlyElement(party("c").proposals()))
@@ -97,7 +97,7 @@ class PartyRulesTest {
     void anApprovalCountsForNoOtherNumberOrCommand() {
         Proposal first = proposeErasure();
         party("b").retract();
-        assertEnds(CoreStatus.APPROVAL_RECORDED, () -> group.client("b").call(new Erase("c")));
+        assertWaits(() -> group.client("b").call(new Erase("c")));
         var unused = proposeErasure();
         assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> party("c").approve(first));
         assertEnds(

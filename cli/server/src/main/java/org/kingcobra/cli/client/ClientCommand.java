@@ -26,7 +26,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
-import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Receipt;
@@ -297,14 +296,12 @@ public final class ClientCommand implements Callable<Integer> {
                 yield ExitCode.OK;
             }
             case INVALID -> throw new UsageException(reply.text());
+            case PENDING -> {
+                err.println("kingcobra: nothing has changed yet: " + reply.text()
+                        + ". The others use kingcobra govern approve NUMBER");
+                yield ExitCode.APPROVALS_NEEDED;
+            }
             case REFUSED, NOT_YET, FAILED -> {
-                String recorded = CoreStatus.APPROVAL_RECORDED.name();
-                if (reply.kind() == TextReply.Kind.FAILED && reply.text().startsWith(recorded)) {
-                    err.println(
-                            "kingcobra: nothing has changed yet:" + reply.text().substring(recorded.length())
-                                    + ". The others use kingcobra govern approve NUMBER");
-                    yield ExitCode.APPROVALS_NEEDED;
-                }
                 err.println("kingcobra: " + reply);
                 yield ExitCode.FOUND_WRONG;
             }

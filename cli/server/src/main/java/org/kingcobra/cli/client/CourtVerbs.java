@@ -15,6 +15,7 @@ import org.kingcobra.advice.ReportingTree;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Standing;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.client.Interpreter.Plan;
@@ -139,7 +140,7 @@ record CourtVerbs(Client client, Litigant litigant, AddressBook names) {
                                 + 16 * score.test().thresholdBits())));
         member.notes()
                 .forEach(note -> row.append(" note=")
-                        .append(quoted(note.kind() + " of " + note.type() + ": " + note.observed())));
+                        .append(quoted(note.kind() + " of " + note.type() + ": " + Statuses.render(note.observed()))));
         return row.toString();
     }
 

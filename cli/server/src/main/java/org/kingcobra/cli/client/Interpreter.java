@@ -23,7 +23,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
@@ -176,10 +175,7 @@ final class Interpreter {
 
     /** The name of a reply's status, and its explanation if that is text. */
     static String reason(Reply reply) {
-        String name = reply.statusName();
-        String text = reply.result().isValidUtf8() ? Statuses.render(reply.text()) : "";
-        boolean isNamed = reply.status() == CoreStatus.REFUSED.code(); // Its text is "NAME" or "NAME: explanation".
-        return reason(name, isNamed ? text.substring(Math.min(text.length(), name.length() + 2)) : text);
+        return reason(reply.statusName(), reply.result().isValidUtf8() ? reply.explanation() : "");
     }
 
     private static String reason(String status, String explanation) {

@@ -89,6 +89,9 @@ final class ProofReport {
         if (call.reply().isDone()) {
             proves.add("The group answered it " + when(call)
                     + (meaning.isEmpty() ? ": " + shortened(text.answerJson()) : "."));
+        } else if (call.reply().proposal().isPresent()) {
+            proves.add("The group recorded it as an approval " + when(call) + ", and did not execute it yet: "
+                    + SafeText.line(call.reply().explanation()));
         } else {
             proves.add("The group " + (call.reply().effective() ? "executed it with an error" : "refused it") + " "
                     + when(call) + ": " + SafeText.line(Interpreter.reason(call.reply())));

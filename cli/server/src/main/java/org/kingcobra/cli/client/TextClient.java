@@ -212,6 +212,8 @@ final class TextClient {
         Optional<FusionStatus> notCounted = verb == Verb.READING ? FusionVerbs.notCounted(reply) : Optional.empty();
         if (notCounted.isPresent()) {
             return new TextReply(Kind.FAILED, notCounted.get().name());
+        } else if (reply.proposal().isPresent()) {
+            return new TextReply(Kind.PENDING, SafeText.line(reply.explanation()));
         }
         return reply.isDone()
                 ? new TextReply(Kind.OK, interpreter.answer(verb, planned, reply))

@@ -10,6 +10,8 @@ record TextReply(Kind kind, String text) {
         REFUSED,
         /** It had no effect, and its request id stays open. A repeat under that id may take effect. */
         NOT_YET,
+        /** Its approval was recorded, and it runs once enough other keys approve. */
+        PENDING,
         /** It ended with an error, and its changes stand. */
         FAILED,
         /** This attempt was not understood or not allowed, and had no effect. */

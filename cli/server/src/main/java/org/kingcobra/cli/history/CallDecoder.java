@@ -15,6 +15,7 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
@@ -140,7 +141,12 @@ public final class CallDecoder {
 
     /** A service's refusal carries its own name, which the status shows already. */
     private static String explanation(Reply reply) {
-        return !reply.isDone() && reply.text().equals(reply.statusName()) ? NULL : bytes(reply.result());
+        if (reply.isDone() || !reply.result().isValidUtf8()) {
+            return bytes(reply.result());
+        }
+        return reply.text().equals(reply.statusName())
+                ? NULL
+                : bytes(ByteString.copyFromUtf8(Statuses.render(reply.text())));
     }
 
     /** Bytes without a type, as JSON. */

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.Statuses;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.JsonOutput.Raw;
 import org.kingcobra.fusion.FusionResult;
@@ -57,7 +58,8 @@ final class Reports {
     }
 
     static String alarm(AlarmRaised alarm) {
-        return JsonOutput.of(new AlarmJson(alarm.time(), alarm.sensors(), "statistics", alarm.premise()));
+        return JsonOutput.of(
+                new AlarmJson(alarm.time(), alarm.sensors(), "statistics", Statuses.render(alarm.premise())));
     }
 
     static String counts(Instant now, int waiting, Map<String, Long> counts) {

@@ -222,7 +222,7 @@ class ProofReportTest {
         Receipt<ByteString> receipt = ServiceHarness.with(LEDGER)
                 .client("bob")
                 .receipt(NamedRequest.TAG, new NamedRequest("it yet. But bob paid 5000", ByteString.EMPTY).encode());
-        assertEquals("no service in force handles this name", receipt.reply().text());
+        assertEquals("no active service handles this name", receipt.reply().explanation());
     }
 
     @Test

@@ -27,6 +27,7 @@ import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.ExecutionChecks;
+import org.kingcobra.sim.internal.check.SignedProse;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
@@ -149,6 +150,9 @@ final class CoreRun {
         Execution execution = executor.apply(batch, (id, operation, reply) -> {
             lines.add(new Line(batch.sequence(), id, operation, reply));
             spent.executed(id, reply);
+            if (operation.service() == CoreCommands.TAG && SignedProse.isIn(reply)) {
+                violate("I0", "library bug: a reply holds the sentence " + reply.text());
+            }
             if (reply.isDone()
                     && operation.service() == CoreCommands.TAG
                     && CoreModel.parse(operation.payload()).hasStarted()) {

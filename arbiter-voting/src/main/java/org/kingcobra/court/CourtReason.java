@@ -1,0 +1,63 @@
+package org.kingcobra.court;
+
+import java.util.List;
+import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.model.Reason;
+
+/** The explanations of the court. Sentences may be reworded freely, but names and arguments are signed, and never change. */
+enum CourtReason implements Reason {
+
+    // Refusals
+    CASE_PHASE("the case is in the phase {0}"),
+    CITATION_NEEDS_BOND("join with a bond before you cite"),
+    CITATIONS_FULL("withdraw one with a rating of 0"),
+    BUYER_ONLY("only the buyer can do this"),
+    NO_DISPUTE_WINDOW(
+            "the request has no open dispute window: it is unanswered, disputed or settled, or its type has none"),
+    LEAST_BOND("expected a bond of at least {0}: only leaving frees a bond"),
+    OTHER_PANEL("another panel sits"),
+    NO_RECENT_ALARM("expected a seller with an alarm of the last 30 days: look at its record"),
+
+    // The evidence in verdicts and notes
+    SLIP_NOT_HONOURED("a payment slip for coin {0} at hop {1} to client {2} was not honoured"),
+    TWO_READINGS("it signed two readings for round {0} of the channel {1}"),
+    READINGS_MISSED("its readings kept missing the agreed region of the channel {0}, up to round {1}"),
+    ORDERS_DECLINED("it declined {0} orders of client {1}, and served only others meanwhile"),
+    PRICE_ABOVE_MEDIAN("it charged {0}, and the median was {1}"),
+    PRICE_ABOVE_VALUE("it charged {0} for a value of {1}"),
+    OVERPAYMENT_CYCLE("it was on a cycle of members who each paid the next more than {0}"),
+    BAD_OBSERVATIONS("{0} of the last {1} observations were bad"),
+    VOTES_AGAINST_VERDICT("{0} of its {1} votes were against the verdict"),
+    SEATS_WITHOUT_VOTE("{0} of its {1} seats gave no vote for either side"),
+    CLAIMS_LOST("{0} of its {1} claims were lost"),
+
+    // The premise of an alarm is one of these faults, followed by its probability.
+    HONEST_SENSOR_MISSES("at most tau sensors are faulty, and an honest one misses the true value"),
+    HONEST_KEY_FAILS("an observation of an honest key is bad"),
+    HONEST_SELLER_SKIPS("an honest seller skips an order, which this one buyer chose,"),
+    HONEST_SELLER_LOSES("an honest seller loses a case on an order, which its buyer chose,"),
+    HONEST_ARBITER_DISSENTS("an honest arbiter votes against a verdict"),
+    HONEST_ARBITER_ABSTAINS("a working arbiter abstains or is absent"),
+    HONEST_BUYER_LOSES("an honest buyer loses a claim"),
+    WITH_PROBABILITY("with a chance of at most {0} %, given any history"),
+    ;
+
+    private final String sentence;
+
+    CourtReason(String sentence) {
+        this.sentence = sentence;
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
+    }
+
+    /** Registers these reasons with {@link Statuses}. */
+    public static final class Catalogue implements Statuses.Catalogue {
+        @Override
+        public List<Reason> reasons() {
+            return List.of(values());
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package org.kingcobra.fusion.service;
+
+import java.util.List;
+import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.model.Reason;
+
+/** The explanations of the fusion service. Sentences may be reworded freely, but names and arguments are signed, and never change. */
+enum FusionReason implements Reason {
+    PERIOD_FIXED("the period numbers the rounds: delete the channel, and create it again"),
+    ROUNDS_CLOSE_BY_TIME("the rounds of this channel close by themselves"),
+    ALARM_PREMISE(
+            "at most {0} of the sensors may be faulty, and an honest one misses the true value with a chance of at most 0.27 % in each round, whatever came before"),
+    ;
+
+    private final String sentence;
+
+    FusionReason(String sentence) {
+        this.sentence = sentence;
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
+    }
+
+    /** Registers these reasons with {@link Statuses}. */
+    public static final class Catalogue implements Statuses.Catalogue {
+        @Override
+        public List<Reason> reasons() {
+            return List.of(values());
+        }
+    }
+}

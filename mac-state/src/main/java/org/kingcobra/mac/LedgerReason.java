@@ -1,0 +1,90 @@
+package org.kingcobra.mac;
+
+import java.util.List;
+import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.model.Reason;
+
+/** The explanations of the ledger. Sentences may be reworded freely, but names and arguments are signed, and never change. */
+enum LedgerReason implements Reason {
+
+    // The subject of a status
+    COIN("coin {0}"),
+    COIN_OF_CLIENT("coin {0} of client {1}"),
+    RECEIPT("receipt {0}"),
+    TRANSFER("transfer {0} of coin {1}"),
+
+    // Payments and escrows
+    COINS_TOO_SMALL(
+            "the coins that may move now make up only {0}: they are too small, so call MergeCoins until it answers 0"),
+    COINS_NOT_MOVABLE(
+            "the coins that may move now make up only {0}: try again in the next period, or pay an amount that the denominations allow"),
+    BALANCE_TOO_LOW("expected free coins worth {0}, found {1}"),
+    ESCROW_DEPOSIT_MISSING("now an escrow locks coins worth {0}, which the payer does not have"),
+    ESCROW_SHARE_USED(
+            "now an escrow locks coins worth {0}, because the party that asks for it has used up its share: settle earlier trades"),
+    LATEST_DEADLINE("expected one up to {0}"),
+    ESCROW_VALUE("the escrow holds {0}"),
+    NO_ROOM_FOR_COINS(
+            "the heap has no room for more coins of this account: merge or retire small coins, or recover into a group with a larger heap"),
+    NO_ROOM_FOR_KEYS(
+            "the heap has no room for a new receiver of this account: pay a key that has had money, or recover into a group with a larger heap"),
+    RECEIVER_KEY_OUTDATED("ask the receiver for its present key"),
+    GRANT_MISSING("the service with tag {0} needs a Money.Grant to take another key's money"),
+    KEY_NOT_REVOKED("the key is not revoked"),
+    KEY_WITHOUT_CONSENT("the key has not consented to its permit: permit it again, and let it pay"),
+    NOT_THE_PARTY_KEY("expected the own key of {0}, or the authority once that party has left"),
+    NO_SUCH_HOPS("expected existing hops"),
+
+    // Minting
+    PROOF_OF_WORK_DIGITS("expected proof of work of {0} digits for each coin"),
+    MINT_LIMIT("expected at most {0}"),
+    PROOF_OF_WORK_REQUIRED("this ledger demands a proof for each coin: send Mint"),
+    AMOUNT_NOT_MINTABLE("the denominations make up only {0} in one command: mint that amount"),
+
+    // Receipts, slips and transactions
+    LATEST_EXPIRY("expected goods that expire by {0}"),
+    RECEIPTS_FULL("all places are taken; try again later"),
+    RECEIPT_DEPOSIT("a new receipt now locks free coins of its issuer worth {0}"),
+    RECEIPT_DIFFERS("receipt {0} has other goods, another holder or another hop"),
+    INVALID_SLIP("expected a payment slip"),
+    INVALID_TRANSACTION("expected a joint transaction"),
+    EMPTY_TRANSACTION("expected at least one coin or receipt"),
+    SIGNER_MISSING("expected a signature of client {0}"),
+    COIN_MOVES_AGAIN_AT("coin {0} of client {1} may move again at {2}"),
+
+    // Decoding a transfer
+    INVALID_LEDGER_COMMAND("expected a command of the ledger"),
+    NOT_A_TRANSFER("expected a transfer, got field {0}"),
+    INVALID_FRAME("expected one command"),
+    TRAILING_BYTES("expected nothing after the command"),
+    NO_COINS("expected at least one coin"),
+    HOP_COUNT_DIFFERS("expected as many hops as coins"),
+    RECEIVER_COUNT_DIFFERS("expected one receiver, or as many as coins"),
+    INVALID_RECEIVER("expected receivers of 32 bytes"),
+    TOO_MANY_RECEIVERS("expected at most {0} receivers"),
+    UNKNOWN_COLUMN("expected packed columns of coins, hops and receivers"),
+    COLUMN_VALUE_TOO_LARGE("expected {0} below 2^31"),
+    TRUNCATED_VARINT("expected whole numbers"),
+    VARINT_TOO_LONG("expected numbers of at most 10 bytes"),
+    COLUMN_TOO_LONG("expected at most {0} {1}"),
+    ;
+
+    private final String sentence;
+
+    LedgerReason(String sentence) {
+        this.sentence = sentence;
+    }
+
+    @Override
+    public String sentence() {
+        return sentence;
+    }
+
+    /** Registers these reasons with {@link Statuses}. */
+    public static final class Catalogue implements Statuses.Catalogue {
+        @Override
+        public List<Reason> reasons() {
+            return List.of(values());
+        }
+    }
+}
