@@ -43,7 +43,7 @@ class SignedReasonsTest {
                     + "(?:[^;\"]*+\"[^\"]*+\")*?[^;\"]*+\"[^\"]*(?:[a-z] | [a-z])");
 
     /** The refusals of the simulator's own small services. They stand for a user's explanations, which stay signed. */
-    private static final Pattern OF_A_USER = Pattern.compile("would be -?\\d+");
+    private static final Pattern OF_A_USER = Pattern.compile("expected a known command and an amount|would be -?\\d+");
 
     private static final Map<Path, String> SOURCES = new TreeMap<>();
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.service.Definition;
@@ -32,8 +33,6 @@ class ExplanationsTest {
     record PassOn() implements Command<Long> {}
 
     record Pose() implements Command<Long> {}
-
-    record Fail() implements Command<Integer> {}
 
     record PayOut(long amount) implements Command<Long> {}
 
@@ -59,7 +58,7 @@ class ExplanationsTest {
         service.command(Pose.class, (pose, call) -> {
             throw new RefusedException(CoreStatus.APPROVAL_RECORDED, CoreReason.APPROVALS_SO_FAR.with(1, 1, 3));
         });
-        service.command(Fail.class, (fail, call) -> new Authority(List.of(), 1).threshold());
+
         return paid;
     }
 
@@ -86,8 +85,10 @@ class ExplanationsTest {
 
     @Test
     void noInternalClassNameIsSigned() {
+        Exception ofTheLibrary = assertThrows(IllegalArgumentException.class, () -> new Authority(List.of(), 1));
         assertEquals(
-                Reply.refused(CoreStatus.SERVICE_FAILED, "java.lang.IllegalArgumentException"), execute(new Fail()));
+                Reply.refused(CoreStatus.SERVICE_FAILED, "java.lang.IllegalArgumentException"),
+                ServiceFailure.reply(ofTheLibrary, /* isUndone= */ true));
     }
 
     @ParameterizedTest

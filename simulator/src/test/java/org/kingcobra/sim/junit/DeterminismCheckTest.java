@@ -59,6 +59,9 @@ class DeterminismCheckTest {
             RoaringBitmap | new PriorityQueue<>(List.of(3, 1, (int) note.n())) |
             of a record or list | List.of(Month.MAY).hashCode() |
             ObjectOutputStream | f(null) | int f(java.io.ObjectOutput out) { try { out.writeObject(1); } catch (Exception e) {} return 0; }
+            reword these sentences | Reply.malformed(note.text()).explanation() |
+            reword these sentences | "failed: " + Reply.malformed(note.text()) |
+            any other exception | f(note) | Object f(Note n) { try { return Long.valueOf(n.text()); } catch (Exception e) { return e.getMessage(); } }
             regular expression | note.text().split("\\\\b").length |
             iCal4j | f() | @DeterminismExemption("a library") Object f() { return java.time.temporal.WeekFields.of(Locale.getDefault()); }
             Vavr | new PriorityQueue<>(List.of(3, 1, (int) note.n())).toArray()[1] |

@@ -30,6 +30,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.bft.verify.Proven;
 import org.kingcobra.http.HttpGateway;
@@ -134,9 +135,7 @@ class TypeScriptClientIT {
         String seed = "07".repeat(32);
         new GroupAuthority(group.party("depot"))
                 .permit(Identities.fromSeed(ByteString.fromHex(seed)).id());
-        String key =
-                Base64.getEncoder().encodeToString(HexFormat.of().parseHex("302e020100300506032b657004220420" + seed));
-        String pem = "-----BEGIN PRIVATE KEY-----\n" + key + "\n-----END PRIVATE KEY-----\n";
+        String pem = pemOf(seed);
         assertEquals(
                 "depot [\"hello\",\"1\"]\nNote HELLO\n",
                 run(
@@ -145,6 +144,21 @@ class TypeScriptClientIT {
                         gateway,
                         Files.readString(folder.resolve("trust.json")),
                         pem));
+    }
+
+    @Test
+    void aPendingApprovalIsNoRefusal() throws IOException, InterruptedException {
+        String seed = Digest.of(ByteString.copyFromUtf8("kingcobra well-known identity acme"))
+                .toString();
+        assertEquals(
+                "MoreApprovalsNeededError 2\n",
+                run(program("node"), "test/approval.mjs", "trust.json", gateway, pemOf(seed)));
+    }
+
+    private static String pemOf(String seed) {
+        String key =
+                Base64.getEncoder().encodeToString(HexFormat.of().parseHex("302e020100300506032b657004220420" + seed));
+        return "-----BEGIN PRIVATE KEY-----\n" + key + "\n-----END PRIVATE KEY-----\n";
     }
 
     private void assertStory(String browser) throws IOException {
