@@ -88,11 +88,20 @@ function later(type: Type): never {
   throw new TypeError(`the group has a later version of ${type.name}: renew the trust file`);
 }
 
+/** A later version may widen the field, and its numbers must not be cut to 32 bits. */
+function integer(accepts: Scalar["accepts"]): Scalar {
+  const read: Scalar["read"] = (input, type) => {
+    const value = Number(input.int64());
+    return (value | 0) === value ? value : later(type);
+  };
+  return { ...plain("int32", WireType.Varint, accepts), read };
+}
+
 const SCALARS: Record<string, Scalar | undefined> = {
   BOOL: plain("bool", WireType.Varint, value => typeof value === "boolean"),
-  BYTE: plain("int32", WireType.Varint, hasBits(8)),
-  SHORT: plain("int32", WireType.Varint, hasBits(16)),
-  INT32: plain("int32", WireType.Varint, isNumber),
+  BYTE: integer(hasBits(8)),
+  SHORT: integer(hasBits(16)),
+  INT32: integer(isNumber),
   UINT32: plain("uint32", WireType.Varint, isNumber),
   SINT32: plain("sint32", WireType.Varint, isNumber),
   FIXED32: plain("fixed32", WireType.Bit32, isNumber),

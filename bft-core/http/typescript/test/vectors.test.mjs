@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { fromHex, hex, sha256 } from "../dist/bytes.js";
-import { decode, encode } from "../dist/codec.js";
+import { decode, encode, record } from "../dist/codec.js";
 import { ASK_TIME, named, once, orderedRead, seal, signerFromPem } from "../dist/envelope.js";
 import { InvalidReceiptError, ReceiptCheck, rootOf } from "../dist/receipt.js";
 import { entryOf, typesOf } from "../dist/trust.js";
@@ -39,6 +39,12 @@ test("a value that does not fit is refused by its field", () => {
     assert.throws(() => encode(typeOf(name), { ...value, [field]: bad }), new RegExp(`TypeError.*${field}$`));
   }
   assert.throws(() => encode(typeOf(name), { ...value, amuont: 1 }), /no other fields/);
+});
+
+test("a number of a widened field is never cut", () => {
+  const read = count => decode(record({ count: "INT32" }), encode(record({ count: "INT64" }), { count }));
+  assert.deepEqual(read(-1), { count: -1 });
+  assert.throws(() => read(2 ** 32), /renew the trust file/);
 });
 
 test("envelopes are those of the Java library", async () => {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import java.io.IOException;
@@ -62,6 +63,11 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
     /** A value of the newer release. */
     public Object value(Random random) {
         return new ValueDrawer(random).draw(newer);
+    }
+
+    /** An encoded value of the older release. */
+    public ByteString olderBytes(Random random) {
+        return olderCodec().encode(new ValueDrawer(random).draw(older));
     }
 
     /** A schema with each class as an event. */

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** Runs the {@code protoc} that the build has fetched. It lies beside protobuf-java in Maven's repository. */
@@ -70,9 +71,10 @@ final class Protoc {
     private static Path executable(Path folder) throws IOException {
         Path version =
                 requireNonNull(SourceCompiler.locationOf(ByteString.class).getParent());
-        try (Stream<Path> files = Files.list(version.resolve("../../protoc").resolve(version.getFileName()))) {
+        // The runtime may be newer than the compiler that the build has downloaded.
+        try (Stream<Path> files = Files.walk(version.resolve("../../protoc"), 2)) {
             Path found = files.filter(file -> file.toString().endsWith(".exe"))
-                    .findFirst()
+                    .max(Comparator.comparing(file -> file.toString().contains("protoc-3.25.")))
                     .orElseThrow();
             Path copy = Files.copy(found, folder.resolve("protoc.exe"));
             assertTrue(copy.toFile().setExecutable(true));

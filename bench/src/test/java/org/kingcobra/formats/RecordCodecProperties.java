@@ -193,7 +193,9 @@ class RecordCodecProperties {
             ByteString canonical = type.codec().encode(value);
             if (type.hasTables()) {
                 assertEquals(
-                        value,
+                        type.codec()
+                                .decode(DynamicMessage.parseFrom(type.message(), canonical)
+                                        .toByteString()),
                         type.codec()
                                 .decode(DynamicMessage.parseFrom(type.message(), bytes)
                                         .toByteString()));
@@ -271,6 +273,9 @@ class RecordCodecProperties {
         ByteString newer = type.codec().encode(type.value(random));
 
         Object upgraded = accepted(type.codec(), older, 1).orElseThrow();
+        assertEquals(type.olderCodec().fingerprint(1), type.codec().fingerprint(1));
+        assertTrue(type.codec().fits(type.olderCodec().hashes(), 2));
+        assertTrue(type.olderCodec().fits(type.codec().hashes(), 1));
         assertEquals(Optional.of(upgraded), accepted(type.codec(), older, 2));
         for (ByteString bytes :
                 List.of(newer, damaged(older, random), damaged(older, random), damaged(newer, random))) {
@@ -291,7 +296,8 @@ class RecordCodecProperties {
             bytes = type.codec().encode(value, 1);
         } catch (IllegalArgumentException e) {
             assertTrue(
-                    String.valueOf(e.getMessage()).matches(".*(is new in version 2|have the same encoding).*"),
+                    String.valueOf(e.getMessage())
+                            .matches(".*(is new in version 2|activate version 2|have the same encoding).*"),
                     e::toString);
             return;
         }
@@ -331,6 +337,10 @@ class RecordCodecProperties {
             return;
         }
         KeyCodec<Object> keys = new KeyCodec<>(type.codec());
+        Object old = new ValueDrawer(random).draw(type.older());
+        assertEquals(
+                new KeyCodec<>(type.olderCodec()).of(old, 1),
+                keys.of(type.codec().decode(type.olderCodec().encode(old)), 2));
         List<Object> first = ValueDrawer.fieldsOf(type.value(random));
         List<Object> second = ValueDrawer.fieldsOf(type.value(random));
         Collections.copy(second, first.subList(0, random.nextInt(first.size() + 1))); // Later fields decide too.

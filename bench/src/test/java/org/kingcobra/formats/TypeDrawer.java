@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 /**
  * Draws the source of a family of types, with awkward and repeated names. Its record {@code Root<N>} refers to the others.
- * Text between {@code <<} and {@code >>!} is new in the second release.
+ * Text between {@code <<} and {@code >>!} is new in the second release. {@code [old|new]} differs between them.
  */
 final class TypeDrawer {
     private static final int TYPES = 6;
@@ -40,7 +40,9 @@ final class TypeDrawer {
             import org.kingcobra.bft.model.ClientId;
             import org.kingcobra.bft.model.Digest;
             import org.kingcobra.bft.schema.Namespace;
+            import org.kingcobra.bft.schema.Renamed;
             import org.kingcobra.bft.schema.Since;
+            import org.kingcobra.bft.schema.Widened;
             public class Family%s {
             record Pair<A, B>(A first, List<B> second) {}
             record Tree<T>(T label, List<Tree<T>> children) {}
@@ -72,7 +74,10 @@ final class TypeDrawer {
 
     /** The source of release 1 or 2. */
     String source(int release) {
-        return HEAD.formatted(release, number) + text.toString().replaceAll("<<(.*?)>>!", release == 1 ? "" : "$1");
+        return HEAD.formatted(release, number)
+                + text.toString()
+                        .replaceAll("<<(.*?)>>!", release == 1 ? "" : "$1")
+                        .replaceAll("\\[(.*?)[|](.*?)]", "$" + release);
     }
 
     private static ImmutableList<String> words(String text) {
@@ -119,10 +124,24 @@ final class TypeDrawer {
     private String fields(int index, int count) {
         List<String> all = shuffled(FIELD_NAMES);
         String old = all.subList(1, 1 + count).stream()
-                .map(name -> (random.nextInt(4) == 0 ? pick(PRIMITIVES) : type(index, 0)) + " " + name)
+                .map(name -> field(index, name))
                 .collect(Collectors.joining(", "));
         String added = random.nextBoolean() ? container(0) : pick(random.nextBoolean() ? PRIMITIVES : WITH_ZERO);
         return "(" + old + perhapsNew(() -> (count == 0 ? "" : ", ") + SINCE + added + " " + all.get(0)) + ")";
+    }
+
+    private String field(int index, String name) {
+        String type = random.nextInt(4) == 0 ? pick(PRIMITIVES) : type(index, 0);
+        if (random.nextInt(6) == 0) {
+            String former = pick(List.of("Byte", "Short", "Integer", "Integer"));
+            String wider = former.equals("Integer") ? "Long" : pick(List.of("Integer", "Long"));
+            List<String> holders = List.of("#", "#", "Optional<#>", "List<List<#>>", "Set<#>", "Map<Long, #>");
+            type = "[|@Widened(from = " + former + ".class, since = 2) ]"
+                    + pick(holders.subList(0, number % 2 == 1 ? 6 : 4)).replace("#", "[" + former + "|" + wider + "]");
+        }
+        return random.nextInt(6) == 0
+                ? "[|@Renamed(from = \"" + name + "\", since = 2) ]" + type + " " + name + "[|Now]"
+                : type + " " + name;
     }
 
     private String type(int index, int depth) {

@@ -106,6 +106,8 @@ final class ValueDrawer {
                         draw(type.resolveType(raw.getTypeParameters()[0]), depth + 1),
                         raw == Set.class ? "" : draw(type.resolveType(raw.getTypeParameters()[1]), depth + 1));
             }
+            // JSON has one null, so it could not tell such a key from another.
+            map.keySet().removeIf(key -> key.toString().contains("Optional[Optional.empty]"));
             return raw == Set.class ? map.keySet() : map;
         } else if (raw.isEnum()) {
             return pick(List.of(raw.getEnumConstants()));

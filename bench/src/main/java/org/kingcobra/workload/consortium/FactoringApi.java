@@ -10,7 +10,9 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.Renamed;
 import org.kingcobra.bft.schema.Since;
+import org.kingcobra.bft.schema.Widened;
 import org.kingcobra.bft.service.TimerId;
 
 /** The records of {@link Factoring}. Together its requests use each feature of a typed service, and can end in each way. */
@@ -219,7 +221,11 @@ final class FactoringApi {
     record Dismiss(TimerId timer) implements Command<Answer.Done> {}
 
     /** The value of a lease. */
-    record Desk(List<String> labels, Map<String, Integer> supplies) {}
+    record Desk(
+            List<String> labels,
+
+            @Renamed(from = "stock", since = 2) @Widened(from = int.class, since = 2)
+            Map<String, Long> supplies) {}
 
     /** Opens a lease, or else replaces its value and uses it. It answers the owner. */
     record Occupy(int number, Desk desk) implements Command<ClientId> {}

@@ -71,7 +71,7 @@ final class RequestDraws {
     private static Desk desk(int labels, String party) {
         return new Desk(
                 Collections.nCopies(labels, party),
-                labels % 2 == 0 ? Map.of() : ImmutableMap.of("pens", labels, "ink", 0, "paper", 1));
+                labels % 2 == 0 ? Map.of() : ImmutableMap.of("pens", (long) labels, "ink", 0L, "paper", -1L));
     }
 
     private boolean oneIn(int cases) {

@@ -37,9 +37,20 @@ class JsonProperties {
         ByteString bytes = new JsonEncoder(schema, Map.of()).encode(root, "Root", json);
 
         // JSON has one null, so an empty optional within an optional comes back as an empty one.
-        Object read = type.codec().decodeRequest(bytes, 2);
+        Object read = type.codec().decodeCanonical(bytes, 2);
         assertTrue(value.equals(read) || value.toString().contains("Optional[Optional.empty]"), json);
         assertEquals(json, new JsonDecoder(schema).decode(root, bytes));
         assertTrue(json.chars().allMatch(character -> character >= ' ' && character <= '~'), json);
+    }
+
+    @Property(tries = 200, shrinking = ShrinkingMode.OFF)
+    void theJsonOfTheOldVersionMeansTheSameInTheNewOne(@ForAll("types") DrawnType type, @ForAll Random random) {
+        ApiSchema older = DrawnType.schemaOf(List.of(type.older()), 1);
+        ApiSchema newer = DrawnType.schemaOf(List.of(type.newer()), 2);
+        String json = new JsonDecoder(older).decode(0, type.olderBytes(random));
+
+        assertEquals(
+                new JsonEncoder(older, Map.of()).encode(0, "Root", json),
+                new JsonEncoder(newer, Map.of()).encode(0, "Root", json));
     }
 }

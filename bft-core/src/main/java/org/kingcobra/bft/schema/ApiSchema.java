@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.kingcobra.bft.schema.Shape.Converted;
 import org.kingcobra.bft.schema.Shape.Enumeration;
 import org.kingcobra.bft.schema.Shape.Generated;
@@ -154,8 +153,13 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
      *
      * @param type the index of its type; a constant has that of its enum
      * @param since the first version that has it
+     * @param formerNames of a {@link Renamed} field. A request in JSON may still use them
      */
-    public record Member(String name, int number, Label label, int type, int since) {}
+    public record Member(String name, int number, Label label, int type, int since, List<String> formerNames) {
+        Member(String name, int number, Label label, int type, int since) {
+            this(name, number, label, type, since, List.of());
+        }
+    }
 
     public ApiSchema {
         entries = List.copyOf(entries);
@@ -223,7 +227,7 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
         }
 
         private int index(Shape shape, int version) {
-            if (shape instanceof Scalar scalar) {
+            if (FieldChanges.described(shape) instanceof Scalar scalar) {
                 return scalar(Form.valueOf(scalar.name()));
             } else if (shape instanceof Converted converted) {
                 String name = converted.type().getSimpleName();
@@ -282,12 +286,7 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
                     "",
                     () -> struct.fields().stream()
                             .filter(field -> field.since() <= version)
-                            .map(field -> new Member(
-                                    field.name(),
-                                    field.number(),
-                                    label(field.shape()),
-                                    index(element(field.shape()), version),
-                                    field.since()))
+                            .map(field -> member(field, version))
                             .toList());
         }
 
@@ -326,19 +325,15 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
             } else if (shape instanceof Generated generated) {
                 return generated.prototype().getClass().getName();
             }
-            return shape instanceof Converted converted ? converted.type().getName() : ((Scalar) shape).name();
+            return FieldChanges.described(shape) instanceof Scalar scalar
+                    ? scalar.name()
+                    : ((Converted) shape).type().getName();
         }
 
         /** Two services may use one type at different versions. It is listed twice only if they see it differently. */
         private static int lastChange(Shape shape, int version) {
             return RecordCodec.parts(shape, version).stream()
-                    .flatMap(part -> part instanceof Struct struct
-                            ? struct.fields().stream().map(Shape.Field::since)
-                            : part instanceof Union union
-                                    ? union.cases().stream().map(Shape.Case::since)
-                                    : part instanceof Enumeration enumeration
-                                            ? enumeration.since().stream()
-                                            : Stream.<Integer>empty())
+                    .flatMap(Fingerprints::versionsOf)
                     .filter(since -> since <= version)
                     .reduce(1, Math::max);
         }
@@ -369,6 +364,20 @@ public record ApiSchema(List<Entry> entries, List<DataType> types) {
                                     .sorted(Comparator.comparingInt(FieldDescriptor::getNumber))
                                     .map(this::member)
                                     .toList());
+        }
+
+        private Member member(Shape.Field declared, int version) {
+            Shape.Field field = declared.at(version);
+            return new Member(
+                    field.name(),
+                    field.number(),
+                    label(field.shape()),
+                    index(element(field.shape()), version),
+                    field.since(),
+                    declared.before().headMap(version, true).values().stream()
+                            .map(Shape.Field::name)
+                            .filter(name -> !name.equals(field.name()))
+                            .toList());
         }
 
         private Member member(FieldDescriptor field) {

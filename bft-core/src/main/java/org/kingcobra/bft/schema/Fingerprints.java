@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.Shape.Case;
 import org.kingcobra.bft.schema.Shape.Enumeration;
-import org.kingcobra.bft.schema.Shape.Field;
 import org.kingcobra.bft.schema.Shape.Struct;
 import org.kingcobra.bft.schema.Shape.Union;
 
@@ -50,9 +49,10 @@ final class Fingerprints {
     }
 
     /** The versions that a shape's own fields, constants or cases name. */
-    private static Stream<Integer> versionsOf(Shape shape) {
+    static Stream<Integer> versionsOf(Shape shape) {
         if (shape instanceof Struct struct) {
-            return struct.fields().stream().map(Field::since);
+            return struct.fields().stream()
+                    .flatMap(field -> Stream.concat(Stream.of(field.since()), field.before().keySet().stream()));
         } else if (shape instanceof Union union) {
             return union.cases().stream().map(Case::since);
         }

@@ -53,7 +53,7 @@ final class Layout {
     }
 
     private String nameOf(Shape shape) {
-        if (shape instanceof Scalar scalar) {
+        if (FieldChanges.described(shape) instanceof Scalar scalar) {
             return scalar.name().toLowerCase(Locale.ROOT);
         } else if (shape instanceof Converted converted) {
             return converted.type().getSimpleName();
@@ -88,7 +88,19 @@ final class Layout {
                 struct.name(),
                 line -> struct.fields().stream()
                         .filter(field -> field.since() <= version)
-                        .forEach(field -> line.add(marked(nameOf(field.shape()) + " " + field.name(), field.since()))));
+                        .forEach(field -> line.add(member(field))));
+    }
+
+    /** The marks include former forms, because they decide the bytes of keys, and which older clients fit. */
+    private String member(Shape.Field declared) {
+        Shape.Field field = declared.at(version);
+        StringBuilder text = new StringBuilder(marked(nameOf(field.shape()) + " " + field.name(), field.since()));
+        if (hasMarks) {
+            declared.before()
+                    .headMap(version, true)
+                    .forEach((change, former) -> text.append(" before @" + change + " " + member(former)));
+        }
+        return text.toString();
     }
 
     private String nameOf(Descriptor message) {

@@ -10,6 +10,7 @@ import com.google.protobuf.Message;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -141,8 +142,26 @@ public sealed interface Shape {
      *
      * @param number its position, from 1
      * @param since the first version that has it
+     * @param before for each version that {@linkplain Renamed renames} or {@linkplain Widened widens} it, its form until then.
+     *     A former integer is a {@link Converted} with the former type, whose values have the present one
      */
-    record Field(String name, int number, Shape shape, int since, UnaryOperator<Object> accessor) {}
+    record Field(
+            String name,
+            int number,
+            Shape shape,
+            int since,
+            UnaryOperator<Object> accessor,
+            NavigableMap<Integer, Field> before) {
+        Field(String name, int number, Shape shape, int since, UnaryOperator<Object> accessor) {
+            this(name, number, shape, since, accessor, ImmutableSortedMap.of());
+        }
+
+        /** The field with the name and the shape that it has in a version. */
+        public Field at(int version) {
+            Map.Entry<Integer, Field> former = before.isEmpty() ? null : before.higherEntry(version);
+            return former == null ? this : former.getValue();
+        }
+    }
 
     /**
      * One case of a {@link Union}.

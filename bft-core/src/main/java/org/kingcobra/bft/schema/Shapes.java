@@ -225,7 +225,7 @@ final class Shapes {
     }
 
     /** The message that Protocol Buffers defines for the entries of a map. */
-    private static Struct entry(Shape key, Shape value, String where) {
+    static Struct entry(Shape key, Shape value, String where) {
         String keyPlace = "a key of " + where;
         String valuePlace = "a value of " + where;
         List<Field> fields = List.of(
@@ -302,7 +302,7 @@ final class Shapes {
             case "java.time.ZonedDateTime", "java.util.Calendar", "java.util.GregorianCalendar" ->
                 "whose zone rules differ between hosts: use an OffsetDateTime or an Instant";
             case "java.time.ZoneId", "java.util.TimeZone" ->
-                "whose rules differ between hosts: use a ZoneOffset, or the zone's name as a String";
+                "whose rules differ between hosts: use a ZoneOffset, or the name of a service.zone as a String";
             case "java.util.Date", "java.sql.Timestamp" -> "which can be changed: use an Instant";
             case "java.sql.Date", "java.sql.Time" -> "which can be changed: use a LocalDate or a LocalTime";
             case "java.util.Locale", "java.net.URI", "java.net.URL" -> "which JDKs parse differently: use a String";
@@ -363,12 +363,17 @@ final class Shapes {
                     where,
                     since);
             Method accessor = accessible(component.getAccessor(), raw);
-            fields.add(new Field(
-                    component.getName(),
-                    fields.size() + 1,
-                    shape,
-                    since,
-                    value -> notNull(reflectively(() -> accessor.invoke(value)), where)));
+            Field field = FieldChanges.withChanges(
+                    new Field(
+                            component.getName(),
+                            fields.size() + 1,
+                            shape,
+                            since,
+                            value -> notNull(reflectively(() -> accessor.invoke(value)), where)),
+                    component,
+                    where);
+            newestVersion = field.before().keySet().stream().reduce(newestVersion, Math::max);
+            fields.add(field);
         }
         checkNoDefaults(struct);
         return struct;
@@ -487,7 +492,7 @@ final class Shapes {
         return version;
     }
 
-    private static Struct box(Shape shape, Class<?> type) {
+    static Struct box(Shape shape, Class<?> type) {
         List<Field> fields = List.of(new Field("value", 1, shape, 1, value -> value));
         boolean isContainer = shape instanceof ListOf || shape instanceof OptionalOf;
         String name = shortName(shape) + (isContainer ? "" : "Value");
@@ -495,7 +500,7 @@ final class Shapes {
     }
 
     private static String shortName(Shape shape) {
-        if (shape instanceof Scalar scalar) {
+        if (FieldChanges.described(shape) instanceof Scalar scalar) {
             return scalar.name().charAt(0) + scalar.name().substring(1).toLowerCase(Locale.ROOT);
         } else if (shape instanceof Converted converted) {
             return converted.type().getSimpleName();

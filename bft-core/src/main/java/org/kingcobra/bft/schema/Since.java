@@ -12,7 +12,7 @@ import org.apiguardian.api.API;
  * does not exist, so old and new replicas behave alike (docs/how-to/upgrade.md).
  *
  * <ul>
- *   <li>A new <em>field</em> follows the older ones. It is a number, text, enum, list or {@code Optional}. Before its
+ *   <li>A new <em>field</em> follows the older ones. It is a number, text, enum, list, set, map or {@code Optional}. Before its
  *       version, it is stored and sent as zero or empty, and a request that sets it is refused.
  *   <li>A new <em>enum constant</em> follows the older ones. Before its version, it cannot be stored or sent.
  *   <li>A new <em>record</em> is a request, an event, a timer or a case of a sealed interface. Before its version, the

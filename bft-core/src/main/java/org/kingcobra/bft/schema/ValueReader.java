@@ -20,7 +20,6 @@ import java.time.temporal.TemporalAccessor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.CoreReason;
@@ -128,7 +127,7 @@ final class ValueReader {
         for (int tag = tag(); tag != 0; tag = tag()) {
             int index = WireFormat.getTagFieldNumber(tag) - 1;
             if (index < known) {
-                Field field = fields.get(index);
+                Field field = fields.get(index).at(version);
                 atField = field;
                 if (isRequest) {
                     checkPlace(field, tag, index - last);
@@ -142,7 +141,7 @@ final class ValueReader {
         }
         for (int i = 0; i < values.length; i++) {
             Object value = values[i] == null ? Shape.zeroOf(fields.get(i).shape()) : values[i];
-            atField = fields.get(i);
+            atField = fields.get(i).at(version);
             if (value == null) {
                 throw new IOException("expected the field " + fields.get(i).name() + " of " + struct.name());
             }
@@ -195,8 +194,7 @@ final class ValueReader {
             return; // It may accept the whole value.
         }
         for (int i = 0; i < values.length; i++) {
-            if (isLargeTable(values[i])
-                    && kept[i].getClass().getNestHost() == Set.of().getClass().getNestHost()) {
+            if (isLargeTable(values[i]) && kept[i].getClass().getName().startsWith("java.util.ImmutableCollections")) {
                 throw new IOException(
                         "expected at most " + REHASHED_MAX + " elements in "
                                 + struct.fields().get(i).name()
@@ -372,7 +370,8 @@ final class ValueReader {
                 count(PARSED_TIME_VALUES);
             }
             require(
-                    !isRequest || converted.toScalar().apply(value).equals(scalar),
+                    (!isRequest && converted.scalar() != Scalar.INT32)
+                            || converted.toScalar().apply(value).equals(scalar),
                     "expected a value in its range and in its usual spelling");
             return value;
         } else if (shape instanceof Enumeration enumeration) {
@@ -447,7 +446,7 @@ final class ValueReader {
 
     private int int32() throws IOException {
         long value = varint();
-        require(!isRequest || value == (int) value, "expected a number of 32 bits");
+        require(value == (int) value, "expected a number of 32 bits: if the field was widened, update its record");
         return (int) value;
     }
 

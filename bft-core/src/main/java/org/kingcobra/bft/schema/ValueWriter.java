@@ -57,7 +57,7 @@ final class ValueWriter {
         if (shape instanceof Struct struct) {
             for (Field field : struct.fields()) {
                 if (field.since() <= version) {
-                    field(field, field.accessor().apply(value));
+                    field(field.at(version), field.accessor().apply(value));
                 }
             }
         } else if (shape instanceof Union union) {

@@ -227,7 +227,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     private Optional<IndexKey> indexKeyOf(V value, int version) {
         I indexKey = state.readOnly(() -> function.apply(value));
         state.encode(indexKeys, indexKey, version); // A stored key may be long, and a refused write pays for it too.
-        List<Boolean> presence = duplicateReason == null ? List.of() : keyCodec.presence(indexKey, since);
+        List<Boolean> presence = duplicateReason == null ? List.of() : keyCodec.presence(indexKey, version, since);
         boolean hasAbsent = presence.contains(false);
         return hasAbsent && !presence.contains(true)
                 ? Optional.empty()

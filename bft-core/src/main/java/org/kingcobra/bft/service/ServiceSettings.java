@@ -27,7 +27,7 @@ final class ServiceSettings {
                 && !struct.isBox()) {
             for (Shape.Field field : struct.fields()) {
                 put(
-                        name + "." + field.name(),
+                        name + "." + field.at(1).name(),
                         Math.max(since, field.since()),
                         field.accessor().apply(value));
             }
@@ -49,6 +49,8 @@ final class ServiceSettings {
     private static Digest hashOf(Object value, int version) {
         if (value instanceof Optional<?> optional) {
             return hashOf(optional.stream().toList(), version);
+        } else if (value instanceof Integer || value instanceof Short || value instanceof Byte) {
+            return hashOf(((Number) value).longValue(), version); // A later version may widen it.
         } else if (value instanceof Map<?, ?> map) {
             return hashOf(map.entrySet(), version);
         } else if (value instanceof Map.Entry<?, ?> entry) {

@@ -88,7 +88,7 @@ final class StoredValue<V> {
         return valueBytes() / BYTES_PER_STEP + header.elementSteps;
     }
 
-    /** A later field is empty until its version, so all releases count alike. */
+    /** A later field is empty until its version, and all integers cost the same, so all releases count alike. */
     static int elementSteps(Shape shape, Object value) {
         int steps = 0;
         if (shape instanceof Shape.Struct struct) {
@@ -103,9 +103,10 @@ final class StoredValue<V> {
                 steps += elements.size() * IntMath.log2(elements.size(), RoundingMode.CEILING); // Decoding sorts them.
             }
             for (Object each : elements) {
-                steps += each instanceof Long || each instanceof Integer
-                        ? 1
-                        : ELEMENT_STEPS + elementSteps(list.element(), each);
+                steps +=
+                        each instanceof Long || each instanceof Integer || each instanceof Short || each instanceof Byte
+                                ? 1
+                                : ELEMENT_STEPS + elementSteps(list.element(), each);
             }
         } else if (shape instanceof Shape.OptionalOf optional) {
             steps = ((Optional<?>) value)

@@ -155,6 +155,7 @@ public final class JsonEncoder {
                 known,
                 path,
                 node);
+        acceptFormerNames(type, path, node);
         for (String name : node.fields.keySet()) {
             checkArgument(
                     known.contains(name),
@@ -184,6 +185,24 @@ public final class JsonEncoder {
             }
         }
         return bytes;
+    }
+
+    /** Moves each value under a former name to the present one, unless another field has taken that name. */
+    private static void acceptFormerNames(DataType type, String path, Node node) {
+        for (Member member : type.members()) {
+            for (String former : member.formerNames()) {
+                if (node.fields.containsKey(former)
+                        && !Lists.transform(type.members(), Member::name).contains(former)) {
+                    checkArgument(
+                            !node.fields.containsKey(member.name()),
+                            "%s has both %s and its former name %s: send only one",
+                            path,
+                            member.name(),
+                            former);
+                    node.fields.put(member.name(), node.fields.remove(former));
+                }
+            }
+        }
     }
 
     private ByteString field(Member member, String path, Node node) throws IOException {

@@ -24,10 +24,15 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.YearMonth;
 import java.util.ArrayList;
+import java.util.Currency;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -85,6 +90,9 @@ class OpenApiIT {
     record Mixed(Optional<Long> count, Instant at, LocalDate day, UUID id, ByteString blob, char letter, int small)
             implements Command<Mixed> {}
 
+    record Prices(Map<Currency, BigDecimal> prices, Set<YearMonth> months, Map<Cash, OffsetDateTime> paid)
+            implements Command<Prices> {}
+
     record Register(String email) implements Command<String> {
         Register {
             checkArgument(email.contains("@"), "an address needs an @");
@@ -111,6 +119,7 @@ class OpenApiIT {
         service.command(Ratio.class, (same, call) -> same);
         service.command(Wait.class, (same, call) -> same);
         service.command(Pay.class, (pay, call) -> pay.parts());
+        service.command(Prices.class, (same, call) -> same);
         service.command(Mixed.class, (same, call) -> same);
         service.command(Register.class, (register, call) -> register.email());
         return service;
@@ -141,6 +150,16 @@ class OpenApiIT {
         return send(to("/shop/" + name)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json)));
+    }
+
+    @Test
+    void mapsSetsAndTimesFitTheirSchema() throws IOException, InterruptedException {
+        String json = "{\"prices\":{\"CHF\":\"1.50\"},\"months\":[\"2030-12\"],"
+                + "\"paid\":[{\"key\":{\"cents\":\"5\"},\"value\":\"2030-12-31T12:30:00+01:00\"}]}";
+
+        assertEquals(JSON.readTree(json), JSON.readTree(post("Prices", json)));
+        assertEquals(List.of(), violations("Prices", "/requestBody" + BODY, json));
+        assertNotEquals(List.of(), violations("Prices", "/requestBody" + BODY, "{\"prices\":{\"CHF\":true}}"));
     }
 
     /** The violations of the schema at this place within a command's description. */

@@ -20,7 +20,7 @@ final class EncodedValues {
     /** Each pattern matches the position of an operand, a space, and the signature of the call. */
     private static final Pattern ENCODING = Pattern.compile(
             "[1-3] " + SERVICE
-                    + "(ServiceMap.put|ServiceCell.set|LeasedMap.(open|replace)|Definition.cell|Invocation.(publish|after|at|call))[(]");
+                    + "(ServiceMap.put|ServiceCell.set|LeasedMap.(open|replace)|Definition.cell|Invocation.(publish|after|afterMicros|at|every|call))[(]");
 
     private static final Pattern ENCODING_RESULT =
             Pattern.compile("[1-3] " + SERVICE + "(Service(Map|Cell).update|Definition.(command|query|migrate))[(]");

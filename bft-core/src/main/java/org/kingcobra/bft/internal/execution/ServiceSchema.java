@@ -121,11 +121,17 @@ record ServiceSchema(List<Fingerprint> fingerprints) {
                         clause(
                                 "has other records in",
                                 Sets.difference(changed, settings),
-                                "keep all names, types, positions and @Since marks, and add fields last with @Since("
-                                        + (version + 1) + ")"),
+                                adviceForRecords(version + 1)),
                         clause("lacks", Sets.difference(lacking, settings), "declare it again"))
                 .flatMap(Optional::stream)
                 .collect(Collectors.joining(", and "));
+    }
+
+    private static String adviceForRecords(int next) {
+        return "keep all positions and annotations; add a field last with @Since(" + next
+                + "), rename one with @Renamed(from = \"oldName\", since = " + next
+                + "), and widen one with @Widened(from = int.class, since = " + next
+                + "); any other change needs a new field, map, index or request";
     }
 
     private static Optional<String> clause(String verb, Set<String> names, String advice) {

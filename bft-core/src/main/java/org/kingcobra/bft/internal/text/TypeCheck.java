@@ -40,6 +40,7 @@ public final class TypeCheck {
         return "this program's types of " + (subject.equals(ANSWER) ? "the answer" : subject)
                 + " differ from the group's: "
                 + difference.apply(subject, arguments.get(1))
-                + ". Build it with the service's records, where each addition comes last and has @Since";
+                + ". Build it with the service's records, where each addition comes last and has @Since, "
+                + "and each changed field has @Renamed or @Widened";
     }
 }

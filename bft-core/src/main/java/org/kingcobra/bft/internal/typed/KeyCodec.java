@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.typed;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.math.BigDecimal;
@@ -28,6 +29,7 @@ import org.kingcobra.bft.schema.Shape.Union;
 /**
  * Converts the keys of one type to {@link SortKey}s and back. Their bytes are stored, so a release that adds a field must not
  * change them. A later field is therefore left out while it is zero, and otherwise follows a marker that keeps the order.
+ * A widened field keeps the form of its first type, which has room for larger numbers.
  */
 public final class KeyCodec<K> {
     static final int ESCAPE = 0xFF;
@@ -105,9 +107,9 @@ public final class KeyCodec<K> {
                 : new KeyBounds(written, written.afterPrefix());
     }
 
-    /** Whether each field of the key has a value or is an empty {@code Optional}. Fields of later versions do not count. */
-    public List<Boolean> presence(K key, int version) {
-        return presence(codec.shape(), codec.copy(key, version), version).toList();
+    /** Whether each field of the key has a value or is an empty {@code Optional}. Fields after {@code since} do not count. */
+    public List<Boolean> presence(K key, int version, int since) {
+        return presence(codec.shape(), codec.copy(key, version), since).toList();
     }
 
     private static Stream<Boolean> presence(Shape shape, Object value, int version) {
@@ -130,6 +132,10 @@ public final class KeyCodec<K> {
         KeyReader reader = new KeyReader(pair);
         reader.value(codec.shape());
         return pair.second(reader.position());
+    }
+
+    static boolean isLimit(int number) {
+        return number == Integer.MIN_VALUE || number == Integer.MAX_VALUE;
     }
 
     static boolean isLater(Field field) {
@@ -158,7 +164,8 @@ public final class KeyCodec<K> {
         }
 
         /** Returns whether the field has any bytes. */
-        boolean field(Field field, Object value) {
+        boolean field(Field declared, Object value) {
+            Field field = declared.at(1);
             if (!isLater(field)) {
                 value(field.shape(), value);
                 return true;
@@ -189,6 +196,8 @@ public final class KeyCodec<K> {
             } else if (shape instanceof Converted converted) {
                 if (TimeKeys.covers(converted.type())) {
                     TimeKeys.numbersOf(converted.type().cast(value)).forEach(number -> scalar(Scalar.INT64, number));
+                } else if (converted.scalar() == Scalar.INT32 && value instanceof Number number) {
+                    integer(number.longValue());
                 } else {
                     scalar(converted.scalar(), converted.toScalar().apply(value));
                 }
@@ -218,7 +227,7 @@ public final class KeyCodec<K> {
         private void scalar(Scalar scalar, Object value) {
             switch (scalar) {
                 case BOOL -> add((Boolean) value ? 1 : 0);
-                case INT32 -> fixed((Integer) value ^ Integer.MIN_VALUE, Integer.BYTES);
+                case INT32 -> integer((Integer) value);
                 case INT64 ->
                     fixed(
                             (value instanceof Integer small ? small.longValue() : (Long) value) ^ Long.MIN_VALUE,
@@ -238,6 +247,15 @@ public final class KeyCodec<K> {
                     }
                     add(0);
                 }
+            }
+        }
+
+        /** A number at or beyond the limits of an {@code int} has that limit first, and then all its 64 bits. */
+        private void integer(long value) {
+            int clamped = Ints.saturatedCast(value);
+            fixed(clamped ^ Integer.MIN_VALUE, Integer.BYTES);
+            if (isLimit(clamped)) {
+                scalar(Scalar.INT64, value);
             }
         }
 

@@ -68,7 +68,7 @@ final class KeyReader {
         List<Field> fields = struct.fields();
         Object[] values = new Object[fields.size()];
         for (int i = 0; i < values.length; i++) {
-            Shape shape = fields.get(i).shape();
+            Shape shape = fields.get(i).at(1).shape();
             boolean isWritten = !KeyCodec.isLater(fields.get(i)) || takes(i) || takes(KeyCodec.MARKER_MAX - i);
             values[i] = isWritten ? value(shape) : requireNonNull(Shape.zeroOf(shape));
         }
@@ -97,13 +97,20 @@ final class KeyReader {
     private Object scalar(Scalar scalar) {
         return switch (scalar) {
             case BOOL -> (Object) (bytes.get() != 0);
-            case INT32 -> (Object) (bytes.getInt() ^ Integer.MIN_VALUE);
+            case INT32 -> integer();
             case INT64 -> (Object) (bytes.getLong() ^ Long.MIN_VALUE);
             case FLOAT -> (Object) (float) real();
             case DOUBLE -> (Object) real();
             case STRING -> text();
             case BYTES -> ByteString.copyFrom(text(), StandardCharsets.ISO_8859_1);
         };
+    }
+
+    /** It is a {@code Long} only for a large number in a widened field. */
+    private Object integer() {
+        int clamped = bytes.getInt() ^ Integer.MIN_VALUE;
+        long whole = KeyCodec.isLimit(clamped) ? (Long) scalar(Scalar.INT64) : clamped;
+        return whole == clamped ? (Object) clamped : (Object) whole;
     }
 
     private double real() {

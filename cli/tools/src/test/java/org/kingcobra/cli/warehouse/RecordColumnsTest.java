@@ -3,8 +3,11 @@ package org.kingcobra.cli.warehouse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.time.Year;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -13,6 +16,18 @@ import org.kingcobra.bft.schema.RecordCodec;
 
 class RecordColumnsTest {
     record Hold(Duration term) {}
+
+    record Booked(OffsetDateTime at, Map<String, Integer> seats, Year season) {}
+
+    @Test
+    void anOffsetHasItsOwnColumnAndAMapStaysJson() {
+        ApiSchema.Builder builder = new ApiSchema.Builder();
+        builder.add("hall", ApiSchema.Kind.EVENT, 1, RecordCodec.of(Booked.class), Optional.empty());
+        RecordColumns columns = new RecordColumns(builder.build(), 0, "event");
+        List<@Nullable Object> row = new ArrayList<>();
+        columns.append("{\"at\":\"1970-01-01T01:00:01+01:00\",\"seats\":{\"a\":2},\"season\":\"2030\"}", row);
+        assertEquals(List.of(1_000_000L, 3_600L, "{\"a\":2}", 2030L), row);
+    }
 
     @Test
     void aDurationIsANumberOfMicroseconds() {
