@@ -16,7 +16,7 @@ import org.kingcobra.bft.schema.RecordCodec;
  */
 @Namespace("kingcobra")
 public record Describe(int page) implements Query<Describe.Page> {
-    /** A page fits into the answer to an unordered read. */
+    /** The size of a full page, in bytes. */
     public static final int PAGE_BYTES = 16_000;
 
     private static final int TRIES = 50;

@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.ChangeSetting;
@@ -222,10 +223,10 @@ final class Siege {
                 if (i % (5 * KEYS / reads) == 0) {
                     node.read(
                             new PendingReads.ReadRequest(
-                                    clerks.values().iterator().next().id(), next, query, answers::add),
+                                    readId(clerks.values().iterator().next(), i), next, query, answers::add),
                             now);
                 }
-                node.read(new PendingReads.ReadRequest(crowd.get(i % KEYS).id(), next, query, answer -> {}), now);
+                node.read(new PendingReads.ReadRequest(readId(crowd.get(i % KEYS), i), next, query, answer -> {}), now);
             }
         });
 
@@ -239,6 +240,7 @@ final class Siege {
         group.advanceClocks(1);
         group.awaitRest();
         group.pass(1_000_000);
+        answers.removeIf(answer -> answer.result().isEmpty());
         Breach.unless(answers.size() == reads, "I31", "an honest party loses %s waiting reads", reads - answers.size());
     }
 
@@ -277,5 +279,9 @@ final class Siege {
                     .orThrow();
             Breach.unless(page.outcome() == ReadEvents.Outcome.CAUGHT_UP, "I31", "%s has lost retained events", party);
         });
+    }
+
+    private static PendingReads.ReadId readId(Identity key, long number) {
+        return new PendingReads.ReadId(new ClientInstance(key.id(), 0), number);
     }
 }

@@ -26,7 +26,6 @@ import org.kingcobra.bft.events.Diary.Write;
 import org.kingcobra.bft.events.Diary.WriteAbout;
 import org.kingcobra.bft.events.Diary.Written;
 import org.kingcobra.bft.events.PositionLostException.Reason;
-import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
@@ -259,7 +258,7 @@ class EventFollowerTest {
                         NamedRequest.TAG, new NamedRequest(ReadEvents.nameFor(Diary.NAME), first).encode())
                 .orThrow()
                 .result();
-        assertTrue(answer.size() <= PendingReads.RESULT_BYTES_MAX, () -> answer.size() + " bytes");
+        assertTrue(answer.size() <= 16 << 10, () -> answer.size() + " bytes");
 
         EventFollower<Written> follower = EventFollower.of(client(), Diary.NAME, Written.class);
         List<Integer> numbers = new ArrayList<>();

@@ -57,13 +57,34 @@ public final class FastRead {
     /** Adds an answer that came signed, or over an authenticated link. Only the latest answer of a replica counts. */
     public void add(int replica, ReadResponse answer) {
         checkArgument(voters.contains(replica), "expected one of the voters %s, got %s", voters, replica);
-        if (answer.isSound()) {
-            newest.put(replica, answer);
+        if (answer.isSound() && !addsNothing(replica, answer)) {
+            newest.put(replica, withSharedBytes(answer));
             if (answer.mark().membership() > membership) {
                 followMemberships();
             }
             count(replica, answer);
         }
+    }
+
+    /** A replica answers a repeated request without the bytes. That must not replace the answer that had them. */
+    private boolean addsNothing(int replica, ReadResponse answer) {
+        ReadResponse earlier = newest.get(replica);
+        return earlier != null
+                && earlier.hasRun()
+                && answer.result().isEmpty()
+                && answer.mark().membership() == earlier.mark().membership()
+                && (!answer.hasRun()
+                        || answer.mark().executed() == earlier.mark().executed());
+    }
+
+    /** Equal results take their memory once. */
+    private ReadResponse withSharedBytes(ReadResponse answer) {
+        for (ReadResponse other : newest.values()) {
+            if (other.result().isPresent() && other.digest().equals(answer.digest())) {
+                return new ReadResponse(answer.mark(), answer.digest(), other.result());
+            }
+        }
+        return answer;
     }
 
     /** Moves to the newest membership that f+1 replicas have reached. One of them is correct. */
@@ -99,7 +120,9 @@ public final class FastRead {
     }
 
     private boolean isRecent(ReadResponse answer) {
-        return answer.mark().membership() == membership && answer.mark().executed() >= minimum;
+        return answer.hasRun()
+                && answer.mark().membership() == membership
+                && answer.mark().executed() >= minimum;
     }
 
     /** The replicas that have not answered from a state at {@link #minimum()} or later. The client asks them again. */
@@ -149,7 +172,9 @@ public final class FastRead {
         List<Integer> outvoted = new ArrayList<>();
         newest.forEach((replica, own) -> {
             for (ReadResponse other : newest.values()) {
-                if (other.mark().executed() == own.mark().executed()
+                if (own.hasRun()
+                        && other.hasRun()
+                        && other.mark().executed() == own.mark().executed()
                         && !other.digest().equals(own.digest())
                         && supporters(other) >= size.oneCorrect()) {
                     outvoted.add(replica);

@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.client;
 
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
+import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -17,12 +18,18 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.typed.Explain;
 import org.kingcobra.bft.membership.Configuration;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
 
-/** A client's unordered reads in flight. {@link FastRead} judges the answers. A read that fails is ordered instead. */
+/**
+ * A client's unordered reads in flight. {@link FastRead} judges the answers. A read that fails is ordered instead.
+ *
+ * <p>A client cannot tell a slow query from a lost request. So it repeats the request, which a replica recognizes by its number.
+ * It orders the read only after f+1 replicas have run or declined it. One of them is correct, and shows how long the query takes.
+ * Until then ordering would not help, because it needs f+1 answers too.
+ */
 final class UnorderedReads<C> {
-    private static final int TRIES = 3;
+    /** After f+1 replicas, the others get this many times the duration of a read. */
+    private static final int FALLBACK_FACTOR = 3;
 
     /** When a quorum has answered without agreement, the others get this fraction of a try. They may have crashed. */
     private static final int GRACE_DIVISOR = 8;
@@ -37,14 +44,23 @@ final class UnorderedReads<C> {
         final Asked<C> asked;
         final long askedMicros;
         final FastRead answers = new FastRead(configuration.voters(), membership);
-        int triesLeft = TRIES;
+
+        /** The replicas that have run or declined it. */
+        final BitSet finished = new BitSet();
+
         long sentMinimum;
-        long wakeMicros;
+        long intervalMicros = tryMicros;
+        long resendMicros;
+        long fallbackMicros = Long.MAX_VALUE;
 
         Open(long number, Asked<C> asked, long askedMicros) {
             this.askedMicros = askedMicros;
             this.number = number;
             this.asked = asked;
+        }
+
+        long wakeMicros() {
+            return Math.min(resendMicros, fallbackMicros);
         }
     }
 
@@ -57,6 +73,9 @@ final class UnorderedReads<C> {
     private final TreeMap<Long, Open> open = new TreeMap<>();
     private long lastNumber = Long.MIN_VALUE;
     private long membership;
+
+    /** The duration of the last read, or 0 if it failed. It includes the time in the queue of a replica that is slower than others. */
+    private long lastReadMicros;
 
     /** No open read wakes earlier. A finished read does not raise it, so the next tick may find nothing due. */
     private long earliestMicros = Long.MAX_VALUE;
@@ -101,34 +120,46 @@ final class UnorderedReads<C> {
 
     void receive(int replica, long number, ReadResponse answer, long nowMicros) {
         Open read = open.get(number);
-        if (read == null || Membership.configurationOf(answer.mark().membership()) != configuration.number()) {
-            return; // Another configuration has another quorum.
+        if (read == null) {
+            return;
         }
-        GroupSize size = configuration.size();
+        if (!answer.isDeferred()) {
+            read.finished.set(replica);
+        }
+        if (read.fallbackMicros == Long.MAX_VALUE
+                && read.finished.cardinality() >= configuration.size().oneCorrect()) {
+            read.fallbackMicros =
+                    nowMicros + FALLBACK_FACTOR * Longs.max(tryMicros, lastReadMicros, nowMicros - read.askedMicros);
+        }
+        // Another configuration has another quorum.
+        if (Membership.configurationOf(answer.mark().membership()) == configuration.number()) {
+            count(read, replica, answer, nowMicros);
+        }
+        earliestMicros = Math.min(earliestMicros, read.wakeMicros());
+    }
+
+    private void count(Open read, int replica, ReadResponse answer, long nowMicros) {
+        long elapsedMicros = nowMicros - read.askedMicros;
         boolean hadQuorum = read.answers.hasQuorum();
         read.answers.add(replica, answer);
         if (!hadQuorum && read.answers.hasQuorum()) { // Faulty replicas cannot delay a quorum of answers.
             tryMicros = Longs.constrainToRange(
-                    ROUND_TRIPS_PER_TRY * (nowMicros - read.askedMicros), leastTryMicros, STRETCH_MAX * leastTryMicros);
+                    ROUND_TRIPS_PER_TRY * elapsedMicros, leastTryMicros, STRETCH_MAX * leastTryMicros);
         }
         membership = Math.max(membership, read.answers.membership());
         FastRead.Next next = read.answers.next();
         if (next == FastRead.Next.DONE || next == FastRead.Next.FALL_BACK) {
+            lastReadMicros = elapsedMicros;
             finish(read);
         } else if (next == FastRead.Next.ASK_AGAIN && read.answers.minimum() != read.sentMinimum) {
-            // A replica with too many pending reads drops its second answer. So an extra try follows after a round
-            // trip.
-            read.triesLeft += read.sentMinimum == 0 ? 1 : 0;
-            read.wakeMicros = Math.min(
-                    read.wakeMicros, nowMicros + Math.max(nowMicros - read.askedMicros, tryMicros / GRACE_DIVISOR));
-            send(read, read.answers::willAnswerAgain);
-        } else if (next == FastRead.Next.WAIT
-                && read.answers.hasQuorum()
-                && size.n() - read.answers.behind().size() >= size.quorum()) {
-            read.triesLeft = 0;
-            read.wakeMicros = Math.min(read.wakeMicros, nowMicros + tryMicros / GRACE_DIVISOR);
+            // A replica with too many pending reads declines it. So an extra try follows after a round trip.
+            read.resendMicros =
+                    Math.min(read.resendMicros, nowMicros + Math.max(elapsedMicros, tryMicros / GRACE_DIVISOR));
+            boolean isFirst = read.sentMinimum == 0; // Otherwise replicas may wait for a false, higher minimum.
+            send(read, other -> isFirst && read.answers.willAnswerAgain(other));
+        } else if (next == FastRead.Next.WAIT && read.answers.hasQuorum()) {
+            read.fallbackMicros = Math.min(read.fallbackMicros, nowMicros + tryMicros / GRACE_DIVISOR);
         }
-        earliestMicros = Math.min(earliestMicros, read.wakeMicros);
     }
 
     /** On a new configuration: order the open reads, because their answers count towards the old quorum. */
@@ -140,24 +171,22 @@ final class UnorderedReads<C> {
 
     void tick(long nowMicros) {
         for (Open read : List.copyOf(open.values())) {
-            if (nowMicros >= read.wakeMicros) {
+            if (nowMicros >= read.fallbackMicros) {
+                lastReadMicros = 0;
+                finish(read);
+            } else if (nowMicros >= read.resendMicros) {
                 tryAgain(read, nowMicros);
             }
         }
         earliestMicros =
-                open.values().stream().mapToLong(read -> read.wakeMicros).min().orElse(Long.MAX_VALUE);
+                open.values().stream().mapToLong(Open::wakeMicros).min().orElse(Long.MAX_VALUE);
     }
 
     private void tryAgain(Open read, long nowMicros) {
-        if (read.triesLeft == 0) {
-            tryMicros = read.answers.hasQuorum() ? tryMicros : Math.min(2 * tryMicros, STRETCH_MAX * leastTryMicros);
-            finish(read);
-        } else {
-            read.triesLeft--;
-            read.wakeMicros = nowMicros + tryMicros;
-            earliestMicros = Math.min(earliestMicros, read.wakeMicros);
-            send(read, replica -> false);
-        }
+        read.resendMicros = nowMicros + read.intervalMicros;
+        read.intervalMicros = Math.min(2 * read.intervalMicros, STRETCH_MAX * leastTryMicros);
+        earliestMicros = Math.min(earliestMicros, read.wakeMicros());
+        send(read, replica -> false);
     }
 
     private void send(Open read, IntPredicate isSpared) {

@@ -213,7 +213,7 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
         replica.receive(new Inbox.Input.Query(
                 Inbox.CLIENTS,
                 new PendingReads.ReadRequest(
-                        client.id(),
+                        new PendingReads.ReadId(client.instance(), read.number()),
                         read.minimum(),
                         read.query(),
                         answer -> replica.replies().notice(client, new Notice.ReadReply(read.number(), answer)))));

@@ -58,6 +58,9 @@ public final class Connection {
     /** Three heartbeats. */
     private static final int DOUBTFUL_TICKS = 3 * Transport.TICKS_PER_SECOND;
 
+    /** With this many unsent bytes, a connection has no room for an answer that can wait. */
+    private static final int BACKLOG_BYTES_MAX = 1 << 20;
+
     private static final int SLICE_BYTES = 64 << 10;
     private static final int REASON_CHARS_MAX = 300;
     private static final Duration REFRESH_DELAY_MIN = Duration.ofSeconds(5);
@@ -69,6 +72,10 @@ public final class Connection {
     private final Queue<Packet> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isDraining = new AtomicBoolean();
     private final AtomicLong heldBytes = new AtomicLong();
+
+    /** The part of {@link #heldBytes} that is no received frame. */
+    private final AtomicLong unsentBytes = new AtomicLong();
+
     /** A client's frames that were read before the pause took effect. */
     private final Queue<Packet> deferred = new ArrayDeque<>();
 
@@ -202,6 +209,11 @@ public final class Connection {
         return heldBytes.get();
     }
 
+    /** Backpressure for a sender that can wait: whether the other side keeps up, and memory is left. For any thread. */
+    public boolean hasRoom() {
+        return isOpen() && unsentBytes.get() < BACKLOG_BYTES_MAX && !transport.threads.memory.isFull();
+    }
+
     /** Whether a new connection should take over: a certificate expires soon, or a NAT may have forgotten this one. */
     boolean needsRefresh(Instant now) {
         return now.isAfter(refreshAt) || ticksWithoutBytes > DOUBTFUL_TICKS;
@@ -219,12 +231,17 @@ public final class Connection {
     public void send(FrameKind kind, ByteString payload) {
         if (isOpen()) {
             Packet packet = new Packet(kind, payload);
-            hold(packet.heldBytes());
+            holdUnsent(packet.heldBytes());
             queue.add(packet);
             if (!isDraining.getAndSet(true)) {
                 transport.threads.execute(this::drain);
             }
         }
+    }
+
+    private void holdUnsent(long bytes) {
+        unsentBytes.addAndGet(bytes);
+        hold(bytes);
     }
 
     void hold(long bytes) {
@@ -239,10 +256,10 @@ public final class Connection {
             ByteBuf slice = channel.alloc().directBuffer((int) Math.min(SLICE_BYTES, heldBytes()));
             long taken = fill(slice);
             if (isOpen()) {
-                var unused = channel.writeAndFlush(slice).addListener(written -> hold(-taken));
+                var unused = channel.writeAndFlush(slice).addListener(written -> holdUnsent(-taken));
             } else {
                 slice.release();
-                hold(-taken);
+                holdUnsent(-taken);
             }
         }
     }

@@ -27,6 +27,11 @@ final class FrameMemory {
         this.loop = loop;
     }
 
+    /** Whether connections are about to be closed. For any thread. */
+    boolean isFull() {
+        return heldBytes.get() > bytesMax;
+    }
+
     /** Counts memory that a connection takes or frees. For any thread. */
     void hold(long bytes) {
         if (heldBytes.addAndGet(bytes) > bytesMax && bytes > 0 && !isShedding.getAndSet(true)) {

@@ -318,11 +318,12 @@ final class ClientSessions {
         replica.receive(new Input.Query(
                 queueOf(session.connection),
                 new PendingReads.ReadRequest(
-                        session.connection.key(),
+                        new PendingReads.ReadId(instanceOf(session.connection), read.getNumber()),
                         read.getMinimum(),
                         query,
-                        answer -> replica.replies()
-                                .notice(session.sink, new Notice.ReadReply(read.getNumber(), answer)))));
+                        answer ->
+                                replica.replies().notice(session.sink, new Notice.ReadReply(read.getNumber(), answer)),
+                        () -> session.connection.hasRoom())));
     }
 
     private void subscribe(Session session, String topic) {

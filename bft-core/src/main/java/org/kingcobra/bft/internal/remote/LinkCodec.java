@@ -21,7 +21,6 @@ import org.kingcobra.bft.internal.message.LeaderHint;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.net.Connection;
-import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.ReplicaMonitor;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.FrameKind;
@@ -39,10 +38,14 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.FormatVersion;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.model.Usage;
 
 /** The payloads of link.proto. A decoder throws {@link InvalidProtocolBufferException} for any bytes that are malformed. */
 public final class LinkCodec {
+    /** The largest result, with room for its status, mark and digest. */
+    private static final int READ_REPLY_BYTES_MAX = Limits.RESULT_BYTES_MAX + (16 << 10);
+
     private LinkCodec() {}
 
     static LinkHello.Builder hello(FormatVersion newest, ConfigurationChain chain) {
@@ -142,8 +145,7 @@ public final class LinkCodec {
     }
 
     public static Notice readReply(ByteString payload) throws InvalidProtocolBufferException {
-        LinkReadReply read =
-                Wire.parse(LinkReadReply.getDefaultInstance(), atMost(payload, 2 * PendingReads.RESULT_BYTES_MAX));
+        LinkReadReply read = Wire.parse(LinkReadReply.getDefaultInstance(), atMost(payload, READ_REPLY_BYTES_MAX));
         return new Notice.ReadReply(
                 read.getNumber(),
                 new ReadResponse(

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.kingcobra.bft.CoreStatus;
@@ -17,13 +18,19 @@ import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.TileException;
 
 /**
- * Unordered reads that wait until this replica has executed the sequence that they demand (rule 15). A read is dropped
- * on overflow, or if it waits too long. Its client then asks again, or orders it.
+ * The unordered reads of one replica (rule 15).
+ *
+ * <p>A query can be slow and its result large, so each read runs once, unless its client asks for a newer state. A repeated request
+ * joins the one that waits, or gets the digest of the result that was sent.
+ *
+ * <p>A read waits until the replica has executed the sequence that it demands, the round has work left, and its link has room. It is
+ * dropped on overflow, or if it waits too long. Its client then asks again, or orders it.
  */
 public final class PendingReads {
     static final int CLIENTS_MAX = 64;
@@ -34,21 +41,53 @@ public final class PendingReads {
      */
     static final long ROUND_STEPS = 1 << 18;
 
-    /** A larger result is withheld. The client then orders the read, where the answers of a batch are bounded. */
-    public static final int RESULT_BYTES_MAX = 16 << 10;
+    /** The number of answered reads whose repeats are recognized. Each takes about 300 bytes. */
+    static final int REMEMBERED_MAX = 4_096;
+
+    /** How soon a full link is checked again. */
+    static final long LINK_POLL_MICROS = 2_000;
 
     /** The fixed cost of a read. */
     private static final long READ_STEPS = 1 << 10;
 
+    /** Each byte of a result is copied, hashed and encrypted. */
+    private static final int BYTES_PER_STEP = 4;
+
+    /** Identifies a read and its repeats. The shell knows the reader by its link. */
+    public record ReadId(ClientInstance reader, long number) {}
+
     /**
-     * One read. The shell knows the client by its link.
+     * One request for a read.
      *
      * @param minimum the sequence to execute before answering
      * @param reply where the answer goes
+     * @param hasRoom whether the link can take an answer now
      */
-    public record ReadRequest(ClientId client, long minimum, RequestedOperation query, Consumer<ReadResponse> reply) {}
+    public record ReadRequest(
+            ReadId id, long minimum, RequestedOperation query, Consumer<ReadResponse> reply, BooleanSupplier hasRoom) {
+        /** A request on a link that queues nothing. */
+        public ReadRequest(ReadId id, long minimum, RequestedOperation query, Consumer<ReadResponse> reply) {
+            this(id, minimum, query, reply, () -> true);
+        }
 
-    private record Held(ReadRequest request, long untilMicros) {}
+        private ClientId client() {
+            return id.reader().client();
+        }
+    }
+
+    private static final class Held {
+        ReadRequest request;
+        long minimum;
+        long untilMicros;
+
+        Held(ReadRequest request, long untilMicros) {
+            this.request = request;
+            this.minimum = request.minimum();
+            this.untilMicros = untilMicros;
+        }
+    }
+
+    private record SentResult(ReadMark mark, Digest digest) {}
 
     private final Supplier<BatchExecutor> executor;
     private final Supplier<Optional<ReadMark>> mark;
@@ -56,7 +95,13 @@ public final class PendingReads {
     /** The account that was served longest ago comes first. */
     private final Map<ClientId, ArrayDeque<Held>> byAccount = new LinkedHashMap<>();
 
+    private final Map<ReadId, Held> byId = new LinkedHashMap<>();
+
+    /** Oldest first. */
+    private final Map<ReadId, SentResult> sent = new LinkedHashMap<>();
+
     private long stepsLeft = ROUND_STEPS;
+    private boolean awaitsLink;
 
     /** @param mark empty while the replica must not answer */
     PendingReads(Supplier<BatchExecutor> executor, Supplier<Optional<ReadMark>> mark, long holdMicros) {
@@ -65,48 +110,70 @@ public final class PendingReads {
         this.holdMicros = holdMicros;
     }
 
-    /**
-     * Answers at once if it can. If this replica has accepted more than it has executed, the client may need that later
-     * state. So a first request is answered again from it. A client with too many pending reads loses its oldest.
-     */
+    /** Answers at once if it can. A client with too many pending reads loses its oldest. */
     void add(ReadRequest request, long nowMicros) {
-        if (request.query().payload().size() <= Limits.UNORDERED_QUERY_BYTES_MAX) {
-            serve(request).ifPresent(rest -> hold(rest, nowMicros));
+        if (request.query().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX) {
+            return;
+        }
+        Held read = byId.get(request.id());
+        if (read == null) {
+            read = new Held(request, nowMicros + holdMicros);
+            if (!tryAnswer(read)) {
+                hold(read);
+            }
+        } else {
+            read.request = request;
+            read.minimum = request.minimum() == 0 ? read.minimum : request.minimum();
+            if (hasState(read)) { // It only waits for its turn, and its client still wants it.
+                read.untilMicros = nowMicros + holdMicros;
+            }
         }
     }
 
-    /** Returns what remains to be answered. */
-    private Optional<ReadRequest> serve(ReadRequest request) {
-        if (!tryAnswer(request)) {
-            return Optional.of(request);
-        }
-        return mark.get()
-                .filter(at -> request.minimum() == 0 && at.accepted() > at.executed())
-                .map(at -> new ReadRequest(request.client(), at.accepted(), request.query(), request.reply()));
+    private boolean hasState(Held read) {
+        return executor.get().sequence() >= read.minimum;
     }
 
-    private void hold(ReadRequest request, long nowMicros) {
-        ClientId account = executor.get().turnOf(request.client());
+    private void hold(Held read) {
+        ClientId account = executor.get().turnOf(read.request.client());
         long share = executor.get().storage().accounts().equalPart(account, CLIENTS_MAX * Limits.UNORDERED_READS_MAX);
         if (share > 0 || byAccount.size() < CLIENTS_MAX || byAccount.containsKey(account)) {
             ArrayDeque<Held> held = byAccount.computeIfAbsent(account, unused -> new ArrayDeque<>());
-            held.add(new Held(request, nowMicros + holdMicros));
+            held.add(read);
+            byId.put(read.request.id(), read);
             if (held.size() > Math.max(share, Limits.UNORDERED_READS_MAX)) {
-                held.remove();
+                decline(held.remove());
             }
+        } else {
+            decline(read);
+        }
+    }
+
+    /** Without this answer, the client would take the query for slow, and would never order it. */
+    private void decline(Held read) {
+        byId.remove(read.request.id());
+        if (read.request.hasRoom().getAsBoolean()) {
+            mark.get().map(ReadResponse::declined).ifPresent(read.request.reply());
         }
     }
 
     /** Begins a round: answers the reads that the state now satisfies, within the round's budget of work. */
     void settle(long nowMicros) {
         stepsLeft = ROUND_STEPS;
+        awaitsLink = false;
         for (int turns = byAccount.size(); turns > 0 && stepsLeft > 0; turns--) {
             ClientId account = byAccount.keySet().iterator().next();
             ArrayDeque<Held> held = requireNonNull(byAccount.remove(account));
-            held.removeIf(read -> nowMicros > read.untilMicros());
             for (int left = held.size(); left > 0; left--) {
                 Held read = held.remove();
-                serve(read.request()).ifPresent(rest -> held.add(new Held(rest, read.untilMicros())));
+                boolean hasExpired = nowMicros > read.untilMicros;
+                if (hasExpired && !hasState(read)) {
+                    decline(read);
+                } else if (hasExpired || tryAnswer(read)) {
+                    byId.remove(read.request.id());
+                } else {
+                    held.add(read);
+                }
             }
             if (!held.isEmpty()) {
                 byAccount.put(account, held);
@@ -119,10 +186,22 @@ public final class PendingReads {
         return stepsLeft <= 0 && !byAccount.isEmpty();
     }
 
+    /** When to settle again, because no event reports that a link has room. */
+    long nextWakeMicros(long nowMicros) {
+        return awaitsLink ? nowMicros + LINK_POLL_MICROS : Long.MAX_VALUE;
+    }
+
     /** On a lost tile file: hold the read. It has changed nothing, and the file is fetched from the peers. */
-    private boolean tryAnswer(ReadRequest request) {
+    private boolean tryAnswer(Held read) {
+        if (stepsLeft <= 0 || !hasState(read)) {
+            return false;
+        } else if (!read.request.hasRoom().getAsBoolean()) {
+            awaitsLink = true;
+            return false;
+        }
         try {
-            return answer(request);
+            Optional<ReadMark> current = mark.get();
+            return current.isPresent() && answer(read, current.get());
         } catch (TileException e) {
             if (!executor.get().tiles().hasLost()) {
                 throw e; // The device has failed, or the replica must start again for a lost page.
@@ -131,26 +210,43 @@ public final class PendingReads {
         }
     }
 
-    private boolean answer(ReadRequest request) {
+    /** Returns whether the read is done. If this replica has accepted more than it has executed, the client needs that later state. */
+    private boolean answer(Held read, ReadMark at) {
+        SentResult earlier = sent.get(read.request.id());
+        ReadResponse response;
+        if (earlier != null
+                && earlier.mark().membership() == at.membership()
+                && earlier.mark().executed() >= read.minimum) {
+            ReadMark ofResult =
+                    new ReadMark(at.membership(), at.accepted(), earlier.mark().executed());
+            response = new ReadResponse(ofResult, earlier.digest(), Optional.empty());
+        } else if (read.minimum == 0 && at.accepted() > at.executed()) {
+            read.minimum = at.accepted();
+            response = ReadResponse.deferred(at);
+        } else {
+            response = run(read.request, at);
+        }
+        stepsLeft -= READ_STEPS;
+        read.request.reply().accept(response);
+        return !response.isDeferred();
+    }
+
+    private ReadResponse run(ReadRequest request, ReadMark at) {
         BatchExecutor state = executor.get();
-        Optional<ReadMark> current =
-                stepsLeft <= 0 || state.sequence() < request.minimum() ? Optional.empty() : mark.get();
-        current.ifPresent(at -> {
-            check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
-            boolean isPermitted = state.tiles().guard(() -> state.permits(request.client()));
-            Reply reply = isPermitted
-                    ? state.read(
-                            request.client(),
-                            request.query().service(),
-                            request.query().payload())
-                    : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
-            stepsLeft -= READ_STEPS + (isPermitted ? state.readSteps() : 0);
-            request.reply()
-                    .accept(
-                            reply.result().size() <= RESULT_BYTES_MAX
-                                    ? ReadResponse.of(at, ReadResults.encode(reply))
-                                    : new ReadResponse(at, Digest.ZERO, Optional.empty()));
-        });
-        return current.isPresent();
+        check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
+        boolean isPermitted = state.tiles().guard(() -> state.permits(request.client()));
+        Reply reply = isPermitted
+                ? state.read(
+                        request.client(),
+                        request.query().service(),
+                        request.query().payload())
+                : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
+        stepsLeft -= (isPermitted ? state.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
+        ReadResponse response = ReadResponse.of(at, ReadResults.encode(reply));
+        sent.put(request.id(), new SentResult(at, response.digest()));
+        if (sent.size() > REMEMBERED_MAX) {
+            sent.remove(sent.keySet().iterator().next());
+        }
+        return response;
     }
 }

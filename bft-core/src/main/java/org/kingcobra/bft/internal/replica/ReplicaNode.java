@@ -323,6 +323,7 @@ public final class ReplicaNode {
             return nowMicros;
         }
         long next = Longs.min(
+                reads.nextWakeMicros(nowMicros),
                 transfer.nextWakeMicros(),
                 reconfiguring.nextWakeMicros(),
                 announcing.nextWakeMicros(),

@@ -24,7 +24,9 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
@@ -36,6 +38,10 @@ class PendingReadsTest {
     private long readSteps;
     private int resultBytes;
     private long accepted;
+    private long numbers;
+    private int runs;
+    private boolean hasRoom = true;
+    private final List<ReadResponse> responses = new ArrayList<>();
     private final BatchExecutor executor = new BatchExecutor(
             Replies.GENESIS,
             new EnvelopeCheck(Replies.GENESIS.groupId(), Ed25519.fastest()),
@@ -47,6 +53,7 @@ class PendingReadsTest {
 
                 @Override
                 public Reply read(ByteString query) {
+                    runs++;
                     space.work().spend(readSteps);
                     return Reply.done("x".repeat(resultBytes));
                 }
@@ -58,11 +65,24 @@ class PendingReadsTest {
     private final List<Integer> answered = new ArrayList<>();
 
     private void ask(int client, long minimum) {
-        ClientId id = new ClientId(Digest.hasher().add(client).digest().bytes());
-        reads.add(
-                new PendingReads.ReadRequest(
-                        id, minimum, new RequestedOperation(1, ByteString.EMPTY), answer -> answered.add(client)),
-                0);
+        ask(client, ++numbers, minimum);
+    }
+
+    private void ask(int client, long number, long minimum) {
+        reads.add(request(client, number, minimum), 0);
+    }
+
+    private PendingReads.ReadRequest request(int client, long number, long minimum) {
+        ClientId key = new ClientId(Digest.hasher().add(client).digest().bytes());
+        return new PendingReads.ReadRequest(
+                new PendingReads.ReadId(new ClientInstance(key, 0), number),
+                minimum,
+                new RequestedOperation(1, ByteString.EMPTY),
+                answer -> {
+                    responses.add(answer);
+                    answer.result().ifPresent(bytes -> answered.add(client));
+                },
+                () -> hasRoom);
     }
 
     private void execute(long nowMicros) {
@@ -96,17 +116,60 @@ class PendingReadsTest {
     }
 
     @Test
-    void aLargeResultMakesTheClientOrderItsRead() {
-        resultBytes = PendingReads.RESULT_BYTES_MAX + 1;
+    void theLargestResultIsSentOnceAndARepeatGetsItsDigest() {
+        resultBytes = Limits.RESULT_BYTES_MAX;
+        ask(1, 7, 0);
+        ask(1, 7, 0);
+        execute(0);
+        assertEquals(1, runs);
+        assertEquals(List.of(1), answered);
+        assertEquals(responses.get(0).digest(), responses.get(1).digest());
+        assertEquals(0, responses.get(1).mark().executed(), "the state from which the result came");
         FastRead read = new FastRead(new GroupSize(1), 0);
-        reads.add(
-                new PendingReads.ReadRequest(
-                        new ClientId(Digest.ZERO.bytes()),
-                        0,
-                        new RequestedOperation(1, ByteString.EMPTY),
-                        answer -> read.add(0, answer)),
-                0);
-        assertEquals(FastRead.Next.FALL_BACK, read.next());
+        responses.forEach(answer -> read.add(0, answer));
+        assertEquals(FastRead.Next.DONE, read.next());
+
+        ask(1, 7, 1);
+        assertEquals(2, runs, "the client needs a newer state");
+    }
+
+    @Test
+    void aReadDoesNotRunWhileItsLinkIsFullAndItsRepeatsKeepItAlive() {
+        hasRoom = false;
+        ask(1, 7, 0);
+        reads.add(request(1, 7, 0), HOLD_MICROS);
+        reads.settle(HOLD_MICROS + 1);
+        assertEquals(0, runs);
+        assertEquals(PendingReads.LINK_POLL_MICROS, reads.nextWakeMicros(0));
+
+        hasRoom = true;
+        reads.settle(HOLD_MICROS + 2);
+        assertEquals(1, runs);
+        assertEquals(1, responses.size());
+        assertEquals(Long.MAX_VALUE, reads.nextWakeMicros(0));
+    }
+
+    @Test
+    void aReadThatFindsNoPlaceOrNeverGetsItsStateIsDeclined() {
+        IntStream.rangeClosed(0, PendingReads.CLIENTS_MAX).forEach(client -> ask(client, 7, 9));
+        ReadResponse declined = ReadResponse.declined(new ReadMark(0, 0, 0));
+        assertEquals(List.of(declined), responses);
+        reads.add(request(1, 7, 9), HOLD_MICROS);
+        reads.settle(HOLD_MICROS + 1);
+        assertEquals(Collections.nCopies(PendingReads.CLIENTS_MAX + 1, declined), responses);
+    }
+
+    @Test
+    void onlyTheLastReadsAreRemembered() {
+        for (int number = 0; number <= PendingReads.REMEMBERED_MAX; number++) {
+            ask(1, number, 0);
+            reads.settle(0);
+        }
+        runs = 0;
+        ask(1, 1, 0);
+        assertEquals(0, runs);
+        ask(1, 0, 0);
+        assertEquals(1, runs);
     }
 
     @Test
@@ -120,15 +183,16 @@ class PendingReadsTest {
     }
 
     @Test
-    void aFirstRequestIsAnsweredOnceMoreWhenItsMarkIsExecuted() {
+    void aFirstRequestGetsTheMarkAtOnceAndRunsWhenThatIsExecuted() {
         accepted = 2;
         ask(1, 0);
         accepted = 3;
         execute(0);
+        assertEquals(List.of(ReadResponse.deferred(new ReadMark(0, 2, 0))), responses);
+        execute(0);
         assertEquals(List.of(1), answered);
         execute(0);
-        execute(0);
-        assertEquals(List.of(1, 1), answered);
+        assertEquals(1, runs);
     }
 
     @Test
@@ -143,13 +207,7 @@ class PendingReadsTest {
         keys.forEach(key -> new GroupAuthority(group.client(keys.indexOf(key) < 70 ? "delta" : "acme")).permit(key));
         for (int i = 0; i < 64 * keys.size(); i++) {
             int key = i % keys.size();
-            held.add(
-                    new PendingReads.ReadRequest(
-                            keys.get(key),
-                            state.sequence() + 1,
-                            new RequestedOperation(1, ByteString.EMPTY),
-                            answer -> answered.add(key)),
-                    0);
+            held.add(request(key, i, state.sequence() + 1), 0);
         }
 
         group.advanceTo(1);

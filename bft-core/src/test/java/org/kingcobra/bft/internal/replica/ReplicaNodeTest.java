@@ -17,6 +17,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
+import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 
 /** The effects of one replica of four when it lags, diverges, or has a lost or full disk. */
@@ -199,7 +200,9 @@ class ReplicaNodeTest {
     private static Optional<ReadResponse> read(ReplicaNode node) {
         List<ReadResponse> answers = new ArrayList<>();
         RequestedOperation query = new RequestedOperation(Mount.FIRST_TAG, ByteString.EMPTY);
-        node.read(new PendingReads.ReadRequest(Identities.wellKnown("reader").id(), 0, query, answers::add), 0);
+        var id = new PendingReads.ReadId(
+                new ClientInstance(Identities.wellKnown("reader").id(), 0), 1);
+        node.read(new PendingReads.ReadRequest(id, 0, query, answers::add), 0);
         return answers.stream().findFirst();
     }
 }

@@ -123,7 +123,7 @@ class GroupClientNoticesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 3, 4})
+    @ValueSource(ints = {2, 3, 4})
     void aReadWithoutAgreementIsOrdered(int answers) {
         CompletableFuture<Reply> reply = client.submitRead(1, QUERY);
         IntStream.range(0, answers).forEach(replica -> answerRead(replica, 5, 5, "state " + replica));

@@ -321,6 +321,9 @@ final class TransferFaults {
         /** Repeats the first response to this query, with its old mark or with a far higher executed sequence. */
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
+            if (honest.result().isEmpty() && !reads.containsKey(query)) {
+                return Optional.of(honest);
+            }
             ReadResponse old = reads.computeIfAbsent(query, unused -> honest);
             long executed = context.onceIn(2) ? FAR : old.mark().executed();
             ReadMark mark = new ReadMark(honest.mark().membership(), old.mark().accepted(), executed);

@@ -36,9 +36,11 @@ final class FastReadCheck {
     void received(int replica, long readNumber, ReadResponse answer) {
         if (readNumber == number && answer.result().map(Digest::of).stream().allMatch(answer.digest()::equals)) {
             ReadMark mark = answer.mark();
-            spansMemberships |= latest.values().stream().anyMatch(other -> other.membership() != mark.membership());
+            spansMemberships |= first.values().stream().anyMatch(other -> other.membership() != mark.membership());
             first.putIfAbsent(replica, mark);
-            latest.put(replica, mark);
+            if (answer.hasRun()) {
+                latest.put(replica, mark);
+            }
         }
     }
 

@@ -81,7 +81,8 @@ final class SimReplyRouter implements ReplyRouter.Out {
     /** A read whose answer goes back over the link that brought it. */
     PendingReads.ReadRequest answerable(int from, SimMessage.Read read) {
         ClientId link = group.identities().client(from - group.replicaCount()).id();
-        return new PendingReads.ReadRequest(link, read.minimum(), read.operation(), answer -> {
+        PendingReads.ReadId id = new PendingReads.ReadId(new ClientInstance(link, 0), read.number());
+        return new PendingReads.ReadRequest(id, read.minimum(), read.operation(), answer -> {
             if (!group.replica(replicaId).isCrashed()) {
                 group.replica(replicaId).answersRead(answer.mark());
                 group.send(replicaId, from, new SimMessage.ReadAnswer(read.number(), answer));
