@@ -4,7 +4,7 @@ import static org.kingcobra.planted.PlantedBug.bug;
 
 import java.util.List;
 
-/** Bugs around consensus: in reconfiguration, log cuts, reads, admission and boots. */
+/** Bugs around consensus: in reconfiguration, log cuts, calls, reads, admission and boots. */
 final class OperationBugs {
     private static final String INTERNAL = "org.kingcobra.bft.internal.";
 
@@ -54,6 +54,24 @@ final class OperationBugs {
                                 INTERNAL + "log.SegmentWriter",
                                 "RecordTopic.firstOf(checkpoint.slot().membership())",
                                 "RecordTopic.firstOf(checkpoint.slot().membership() + 1)")));
+    }
+
+    static List<PlantedBug> calls() {
+        return List.of(
+                bug(
+                        "cancelled-command-stays-queued",
+                        "a client reports a cancelled command as not sent, but leaves it in its queue",
+                        new Edit(
+                                INTERNAL + "client.OperationQueue",
+                                "operations.remove();",
+                                "waitingBytes += bytes(operation);")),
+                bug(
+                        "timeout-denies-a-sent-command",
+                        "at its deadline, a command in flight is reported as not sent",
+                        new Edit(
+                                INTERNAL + "client.ClientCore",
+                                "this::expireSent",
+                                "(caller, number) -> expireUnsent(caller)")));
     }
 
     static List<PlantedBug> reads() {

@@ -19,6 +19,7 @@ public final class PlantedBugs {
             .addAll(StoreBugs.typed())
             .addAll(OperationBugs.reconfiguration())
             .addAll(OperationBugs.logCuts())
+            .addAll(OperationBugs.calls())
             .addAll(OperationBugs.reads())
             .addAll(OperationBugs.admission())
             .addAll(OperationBugs.boots())

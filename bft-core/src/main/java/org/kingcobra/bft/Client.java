@@ -18,6 +18,15 @@ import org.kingcobra.bft.schema.RecordCodec;
  * One identity's access to a group. Each operation executes exactly once; operations that travel in one envelope execute in the
  * order in which they were submitted. For an order beyond that, wait for the reply. All methods are safe to call
  * from any thread.
+ *
+ * <p><b>Deadlines.</b> Each call ends within its {@linkplain ClientOptions#withTimeout timeout}, which counts from the call. A timeout,
+ * an interrupt or {@link #close} withdraws a command that has not been sent. It fails with {@link NotSentException}, and never runs.
+ * A command that has been sent fails with {@link IndeterminateOutcomeException}, and may still run. A query has no effect, so its
+ * timeout is always a {@code NotSentException}.
+ *
+ * <p><b>Cancellation.</b> {@code cancel}, {@code orTimeout} and {@code completeOnTimeout} withdraw a call in the same way. That also
+ * holds for a derived future, such as that of {@code thenApply}, but not for a {@code copy()}. After {@code cancel}, the root cause of
+ * the {@code CancellationException} is a {@code NotSentException} only if the command never runs.
  */
 @API(status = API.Status.STABLE)
 public interface Client extends AutoCloseable {
@@ -137,8 +146,8 @@ public interface Client extends AutoCloseable {
 
     /**
      * Submits an operation. Operations submitted close together travel in one signed envelope. Returns at once, unless
-     * unanswered operations of the group's clients fill their share of the heap: then it waits for memory, at most for
-     * the client's timeout.
+     * unanswered operations of the group's clients fill their share of the heap: then it waits for memory, which counts
+     * towards the timeout.
      *
      * <p>The future completes on f+1 equal replies, or exceptionally with a {@link ClientException}, whose class says
      * whether the operation may have taken effect. It completes on one of the group's threads, on which callbacks may
@@ -154,7 +163,7 @@ public interface Client extends AutoCloseable {
      * As {@link #submit}, and waits for the reply.
      *
      * @throws IndeterminateOutcomeException if there is none in time, or the thread is interrupted: {@link #retry} asks again
-     * @throws NotSentException if the thread is interrupted before anything was sent
+     * @throws NotSentException if the timeout, an interrupt or {@link #close} comes before anything was sent
      */
     Reply execute(int service, ByteString payload);
 
@@ -168,7 +177,8 @@ public interface Client extends AutoCloseable {
      * operation that completed before this call. It waits for memory and fails as {@link #submit} does.
      *
      * <p>It usually takes one round trip, without ordering or signatures. The client orders it if the replicas disagree
-     * or stay silent, or the query exceeds 4 KiB. Engine {@code bftsmart} orders every read.
+     * or too few answer, or the query exceeds 4 KiB. A large or slow answer is no reason.
+     * Engine {@code bftsmart} orders every read.
      */
     CompletableFuture<Reply> submitRead(int service, ByteString query);
 
@@ -192,6 +202,7 @@ public interface Client extends AutoCloseable {
 
     /**
      * Asks again for an operation whose outcome was indeterminate, under its own id: it takes effect at most once.
+     * The timeout counts from this call.
      *
      * @throws IllegalArgumentException if another client sent it, even one of the same identity
      */
@@ -211,7 +222,10 @@ public interface Client extends AutoCloseable {
      */
     List<ReplicaFault> faults();
 
-    /** Closes the client. Pending operations fail with {@link GroupClosedException}. */
+    /**
+     * Closes the client. Pending commands fail with {@link NotSentException}, or with {@link IndeterminateOutcomeException} if they have
+     * been sent. Pending queries and later calls fail with {@link GroupClosedException}.
+     */
     @Override
     void close();
 

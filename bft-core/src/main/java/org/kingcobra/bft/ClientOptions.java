@@ -2,6 +2,7 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import java.time.Duration;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Limits;
 
@@ -14,8 +15,7 @@ import org.kingcobra.bft.model.Limits;
  * @param envelopeBytes an envelope with this many bytes of payload is full
  * @param lingerMicros the time that a first operation waits for others before its envelope is sent; 0 sends at once
  * @param retryMillis the time until an unanswered envelope is resent; it doubles with each retry
- * @param timeoutMillis the time until an unanswered operation's outcome is reported as indeterminate. It also bounds an
- *     operation's wait for memory
+ * @param timeoutMillis the longest time from a call to its outcome: see {@link #withTimeout}
  * @param verifiesEveryAnswer whether the client checks the signature of each answer, asks every replica, and orders
  *     its reads. Then even f+1 faulty replicas must sign a false answer, and the client then has them
  *     convicted. Otherwise the client accepts f+1 equal answers on authenticated links, and checks a random share. Both
@@ -97,6 +97,21 @@ public record ClientOptions(
                 retryMillis,
                 timeoutMillis,
                 verifiesEveryAnswer);
+    }
+
+    /**
+     * A copy with another timeout; the default is 15 seconds. It counts from the call, and includes the waits for a connection, for
+     * memory, in the client's queue, for the answer and for a receipt. The client checks it every 50 ms.
+     *
+     * @param timeout it is rounded down to milliseconds
+     * @throws IllegalArgumentException unless it is between 1 ms and 24 days
+     */
+    public ClientOptions withTimeout(Duration timeout) {
+        checkArgument(
+                timeout.compareTo(Duration.ofMillis(1)) >= 0 && timeout.compareTo(Duration.ofDays(24)) <= 0,
+                "expected a timeout of 1 ms to 24 days, got %s",
+                timeout);
+        return withTimeouts(retryMillis, (int) timeout.toMillis());
     }
 
     /**

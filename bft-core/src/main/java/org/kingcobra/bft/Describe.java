@@ -1,6 +1,7 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.Namespace;
@@ -37,6 +38,10 @@ public record Describe(int page) implements Query<Describe.Page> {
      * @throws ClientException as {@link Client#execute(int, ByteString)} does
      */
     public static ApiSchema ask(Client client) {
+        return CallScope.current().run(() -> readPages(client));
+    }
+
+    private static ApiSchema readPages(Client client) {
         ByteString bytes = ByteString.EMPTY;
         int failures = 0;
         while (failures < TRIES) {

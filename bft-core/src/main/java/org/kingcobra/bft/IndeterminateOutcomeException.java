@@ -39,6 +39,22 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + ": it may or may not take effect; retry with the same id");
     }
 
+    /** The caller has cancelled the call after the operation was sent. It may still be ordered. */
+    public static IndeterminateOutcomeException cancelled(OperationId operation) {
+        return new IndeterminateOutcomeException(
+                operation,
+                "the call was cancelled after operation " + operation.number()
+                        + " was sent: it may or may not take effect; retry with the same id");
+    }
+
+    /** The client was closed after the operation was sent. It may still be ordered, but a closed client cannot retry it. */
+    public static IndeterminateOutcomeException closed(OperationId operation) {
+        return new IndeterminateOutcomeException(
+                operation,
+                "the client was closed after operation " + operation.number()
+                        + " was sent: it may or may not take effect; repeat it under its request id, or read the state");
+    }
+
     /** The operation may have been executed. The group has forgotten it, and will not execute it again. */
     public static IndeterminateOutcomeException forgotten(OperationId operation) {
         return new IndeterminateOutcomeException(

@@ -2,11 +2,23 @@ package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
 
-/** The operation was not sent, so it will never take effect. The message gives the reason. */
+/**
+ * The call has had no effect and never will, so it is safe to repeat. Either a command was not sent, or a query got no answer. The
+ * message gives the reason.
+ */
 @API(status = API.Status.STABLE)
 public final class NotSentException extends ClientException {
     /** Creates the exception. The message is the reason, followed by "nothing was sent". */
     public NotSentException(String reason) {
-        super(reason + ": nothing was sent");
+        this(reason, "nothing was sent");
+    }
+
+    private NotSentException(String reason, String consequence) {
+        super(reason + ": " + consequence);
+    }
+
+    /** A query has ended without an answer. Replicas may have run it, which changes nothing. */
+    public static NotSentException ofQuery(String reason) {
+        return new NotSentException(reason, "a query has no effect, so it is safe to repeat");
     }
 }

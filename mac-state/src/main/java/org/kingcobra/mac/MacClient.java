@@ -229,7 +229,9 @@ public final class MacClient {
         try {
             CompletableFuture<Answer<R>> reply = client.submit(command);
             isSent = true;
-            return reply.whenComplete((done, failure) -> wallet.release(coins, command));
+            // A cancelled stage skips its action, so the caller gets a further one.
+            return reply.whenComplete((done, failure) -> wallet.release(coins, command))
+                    .thenApply(done -> done);
         } finally {
             if (!isSent) {
                 wallet.release(coins, command);

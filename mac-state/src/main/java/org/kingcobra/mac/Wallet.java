@@ -3,6 +3,7 @@ package org.kingcobra.mac;
 import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.MapMaker;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
@@ -22,6 +24,7 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientMemory;
 import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.mac.wire.PurseEntry;
@@ -55,6 +58,9 @@ public final class Wallet {
 
     /** Answered commands that the memory still lists as unanswered. */
     private final List<Long> answered = new ArrayList<>();
+
+    /** The commands that this program has recorded, and has submitted only once. */
+    private final TreeSet<Long> submittedOnce = new TreeSet<>();
 
     private long lastNumber;
     private long answeredBytes;
@@ -116,7 +122,7 @@ public final class Wallet {
 
     /**
      * Records a command that uses coins, and sends it. Until its outcome is known, it stays recorded and its coins stay
-     * in use.
+     * in use. If its only attempt ends as not sent, the record is removed and the coins are free again.
      *
      * <p>If an equal command for a service other than the ledger is already recorded, that one is sent again. Such a
      * service must recognise repeated orders.
@@ -133,7 +139,7 @@ public final class Wallet {
         }
         long number = sign(service, coins, command);
         try {
-            return submit(client, number, service, command);
+            return track(number, client.submit(service, command));
         } catch (ClientException | IllegalArgumentException nothingWasSent) {
             takeBack(number, nothingWasSent);
             throw nothingWasSent;
@@ -178,11 +184,28 @@ public final class Wallet {
     }
 
     private CompletableFuture<Reply> submit(Client client, long number, int service, ByteString command) {
-        return client.submit(service, command).whenComplete((reply, failure) -> {
-            if (failure == null || failure instanceof ResultForgottenException) { // The command was executed.
-                answered(number);
-            }
-        });
+        synchronized (this) {
+            submittedOnce.remove(number);
+        }
+        return track(number, client.submit(service, command));
+    }
+
+    /** A cancelled stage skips its action, so the caller gets a further one. */
+    private CompletableFuture<Reply> track(long number, CompletableFuture<Reply> call) {
+        return call.whenComplete((reply, failure) -> {
+                    if (failure == null || failure instanceof ResultForgottenException) { // The command was executed.
+                        answered(number);
+                    } else if (Throwables.getRootCause(failure) instanceof NotSentException reason) {
+                        takeBackUnlessRepeated(number, reason);
+                    }
+                })
+                .thenApply(reply -> reply);
+    }
+
+    private synchronized void takeBackUnlessRepeated(long number, NotSentException reason) {
+        if (submittedOnce.contains(number)) {
+            takeBack(number, reason);
+        }
     }
 
     /** Reserves coins for a command, so that no other command uses them before {@link #release}. */
@@ -229,6 +252,7 @@ public final class Wallet {
             }
         }
         sent.put(number, entry.toBuilder().clearAnswered().build());
+        submittedOnce.add(number);
         return number;
     }
 
@@ -271,6 +295,7 @@ public final class Wallet {
     }
 
     private void forget(long number) {
+        submittedOnce.remove(number);
         PurseEntry entry = requireNonNull(sent.remove(number));
         release(coins(entry), number);
         answeredBytes += entry.getSerializedSize() + ENTRY_BYTES;

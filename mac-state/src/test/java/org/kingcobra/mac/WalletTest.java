@@ -190,6 +190,17 @@ class WalletTest {
     }
 
     @Test
+    void aPaymentThatIsWithdrawnFromTheQueueIsNotMadeLater() {
+        FailingClient client = program();
+        MacClient alice = new MacClient(client);
+        MacCoin coin = alice.coins().join().orThrow().get(0);
+        client.loss = Optional.of(new NotSentException("the timeout has passed"));
+        assertTrue(coin.move(BOB.id()).isCompletedExceptionally());
+        assertEquals(List.of(), alice.settle().join().orThrow());
+        assertEquals(2, alice.coins().join().orThrow().size());
+    }
+
+    @Test
     void coinsOfAnEscrowThatWasNeverAskedForAreFree() {
         FailingClient client = program();
         MacClient alice = new MacClient(client);
@@ -221,6 +232,8 @@ class WalletTest {
         assertEquals(1, alice.coins().join().orThrow().size());
         client.refusal = Optional.of(new NotSentException("no room")); // it may have been sent before
         assertThrows(NotSentException.class, alice::settle);
+        client.loss = Optional.of(new NotSentException("the timeout has passed"));
+        assertTrue(alice.settle().isCompletedExceptionally());
         Client restarted = program();
         Wallet.open(restarted, disk);
         assertEquals(

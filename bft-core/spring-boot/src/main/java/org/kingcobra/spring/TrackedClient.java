@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -124,6 +125,7 @@ final class TrackedClient implements Client, Relay.Source {
             return outcomeOf(answered.reply());
         }
         return failure instanceof NotSentException
+                        || (failure instanceof CancellationException && failure.getCause() instanceof NotSentException)
                         || failure instanceof ClientNotPermittedException
                         || failure instanceof IllegalArgumentException
                 ? CallOutcome.NOT_SENT

@@ -9,13 +9,16 @@ import java.util.concurrent.CompletableFuture;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
+import org.kingcobra.bft.internal.util.CallScope;
 
 /**
  * Calls a typed command under an id of the caller's choice. Any instance of the key may repeat the call, also after a
@@ -34,7 +37,7 @@ public final class RequestIds {
     private RequestIds() {}
 
     /**
-     * As {@link Client#call}. After an {@link org.kingcobra.bft.IndeterminateOutcomeException}, call it again with the same id.
+     * As {@link Client#call}. After an {@link IndeterminateOutcomeException}, call it again with the same id.
      *
      * @param id 1 to 128 printable ASCII characters without spaces
      * @throws org.kingcobra.bft.RefusedException with the service's reason, or with an {@link IdempotencyStatus}
@@ -69,6 +72,10 @@ public final class RequestIds {
     public static Attempted executeOrRepeat(Client client, ExecuteOnce attempt, String intent) {
         checkArgument(
                 !intent.isEmpty() && attempt.note().startsWith(intent), "expected a note that begins with the intent");
+        return CallScope.current().run(() -> executeOrRecall(client, attempt, intent));
+    }
+
+    private static Attempted executeOrRecall(Client client, ExecuteOnce attempt, String intent) {
         Outcome outcome = execute(client, attempt);
         if (!outcome.reply().is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)) {
             return new Attempted(attempt, outcome);
@@ -97,19 +104,42 @@ public final class RequestIds {
 
     /** If the reply to an attempt is forgotten, its effect says nothing about the command within it. A repeat gets the outcome. */
     private static Reply executeUntilKnown(Client client, ByteString payload) {
+        CallScope scope = CallScope.current();
         try {
             return client.execute(NamedRequest.TAG, payload);
-        } catch (ResultForgottenException e) {
-            return executeUntilKnown(client, payload);
+        } catch (ResultForgottenException forgotten) {
+            try {
+                return scope.run(() -> executeUntilKnown(client, payload));
+            } catch (ClientException e) {
+                throw failedRepeat(forgotten, e);
+            }
         }
     }
 
     private static CompletableFuture<Reply> submitUntilKnown(Client client, ByteString payload) {
-        return client.submit(NamedRequest.TAG, payload)
-                .exceptionallyCompose(failure ->
-                        Throwables.getCausalChain(failure).stream().anyMatch(ResultForgottenException.class::isInstance)
-                                ? submitUntilKnown(client, payload)
-                                : CompletableFuture.failedFuture(failure));
+        CallScope scope = CallScope.current();
+        return client.submit(NamedRequest.TAG, payload).exceptionallyCompose(failure -> {
+            if (!(Throwables.getRootCause(failure) instanceof ResultForgottenException forgotten)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            try {
+                return scope.run(() -> submitUntilKnown(client, payload)).exceptionally(again -> {
+                    throw failedRepeat(forgotten, again);
+                });
+            } catch (ClientException e) {
+                throw failedRepeat(forgotten, e);
+            }
+        });
+    }
+
+    /** The first attempt has run, so the call must not end as not sent. */
+    private static IndeterminateOutcomeException failedRepeat(ResultForgottenException first, Throwable failure) {
+        if (Throwables.getRootCause(failure) instanceof IndeterminateOutcomeException open) {
+            return open;
+        }
+        IndeterminateOutcomeException unknown = IndeterminateOutcomeException.forgotten(first.operation());
+        unknown.addSuppressed(failure);
+        return unknown;
     }
 
     private static Outcome outcome(ExecuteOnce attempt, Reply reply) {

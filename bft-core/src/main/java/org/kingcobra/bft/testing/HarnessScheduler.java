@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.util.CallFuture;
 
 /**
  * Runs tasks in virtual time, in the thread that waits, and lets the harness's agreed time follow. A task may wait too, and then
@@ -126,14 +127,18 @@ final class HarnessScheduler {
     }
 
     /** A future that runs the scheduler while a caller waits for it, or for a stage that depends on it. */
-    <T> CompletableFuture<T> newFuture() {
-        return new VirtualFuture<>();
+    <T> CompletableFuture<T> newFuture(CallFuture.Cancellable call) {
+        return new VirtualFuture<>(call);
     }
 
-    private final class VirtualFuture<T> extends CompletableFuture<T> {
+    private final class VirtualFuture<T> extends CallFuture<T> {
+        VirtualFuture(@Nullable Cancellable call) {
+            super(call);
+        }
+
         @Override
-        public <U> CompletableFuture<U> newIncompleteFuture() {
-            return newFuture();
+        protected <U> CallFuture<U> newFuture(@Nullable Cancellable source) {
+            return new VirtualFuture<>(source);
         }
 
         @Override
@@ -165,6 +170,7 @@ final class HarnessScheduler {
         }
 
         private CompletableFuture<T> unlessDone(long delayMicros, Runnable action) {
+            cancelCallWhenDone();
             Task task = schedule(delayMicros, action);
             var unused = whenComplete((result, thrown) -> HarnessScheduler.this.cancel(task));
             return this;

@@ -32,6 +32,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.internal.util.CallFuture;
 import org.kingcobra.bft.internal.util.VirtualTime;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -55,7 +56,8 @@ final class LossyClient implements Client, VirtualTime {
     private enum Mode {
         COMMAND,
         READ,
-        RECEIPT
+        RECEIPT,
+        READ_RECEIPT
     }
 
     private final ServiceHarness harness;
@@ -155,7 +157,7 @@ final class LossyClient implements Client, VirtualTime {
 
     @Override
     public Receipt<ByteString> readReceipt(int service, ByteString query) {
-        return receipt(CoreCommands.TAG, CoreCommands.read(service, query));
+        return requireNonNull(finish(CoreCommands.TAG, CoreCommands.read(service, query), Mode.READ_RECEIPT).receipt);
     }
 
     private CompletableFuture<Reply> handOut(CompletableFuture<Reply> future) {
@@ -165,8 +167,8 @@ final class LossyClient implements Client, VirtualTime {
         return future;
     }
 
-    private CompletableFuture<Reply> newFuture() {
-        return faults.settings().hasPendingFutures() ? scheduler.newFuture() : new CompletableFuture<>();
+    private CompletableFuture<Reply> newFuture(CallFuture.Cancellable call) {
+        return faults.settings().hasPendingFutures() ? scheduler.newFuture(call) : new CompletableFuture<>();
     }
 
     private Call finish(int service, ByteString payload, Mode mode) {
@@ -251,7 +253,11 @@ final class LossyClient implements Client, VirtualTime {
             isClosed = true;
             direct.close();
             for (Call call : new ArrayList<>(calls.values())) {
-                call.endWait().completeExceptionally(new GroupClosedException());
+                call.endWait()
+                        .completeExceptionally(
+                                call.isQuery()
+                                        ? new GroupClosedException()
+                                        : IndeterminateOutcomeException.closed(call.id));
             }
         }
     }
@@ -286,7 +292,8 @@ final class LossyClient implements Client, VirtualTime {
         private final RequestedOperation operation;
         private final Mode mode;
         private final long sentAtMicros = harness.agreedTimeMicros();
-        private CompletableFuture<Reply> future = newFuture();
+        private CompletableFuture<Reply> future = newFuture(outcome -> cancel(0, outcome));
+        private int retries;
 
         /** Null unless a caller waits. */
         private HarnessScheduler.@Nullable Task timeout;
@@ -317,7 +324,8 @@ final class LossyClient implements Client, VirtualTime {
 
         CompletableFuture<Reply> retry() {
             if (timeout == null) {
-                future = newFuture();
+                int wait = ++retries;
+                future = newFuture(outcome -> cancel(wait, outcome));
                 if (isAnswered) {
                     complete();
                 } else {
@@ -327,11 +335,34 @@ final class LossyClient implements Client, VirtualTime {
             return future;
         }
 
+        boolean isQuery() {
+            return mode == Mode.READ || mode == Mode.READ_RECEIPT;
+        }
+
         private void timeOut() {
+            long millis = TimeUnit.MICROSECONDS.toMillis(timeoutMicros);
             hasTimedOut = true;
             endWait()
-                    .completeExceptionally(IndeterminateOutcomeException.unanswered(
-                            id, TimeUnit.MICROSECONDS.toMillis(timeoutMicros)));
+                    .completeExceptionally(
+                            isQuery()
+                                    ? NotSentException.ofQuery(
+                                            "too few replicas have answered within " + millis + " ms")
+                                    : IndeterminateOutcomeException.unanswered(id, millis));
+        }
+
+        /** This client has no queue, so a pending command has been sent. */
+        private void cancel(int wait, Consumer<Throwable> outcome) {
+            synchronized (scheduler) {
+                if (timeout != null && wait == retries) {
+                    hasTimedOut = true;
+                    ClientException failure = isQuery()
+                            ? NotSentException.ofQuery("the call was cancelled")
+                            : IndeterminateOutcomeException.cancelled(id);
+                    CompletableFuture<Reply> waiting = endWait();
+                    outcome.accept(failure);
+                    CallFuture.cancelWith(waiting, failure);
+                }
+            }
         }
 
         CompletableFuture<Reply> endWait() {
@@ -359,7 +390,7 @@ final class LossyClient implements Client, VirtualTime {
             // While the first caller waits, a real client signs again if its envelope has missed the deadline.
             ByteString envelope = signer.at(hasTimedOut || isClosed ? sentAtMicros : harness.agreedTimeMicros())
                     .sign(id.number(), calls.firstKey(), List.of(operation));
-            if (mode == Mode.RECEIPT) {
+            if (mode != Mode.COMMAND) {
                 receipt = harness.receipt(envelope);
                 return receipt.reply();
             }

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.base.Throwables;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeSet;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,7 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.events.EventFollower;
@@ -129,7 +132,7 @@ class UnreliableNetworkTest {
     void queriesReceiptsAndFuturesTimeOutAsThoseOfARealClient() {
         Client client = network.timeout(Duration.ofSeconds(2)).client("a");
         network.inject(Fault.LOSE_ANSWER, Fault.LOSE_ANSWER, Fault.LOSE_ANSWER, Fault.SLOW);
-        assertThrows(IndeterminateOutcomeException.class, () -> client.call(new Total()));
+        assertThrows(NotSentException.class, () -> client.call(new Total()));
         assertThrows(IndeterminateOutcomeException.class, () -> client.receipt(new Add()));
         CompletableFuture<Void> all = CompletableFuture.allOf(client.submit(new Add()));
         assertInstanceOf(
@@ -152,8 +155,20 @@ class UnreliableNetworkTest {
                 assertThrows(CompletionException.class, limited::join).getCause());
         client.close();
         assertInstanceOf(
-                GroupClosedException.class,
+                IndeterminateOutcomeException.class,
                 assertThrows(CompletionException.class, lost::join).getCause());
+    }
+
+    @Test
+    void aCancelledCommandIsIndeterminateAndCanBeRetried() {
+        Client client = network.pendingFutures().client("a");
+        CompletableFuture<Answer<Long>> call = client.submit(new Add());
+        call.cancel(false);
+        var unknown = assertInstanceOf(
+                IndeterminateOutcomeException.class,
+                Throwables.getRootCause(assertThrows(CancellationException.class, call::join)));
+        client.retry(unknown.operation()).join();
+        assertEquals(1, client.call(new Total()));
     }
 
     @Test

@@ -26,6 +26,10 @@ public enum Mark {
     INSTANCES_OVERLAPPED,
     /** An instance ended with an envelope in flight, and another took over. */
     INSTANCE_KILLED,
+    /** A call timed out or was cancelled before it was sent. */
+    CALL_NOT_SENT,
+    /** A call timed out or was cancelled after it was sent, and was retried. */
+    CALL_INDETERMINATE,
     /** A client has accepted the answer to a fast read. */
     READ_FAST,
     /** A fast read has failed, and was ordered instead. */

@@ -60,6 +60,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Outcome;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.typed.Explain;
+import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.ApiSchema.Entry;
 import org.kingcobra.bft.schema.ApiSchema.Kind;
@@ -246,6 +247,7 @@ public final class HttpApi extends GatewayApi {
                 /* hasPath= */ true,
                 PARAMETERS_MAX,
                 /* semicolonIsNormalChar= */ true);
+        CallScope scope = CallScope.current();
         HttpRoutes known = routes();
         Entry entry = known.byPath().get(uri.path());
         boolean isDescription = uri.path().equals("/openapi.json");
@@ -278,7 +280,7 @@ public final class HttpApi extends GatewayApi {
             String json = request.method().equals(HttpMethod.GET)
                     ? JsonText.of(parameters(uri)).toStringUtf8()
                     : json(request, body);
-            exchange.respond(call(known, uri.path(), payload(known, entry, json), request.headers()));
+            exchange.respond(scope.run(() -> call(known, uri.path(), payload(known, entry, json), request.headers())));
         }
     }
 

@@ -33,6 +33,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
@@ -113,7 +114,8 @@ public final class RelayApi extends GatewayApi {
                     "UNKNOWN_PATH",
                     "This gateway only relays signed envelopes. Post them to " + PATH + ".");
         } else if (method.equals(HttpMethod.POST)) {
-            return HttpApi.response(HttpResponseStatus.OK, HttpApi.RECEIPT, receipt(accepted(body)));
+            CallScope scope = CallScope.current();
+            return HttpApi.response(HttpResponseStatus.OK, HttpApi.RECEIPT, receipt(accepted(body), scope));
         } else if (method.equals(HttpMethod.GET)) {
             ByteString json = JsonText.of(Map.of("operation", Long.toString(relay.freshOperation())));
             return HttpApi.response(HttpResponseStatus.OK, HttpApi.JSON, json);
@@ -183,9 +185,9 @@ public final class RelayApi extends GatewayApi {
                         .anyMatch(service -> services.contains(service) && !service.equals(IdempotencyService.NAME));
     }
 
-    private ByteString receipt(Envelope envelope) throws HttpProblem, InterruptedException {
+    private ByteString receipt(Envelope envelope, CallScope scope) throws HttpProblem, InterruptedException {
         try {
-            return relay.send(envelope).orElseThrow(RelayApi::unknown);
+            return relay.send(envelope, scope).orElseThrow(RelayApi::unknown);
         } catch (Relay.DeclinedException e) {
             throw e.verdict() == LinkRelayReply.Verdict.NOT_PERMITTED
                     ? new HttpProblem(

@@ -22,6 +22,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.client.ClientEffect.Withdrawn;
 import org.kingcobra.bft.internal.client.InFlight.OutgoingEnvelope;
 import org.kingcobra.bft.internal.client.OperationQueue.Asked;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -53,19 +54,24 @@ import org.kingcobra.bft.model.Limits;
  *   <li>A small envelope usually goes to the leader alone, and names the replicas that are to answer. Others go to all.
  *   <li>If an answer is late or differs, or a link closes, all replicas get the envelope. It is repeated at growing intervals.
  *   <li>f+1 equal answers complete its callers. A signed answer that differs can lead to an accusation.
- *   <li>At the timeout, callers learn that the outcome is indeterminate. The envelope is kept for a {@link #retry}, as memory allows.
+ *   <li>At a caller's deadline, a queued operation is withdrawn. For a sent one the outcome is indeterminate, and its envelope is kept
+ *       for a {@link #retry}, as memory allows.
  * </ol>
  *
  * <p>Queries first try {@link UnorderedReads}, and join the queue if that fails.
  *
  * <p><b>Invariants.</b> A repeated operation keeps its number, by which the group knows it. It gets a new one only after the group has
- * answered that it never ran. Equal calls, with equal results of its {@link ClientIo}, give equal effects.
+ * answered that it never ran. An operation that was reported as not sent is in no later envelope.
+ * Equal calls, with equal results of its {@link ClientIo}, give equal effects.
  *
  * <p><b>Threads.</b> One thread calls it at a time, and performs the {@link #takeEffects() effects} after each call.
  *
  * @param <C> the caller that waits for an operation; opaque to this class
  */
 public final class ClientCore<C> {
+    /** The deadline of an operation for which nobody waits. */
+    public static final long NO_DEADLINE = Long.MAX_VALUE;
+
     /** The retry interval doubles with each retry, up to this multiple of the first interval. */
     private static final int RETRY_GROWTH_MAX = 8;
 
@@ -85,7 +91,7 @@ public final class ClientCore<C> {
      * @param envelopeOperations an envelope with this many operations is full
      * @param envelopeBytes an envelope with this many bytes of payload is full
      * @param retryMicros the time until an unanswered envelope is first resent
-     * @param timeoutMicros the time until the outcome of an unanswered operation counts as indeterminate
+     * @param timeoutMicros the time for which an unanswered envelope is resent, unless a caller waits longer
      * @param readMicros the time until an unordered read is repeated; 0 orders every read
      * @param routes whether small envelopes go to the leader alone (rule 23). Otherwise all go to every replica
      * @param verifiesAll whether an answer counts only after its signature is checked. Then all replicas answer, and reads are ordered
@@ -125,12 +131,8 @@ public final class ClientCore<C> {
         /** The memory limit for envelopes that were answered or have timed out, in bytes. */
         long pastBytesMax();
 
-        /**
-         * A new caller for an operation whose original caller has learned that the outcome is indeterminate.
-         *
-         * @param isInFlight whether an answer is still expected, because only the caller has given up
-         */
-        C successor(C caller, boolean isInFlight);
+        /** A new caller for an operation whose original caller has learned that the outcome is indeterminate. */
+        C successor(C caller);
 
         /** A caller for an outcome that nobody awaits, such as that of an accusation. */
         C nobody();
@@ -201,15 +203,15 @@ public final class ClientCore<C> {
         return taken;
     }
 
-    /** Adds an operation, which leaves with the next {@link #flush}. */
-    public void add(RequestedOperation operation, C caller) {
+    /** Adds an operation, which leaves with the next {@link #flush} unless its deadline has passed. */
+    public void add(RequestedOperation operation, C caller, long deadlineMicros) {
         gathering.onCall();
-        queue.add(new Asked<>(operation, caller));
+        queue.add(new Asked<>(operation, caller, deadlineMicros));
     }
 
     /** As {@link #add}, and gathers a quorum's signatures of the answer until {@link #endReceipt}. */
-    public void addForReceipt(RequestedOperation operation, C caller) {
-        queue.add(new Asked<>(operation, caller, /* wantsReceipt= */ true));
+    public void addForReceipt(RequestedOperation operation, C caller, long deadlineMicros) {
+        queue.add(new Asked<>(operation, caller, deadlineMicros, /* wantsReceipt= */ true, /* isAbandoned= */ false));
     }
 
     /** Stops gathering signatures for a caller, and returns how many replicas have agreed. */
@@ -225,9 +227,9 @@ public final class ClientCore<C> {
     }
 
     /** Starts a read: unordered if possible, otherwise as an ordered operation (rule 15). */
-    public void read(RequestedOperation query, C caller, long nowMicros) {
+    public void read(RequestedOperation query, C caller, long deadlineMicros, long nowMicros) {
         follow();
-        reads.add(new Asked<>(query, caller), nowMicros);
+        reads.add(new Asked<>(query, caller, deadlineMicros), nowMicros);
         flush(nowMicros);
     }
 
@@ -241,9 +243,24 @@ public final class ClientCore<C> {
         return queue.isFull();
     }
 
-    /** Withdraws an unsent operation or an unordered read. Returns false if the caller has neither. */
-    public boolean withdraw(C caller) {
-        return queue.remove(caller) || reads.remove(caller);
+    /** Ends a caller's wait before its deadline. The result is empty if an effect has ended the wait already. */
+    public Optional<Withdrawn<C>> withdraw(C caller) {
+        Optional<OperationId> operation = sent.abandon(caller, io::successor).map(this::operation);
+        return operation.isPresent() || reads.remove(caller) || queue.remove(caller)
+                ? Optional.of(withdrawn(caller, operation))
+                : Optional.empty();
+    }
+
+    private Withdrawn<C> withdrawn(C caller, Optional<OperationId> operation) {
+        return new Withdrawn<>(caller, operation, backoff.isOverloaded());
+    }
+
+    private void expireUnsent(C caller) {
+        effects.add(withdrawn(caller, Optional.empty()));
+    }
+
+    private void expireSent(C caller, long number) {
+        effects.add(withdrawn(caller, Optional.of(operation(number))));
     }
 
     /** Higher than any number that was used. */
@@ -295,6 +312,7 @@ public final class ClientCore<C> {
                 heldUntilMicros = dueMicros;
                 return;
             }
+            queue.expire(nowMicros, this::expireUnsent);
             long first = nextNumberToSend();
             List<Asked<C>> operations = queue.take(sent.floor(first));
             if (operations.isEmpty()) {
@@ -582,7 +600,7 @@ public final class ClientCore<C> {
 
     private void addAccusation(ByteString command) {
         if (!hasEnded) {
-            add(new RequestedOperation(CoreCommands.TAG, command), io.nobody());
+            add(new RequestedOperation(CoreCommands.TAG, command), io.nobody(), NO_DEADLINE);
         }
     }
 
@@ -706,7 +724,7 @@ public final class ClientCore<C> {
 
     /**
      * Agreed time leaps after an outage, so even a new envelope can miss its deadline. Its operations have then not run, and never will.
-     * If all callers still wait, those operations are queued again under new numbers.
+     * Those whose first callers still wait are queued again under new numbers.
      *
      * @return who gets each reply
      */
@@ -715,7 +733,7 @@ public final class ClientCore<C> {
         for (Reply reply : replies) {
             Asked<C> asked = envelope.operations().get(callers.size());
             long micros = refusalTimeMicros(reply);
-            boolean isLate = !envelope.isAbandoned() && envelope.isLateAt(micros);
+            boolean isLate = !asked.isAbandoned() && envelope.isLateAt(micros);
             if (isLate) {
                 refusedAtMicros = Math.max(refusedAtMicros, micros);
                 receipts.remove(envelope.firstOperation());
@@ -743,7 +761,7 @@ public final class ClientCore<C> {
 
     /** The time of the next {@link #tick}. */
     public long nextWakeMicros() {
-        return Math.min(nextShortWakeMicros(), sent.nextWakeMicros(settings.timeoutMicros()));
+        return Longs.min(nextShortWakeMicros(), queue.nextWakeMicros(), sent.nextWakeMicros(settings.timeoutMicros()));
     }
 
     /** As {@link #nextWakeMicros}, for held operations, reads, BUSY and the named replicas. A shell that ticks periodically needs only this. */
@@ -756,21 +774,21 @@ public final class ClientCore<C> {
                 accusations.nextWakeMicros());
     }
 
-    /** Resends unanswered envelopes, and times out those that have waited too long. */
+    /** Resends unanswered envelopes, and ends the waits whose deadline has passed. */
     public void tick(long nowMicros) {
         sent.forEachInFlight(envelope -> {
+            envelope.expire(nowMicros, io::successor, this::expireSent);
             if (sent.takeTimeout(envelope, nowMicros, settings.timeoutMicros())) {
                 askAll(envelope);
-                List<C> callers = envelope.giveUp(caller -> io.successor(caller, false));
-                effects.add(new ClientEffect.Overdue<>(
-                        operation(envelope.firstOperation()), callers, backoff.forget(envelope)));
+                var unused = backoff.forget(envelope);
             } else if (envelope.takeRetry(nowMicros, RETRY_GROWTH_MAX * settings.retryMicros())) {
                 repeat(envelope);
             }
         });
         endWaits(nowMicros);
         backoff.tick(nowMicros);
-        reads.tick(nowMicros);
+        reads.tick(nowMicros, this::expireUnsent);
+        queue.expire(nowMicros, this::expireUnsent);
         accusations.tick(nowMicros);
         sent.forgetBeyond(io.pastBytesMax());
         flush(nowMicros);
@@ -791,33 +809,26 @@ public final class ClientCore<C> {
      *
      * @throws IllegalArgumentException if the client no longer keeps the operation
      */
-    public C retry(OperationId operation, long nowMicros) {
+    public C retry(OperationId operation, long deadlineMicros, long nowMicros) {
         OutgoingEnvelope<C> envelope = sent.awaiting(operation.number())
                 .orElseThrow(() -> new IllegalArgumentException(
                         "expected one of the last operations whose outcome is indeterminate"));
-        if (envelope.isOverdue()) { // Otherwise its caller was interrupted, or another retry has resent it.
+        if (envelope.isOverdue()) { // Otherwise it is still being resent.
             envelope.sendingAt(nowMicros, firstRetryMicros(envelope.bytes()));
             sent.put(envelope);
             effects.add(new ClientEffect.Repeat<>(envelope.bytes()));
         }
-        return envelope.caller(operation.number());
+        return envelope.awaitAgain(operation.number(), deadlineMicros);
     }
 
-    /**
-     * Detaches a caller from its operation in flight. Returns the operation's id, unless it was answered or has timed
-     * out.
-     */
-    public Optional<OperationId> abandon(C caller) {
-        return sent.abandon(caller, left -> io.successor(left, true)).map(this::operation);
-    }
-
-    /** Ends the client, and returns all waiting callers. It sends nothing more unless operations are added. */
-    public List<C> takeCallers() {
+    /** Ends the client, and all waits. It sends nothing more unless operations are added. */
+    public List<Withdrawn<C>> withdrawAll() {
         hasEnded = true;
-        List<C> callers = new ArrayList<>(sent.takeAll());
-        callers.addAll(queue.takeAll());
-        callers.addAll(reads.takeAll());
         backoff.clear();
-        return callers;
+        List<Withdrawn<C>> all = new ArrayList<>();
+        sent.takeAll((caller, number) -> all.add(withdrawn(caller, Optional.of(operation(number)))));
+        queue.takeAll().forEach(caller -> all.add(withdrawn(caller, Optional.empty())));
+        reads.takeAll().forEach(caller -> all.add(withdrawn(caller, Optional.empty())));
+        return all;
     }
 }

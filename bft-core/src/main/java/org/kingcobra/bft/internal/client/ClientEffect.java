@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.client;
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
@@ -65,12 +66,13 @@ public sealed interface ClientEffect<C> {
         }
     }
 
-    /** No answer came in time, so it is unknown whether the operations have taken or will take effect. */
-    record Overdue<C>(OperationId first, List<C> callers, boolean wasOverloaded) implements ClientEffect<C> {
-        public Overdue {
-            callers = ImmutableList.copyOf(callers);
-        }
-    }
+    /**
+     * A caller waits no longer. As an effect, it means that the caller's deadline has passed.
+     *
+     * @param sent the operation, which may have taken effect or still may. If it is empty, the operation never will
+     * @param wasOverloaded whether f+1 replicas have answered BUSY to an envelope in flight
+     */
+    record Withdrawn<C>(C caller, Optional<OperationId> sent, boolean wasOverloaded) implements ClientEffect<C> {}
 
     /**
      * The signer has failed.

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.kingcobra.bft.OperationId;
@@ -116,12 +117,12 @@ final class InFlight<C> {
                 .findFirst();
     }
 
-    /** The time of the next retry or timeout. */
+    /** The time of the next retry, deadline or timeout. */
     long nextWakeMicros(long timeoutMicros) {
         long next = Long.MAX_VALUE;
         for (OutgoingEnvelope<C> envelope : awaited.values()) {
             if (!envelope.isOverdue()) {
-                next = Math.min(next, Math.min(envelope.nextRetryMicros(), envelope.sentMicros() + timeoutMicros));
+                next = Math.min(next, Math.min(envelope.nextRetryMicros(), envelope.nextTimeoutMicros(timeoutMicros)));
             }
         }
         return next;
@@ -177,10 +178,15 @@ final class InFlight<C> {
 
     /** Detaches a caller, and returns the number of its operation if that is in flight. */
     Optional<Long> abandon(C caller, UnaryOperator<C> successor) {
-        return awaited.values().stream()
-                .flatMapToLong(envelope -> envelope.abandon(caller, successor).stream())
-                .boxed()
-                .findFirst();
+        for (OutgoingEnvelope<C> envelope : awaited.values()) {
+            for (int i = 0; !envelope.isOverdue() && i < envelope.operations.size(); i++) {
+                if (envelope.operations.get(i).caller().equals(caller)) {
+                    envelope.abandon(i, successor);
+                    return Optional.of(envelope.firstOperation() + i);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     void finish(OutgoingEnvelope<C> envelope, List<Reply> replies, boolean hasExpired) {
@@ -283,16 +289,16 @@ final class InFlight<C> {
         }
     }
 
-    /** All callers that still wait, when the client closes. */
-    List<C> takeAll() {
-        List<C> all = new ArrayList<>();
-        awaited.values()
-                .forEach(envelope ->
-                        envelope.operations().stream().map(Asked::caller).forEach(all::add));
+    /** When the client closes: reports each caller with the number of its operation. */
+    void takeAll(ObjLongConsumer<C> taken) {
+        for (OutgoingEnvelope<C> envelope : awaited.values()) {
+            for (int i = 0; i < envelope.operations.size(); i++) {
+                taken.accept(envelope.operations.get(i).caller(), envelope.firstOperation() + i);
+            }
+        }
         awaited.clear();
         atLeaderOnly.clear();
         inFlight = 0;
-        return all;
     }
 
     /** A signed envelope in flight, with its operations, their callers and the answers so far. */
@@ -308,6 +314,10 @@ final class InFlight<C> {
         private long sentMicros;
         private long nextRetryMicros;
         private long retryMicros;
+
+        /** No caller has an earlier deadline. */
+        private long earliestMicros = ClientCore.NO_DEADLINE;
+
         private boolean overdue;
         private boolean abandoned;
         private boolean isRecalled;
@@ -323,6 +333,10 @@ final class InFlight<C> {
             this.firstOperation = firstOperation;
             this.operations = new ArrayList<>(operations);
             this.collector = collector;
+            for (Asked<C> asked : operations) {
+                earliestMicros = Math.min(earliestMicros, asked.deadlineMicros());
+                abandoned |= asked.isAbandoned();
+            }
         }
 
         ByteString bytes() {
@@ -401,9 +415,14 @@ final class InFlight<C> {
             return 2L * bytes.size() + OPERATION_OVERHEAD_BYTES * operations.size();
         }
 
-        /** Marks it as overdue if the timeout has passed, and returns whether it is overdue. */
+        /** The next deadline of a caller. Without one, the envelope's own timeout, which counts from its sending. */
+        long nextTimeoutMicros(long timeoutMicros) {
+            return earliestMicros == ClientCore.NO_DEADLINE ? sentMicros + timeoutMicros : earliestMicros;
+        }
+
+        /** Marks it as overdue if the timeout has passed and no deadline is left, and returns whether it is overdue. */
         boolean takeTimeout(long nowMicros, long timeoutMicros) {
-            overdue |= nowMicros - sentMicros >= timeoutMicros;
+            overdue |= earliestMicros == ClientCore.NO_DEADLINE && nowMicros - sentMicros >= timeoutMicros;
             return overdue;
         }
 
@@ -448,29 +467,37 @@ final class InFlight<C> {
             return operation >= firstOperation() && operation < firstOperation + operations.size();
         }
 
-        /** Returns the waiting callers, and replaces them with successors on which a retry can wait. */
-        List<C> giveUp(UnaryOperator<C> successor) {
-            List<C> waited = operations.stream().map(Asked::caller).toList();
-            abandoned = true;
-            operations.replaceAll(asked -> new Asked<>(asked.operation(), successor.apply(asked.caller())));
-            return waited;
-        }
-
-        /** Detaches a caller, and returns the number of its operation if this envelope holds it. */
-        OptionalLong abandon(C caller, UnaryOperator<C> successor) {
+        /** Detaches the callers whose deadline has passed, and reports each with the number of its operation. */
+        void expire(long nowMicros, UnaryOperator<C> successor, ObjLongConsumer<C> expired) {
+            if (nowMicros < earliestMicros) {
+                return;
+            }
+            earliestMicros = ClientCore.NO_DEADLINE;
             for (int i = 0; i < operations.size(); i++) {
-                if (operations.get(i).caller().equals(caller)) {
-                    abandoned = true;
-                    operations.set(i, new Asked<>(operations.get(i).operation(), successor.apply(caller)));
-                    return OptionalLong.of(firstOperation() + i);
+                Asked<C> asked = operations.get(i);
+                if (nowMicros < asked.deadlineMicros()) {
+                    earliestMicros = Math.min(earliestMicros, asked.deadlineMicros());
+                } else {
+                    abandon(i, successor);
+                    expired.accept(asked.caller(), firstOperation + i);
                 }
             }
-            return OptionalLong.empty();
         }
 
-        /** The caller that waits for the operation. */
-        C caller(long operation) {
-            return operations.get((int) (operation - firstOperation())).caller();
+        /** Replaces a caller with a successor, on which a retry can wait. */
+        private void abandon(int index, UnaryOperator<C> successor) {
+            Asked<C> asked = operations.get(index);
+            abandoned = true;
+            operations.set(index, asked.leftTo(successor.apply(asked.caller()), ClientCore.NO_DEADLINE));
+        }
+
+        /** Returns the caller that waits for the operation. Retries that overlap share it, and the earlier deadline. */
+        C awaitAgain(long operation, long deadlineMicros) {
+            int index = (int) (operation - firstOperation);
+            Asked<C> asked = operations.get(index);
+            operations.set(index, asked.leftTo(asked.caller(), Math.min(asked.deadlineMicros(), deadlineMicros)));
+            earliestMicros = Math.min(earliestMicros, deadlineMicros);
+            return asked.caller();
         }
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.model.Limits;
 
@@ -12,11 +13,19 @@ final class OperationQueue<C> {
     /**
      * An operation and the caller that waits for its reply.
      *
+     * @param deadlineMicros when the caller stops waiting
      * @param wantsReceipt if so, it is sent alone, because a receipt shows the whole envelope
+     * @param isAbandoned whether a caller has learned that its outcome is indeterminate. It then keeps its number for a retry
      */
-    record Asked<C>(RequestedOperation operation, C caller, boolean wantsReceipt) {
-        Asked(RequestedOperation operation, C caller) {
-            this(operation, caller, false);
+    record Asked<C>(
+            RequestedOperation operation, C caller, long deadlineMicros, boolean wantsReceipt, boolean isAbandoned) {
+        Asked(RequestedOperation operation, C caller, long deadlineMicros) {
+            this(operation, caller, deadlineMicros, false, false);
+        }
+
+        Asked<C> leftTo(C successor, long newDeadlineMicros) {
+            return new Asked<>(
+                    operation, successor, newDeadlineMicros, /* wantsReceipt= */ false, /* isAbandoned= */ true);
         }
     }
 
@@ -31,12 +40,16 @@ final class OperationQueue<C> {
     private long nextNumber;
     private long waitingBytes;
 
+    /** No waiting operation has an earlier deadline. One that leaves does not raise it. */
+    private long earliestMicros = Long.MAX_VALUE;
+
     OperationQueue(ClientCore.Settings settings, long firstNumber) {
         this.settings = settings;
         this.nextNumber = firstNumber;
     }
 
     void add(Asked<C> operation) {
+        earliestMicros = Math.min(nextWakeMicros(), operation.deadlineMicros());
         waiting.add(operation);
         waitingBytes += bytes(operation);
     }
@@ -53,6 +66,27 @@ final class OperationQueue<C> {
             }
         }
         return false;
+    }
+
+    long nextWakeMicros() {
+        return waiting.isEmpty() ? Long.MAX_VALUE : earliestMicros;
+    }
+
+    /** Removes the operations whose deadline has passed, and reports their callers. */
+    void expire(long nowMicros, Consumer<C> expired) {
+        if (nowMicros < nextWakeMicros()) {
+            return;
+        }
+        earliestMicros = Long.MAX_VALUE;
+        for (int left = waiting.size(); left > 0; left--) {
+            Asked<C> operation = waiting.remove();
+            waitingBytes -= bytes(operation);
+            if (nowMicros < operation.deadlineMicros()) {
+                add(operation);
+            } else {
+                expired.accept(operation.caller());
+            }
+        }
     }
 
     /** The number of the next operation that is sent. */

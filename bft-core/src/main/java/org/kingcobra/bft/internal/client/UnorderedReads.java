@@ -60,7 +60,7 @@ final class UnorderedReads<C> {
         }
 
         long wakeMicros() {
-            return Math.min(resendMicros, fallbackMicros);
+            return Longs.min(resendMicros, fallbackMicros, asked.deadlineMicros());
         }
     }
 
@@ -169,9 +169,13 @@ final class UnorderedReads<C> {
         open.clear();
     }
 
-    void tick(long nowMicros) {
+    void tick(long nowMicros, Consumer<C> expired) {
         for (Open read : List.copyOf(open.values())) {
-            if (nowMicros >= read.fallbackMicros) {
+            if (nowMicros >= read.asked.deadlineMicros()) {
+                lastReadMicros = 0;
+                open.remove(read.number);
+                expired.accept(read.asked.caller());
+            } else if (nowMicros >= read.fallbackMicros) {
                 lastReadMicros = 0;
                 finish(read);
             } else if (nowMicros >= read.resendMicros) {
@@ -218,7 +222,8 @@ final class UnorderedReads<C> {
     private void order(Asked<C> read) {
         ByteString command =
                 CoreCommands.read(read.operation().service(), read.operation().payload());
-        ordered.add(new Asked<>(new RequestedOperation(CoreCommands.TAG, command), read.caller()));
+        ordered.add(
+                new Asked<>(new RequestedOperation(CoreCommands.TAG, command), read.caller(), read.deadlineMicros()));
     }
 
     long nextWakeMicros() {

@@ -12,6 +12,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -56,6 +57,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     private final List<R> replicas;
     private final ClientOptions clientOptions;
     private final MemoryBudget budget;
+    private final AtomicBoolean isReporting = new AtomicBoolean();
     private final ReplicaClocks clocks;
     private final Stops stops;
     private final AtomicLong instancesOpened = new AtomicLong();
@@ -152,7 +154,16 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     @Override
     protected final void onTimer() {
         super.onTimer();
-        reportStops();
+        // The report waits while a replica starts. It must leave one timer thread for the clients' deadlines.
+        if (isReporting.getAndSet(true)) {
+            setTimer();
+        } else {
+            try {
+                reportStops();
+            } finally {
+                isReporting.set(false);
+            }
+        }
     }
 
     /** Reports stopped replicas to the listeners, and fails all clients once the whole group has stopped. */

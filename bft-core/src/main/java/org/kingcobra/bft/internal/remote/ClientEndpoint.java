@@ -37,6 +37,7 @@ import org.kingcobra.bft.internal.net.TlsContexts;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.net.TransportHandler;
 import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
@@ -161,7 +162,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             }
         }
         var unused = probe();
-        client().orElseThrow().failUnsent(isNotPermitted() ? Duration.ZERO : timeout, this::whyNotConnected);
+        if (isNotPermitted()) {
+            client().orElseThrow().failUnconnected(Long.MAX_VALUE);
+        }
         Duration next = Comparators.min(delay.multipliedBy(2), PROBE_DELAY_MAX);
         later(() -> pollAgain(firstProbe, next), next.toNanos());
     }
@@ -206,7 +209,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public void awaitConnected() {
-        await(timeout, () -> firstFree > 0 || isClosed || isNotPermitted());
+        Duration left =
+                timeout.minusNanos(System.nanoTime() - CallScope.current().startNanos());
+        await(left, () -> firstFree > 0 || isClosed || isNotPermitted());
         if (isClosed) {
             throw new GroupClosedException();
         } else if (firstFree == 0) {
@@ -216,7 +221,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         }
     }
 
-    private ClientException whyNotConnected() {
+    @Override
+    public ClientException whyNotConnected() {
         Configuration newest = configurations().newest();
         return isNotPermitted()
                 ? new ClientNotPermittedException(identity.id())

@@ -29,7 +29,8 @@ public abstract class ClientRuntime implements GroupAccess {
     protected abstract Collection<GroupClient> openClients();
 
     /** Schedules {@link #onTimer}, unless it is scheduled already. An idle group has no timer. */
-    protected final void setTimer() {
+    @Override
+    public final void setTimer() {
         if (!isTimerSet.get() && !isTimerSet.getAndSet(true)) {
             later(
                     () -> {
@@ -40,7 +41,7 @@ public abstract class ClientRuntime implements GroupAccess {
         }
     }
 
-    /** Lets each client resend and time out its operations. The timer repeats while one of them has an envelope in flight. */
+    /** Lets each client resend and time out its operations. The timer repeats while one of them awaits anything. */
     protected void onTimer() {
         for (GroupClient client : openClients()) {
             Workers.guarded(() -> {

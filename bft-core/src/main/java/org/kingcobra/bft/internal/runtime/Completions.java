@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
@@ -14,10 +16,10 @@ import org.kingcobra.bft.NoQuorumReplyException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
+import org.kingcobra.bft.internal.util.CallFuture;
 
 /**
  * Completes the futures of one client's operations in order, on a thread where callbacks may block. If a callback
@@ -72,14 +74,9 @@ final class Completions {
         complete(callers, 0, (future, i) -> future.completeExceptionally(reason));
     }
 
-    void fail(ClientEffect.Overdue<Awaited> overdue, long waitedMillis) {
-        complete(overdue.callers(), 0, (future, i) -> {
-            OperationId operation = following(overdue.first(), i);
-            future.completeExceptionally(
-                    overdue.wasOverloaded()
-                            ? IndeterminateOutcomeException.overloaded(operation, waitedMillis)
-                            : IndeterminateOutcomeException.unanswered(operation, waitedMillis));
-        });
+    /** The completing thread creates the exception, so a long queue that expires does not delay the timer. */
+    void fail(Awaited caller, Supplier<ClientException> reason) {
+        complete(List.of(caller), 0, (future, i) -> future.completeExceptionally(reason.get()));
     }
 
     void fail(ClientEffect.Undecided<Awaited> undecided) {
@@ -128,6 +125,7 @@ final class Completions {
         boolean hasCallbacks = false;
         for (int i = 0; i < callers.size(); i++) {
             Awaited caller = callers.get(i);
+            caller.hasEnded = true;
             if (caller.blocking()) {
                 budget.give(caller.bytes());
                 outcome.accept(caller.reply(), i);
@@ -216,19 +214,54 @@ final class Completions {
         return next;
     }
 
-    /**
-     * The caller of an operation.
-     *
-     * @param bytes the operation's charge to its group's {@link MemoryBudget}
-     * @param blocking whether a thread waits. The future then has no callbacks, so any thread may complete it
-     */
-    record Awaited(CompletableFuture<Reply> reply, long bytes, boolean blocking) {
+    /** The caller of an operation. */
+    static final class Awaited implements CallFuture.Cancellable {
         /** The memory of an operation beside its payload, rounded up. It includes the future and a few callbacks. */
-        private static final long OVERHEAD_BYTES = 256;
+        static final long OVERHEAD_BYTES = 256;
 
-        static Awaited of(RequestedOperation operation, boolean blocking) {
-            long bytes = OVERHEAD_BYTES + operation.payload().size();
-            return new Awaited(new CompletableFuture<>(), bytes, blocking);
+        private final CompletableFuture<Reply> reply = new CallFuture<>(this);
+        private final GroupClient client;
+        private final long bytes;
+        private final boolean blocking;
+        private final boolean isQuery;
+
+        /** Whether the client has let go of it. It only saves a search, so another thread may see it late. */
+        private boolean hasEnded;
+
+        Awaited(GroupClient client, long bytes, boolean blocking, boolean isQuery) {
+            this.client = client;
+            this.bytes = bytes;
+            this.blocking = blocking;
+            this.isQuery = isQuery;
+        }
+
+        CompletableFuture<Reply> reply() {
+            return reply;
+        }
+
+        /** The operation's charge to its group's {@link MemoryBudget}. */
+        long bytes() {
+            return bytes;
+        }
+
+        /** Whether a thread waits. The future then has no callbacks, so any thread may complete it. */
+        boolean blocking() {
+            return blocking;
+        }
+
+        boolean isQuery() {
+            return isQuery;
+        }
+
+        @Override
+        public void cancel(Consumer<Throwable> outcome) {
+            if (!hasEnded) {
+                client.withdraw(this, "the call was cancelled", IndeterminateOutcomeException::cancelled)
+                        .ifPresent(failure -> {
+                            outcome.accept(failure);
+                            CallFuture.cancelWith(reply, failure);
+                        });
+            }
         }
     }
 }

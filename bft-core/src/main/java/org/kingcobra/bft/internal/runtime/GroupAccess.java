@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
@@ -99,6 +101,14 @@ public interface GroupAccess {
     long eventBytesMax();
 
     void later(Runnable task, long delayNanos);
+
+    /** Has {@link GroupClient#onTimer} called periodically, while a client awaits anything. */
+    void setTimer();
+
+    /** The failure of a call that has waited for the first connection until its deadline. */
+    default ClientException whyNotConnected() {
+        return new NotSentException("the client has not reached the group within its timeout");
+    }
 
     void subscribe(String topic, EventSink sink);
 

@@ -5,9 +5,10 @@ import static org.kingcobra.bft.internal.runtime.Workers.nowMicros;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
@@ -42,6 +44,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.ClientCore;
 import org.kingcobra.bft.internal.client.ClientEffect;
+import org.kingcobra.bft.internal.client.ClientEffect.Withdrawn;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -49,6 +52,7 @@ import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.runtime.Completions.Awaited;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
+import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
@@ -107,7 +111,7 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** The reason why it sends nothing more; null while it is open. */
-    private @Nullable Supplier<ClientException> end;
+    private volatile @Nullable Supplier<ClientException> end;
 
     /**
      * The ids of a client's operations.
@@ -120,10 +124,11 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
     private enum Mode {
         COMMAND,
         READ,
-        RECEIPT
+        RECEIPT,
+        READ_RECEIPT
     }
 
-    private record Unsent(RequestedOperation operation, Mode mode, long sinceMicros) {}
+    private record Unsent(RequestedOperation operation, Mode mode, long deadlineMicros) {}
 
     /**
      * A client that sends nothing until it is {@link #connected}.
@@ -205,13 +210,13 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
         }
 
         @Override
-        public Awaited successor(Awaited caller, boolean isInFlight) {
-            return new Awaited(new CompletableFuture<>(), isInFlight ? caller.bytes() : 0, false);
+        public Awaited successor(Awaited caller) {
+            return new Awaited(GroupClient.this, 0, /* blocking= */ false, caller.isQuery());
         }
 
         @Override
         public Awaited nobody() {
-            return new Awaited(new CompletableFuture<>(), 0, true);
+            return new Awaited(GroupClient.this, 0, /* blocking= */ true, /* isQuery= */ false);
         }
     }
 
@@ -322,13 +327,35 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
             completions.fail(undecided);
         } else if (effect instanceof ClientEffect.Unsigned<Awaited> unsigned) {
             completions.fail(unsigned);
-        } else if (effect instanceof ClientEffect.Overdue<Awaited> overdue) {
-            completions.fail(overdue, options.timeoutMillis());
+        } else if (effect instanceof Withdrawn<Awaited> expired) {
+            completions.fail(expired.caller(), () -> timeoutOf(expired));
         } else if (effect instanceof ClientEffect.Blame<Awaited> blame) {
             faults.add(blame.fault());
         } else if (effect instanceof ClientEffect.Unasked<Awaited> unasked) {
             faults.judge(unasked.replica(), unasked.reply());
         }
+    }
+
+    private ClientException timeoutOf(Withdrawn<Awaited> call) {
+        int millis = options.timeoutMillis();
+        if (call.wasOverloaded()) {
+            return failureOf(
+                    call,
+                    "the group is overloaded, and the timeout of " + millis + " ms has passed",
+                    sent -> IndeterminateOutcomeException.overloaded(sent, millis));
+        }
+        String reason = call.caller().isQuery()
+                ? "too few replicas have answered within " + millis + " ms"
+                : "the timeout of " + millis + " ms has passed while the command waited in the client's queue";
+        return failureOf(call, reason, sent -> IndeterminateOutcomeException.unanswered(sent, millis));
+    }
+
+    /** The exception whose class says whether the call can still take effect. */
+    private static ClientException failureOf(
+            Withdrawn<Awaited> call, String reason, Function<OperationId, ClientException> ifSent) {
+        return call.caller().isQuery()
+                ? NotSentException.ofQuery(reason)
+                : call.sent().map(ifSent).orElseGet(() -> new NotSentException(reason));
     }
 
     @Override
@@ -354,28 +381,26 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
     public void connected() {
         act(() -> {
             isConnected = true;
-            unsent.forEach((caller, waiting) -> add(waiting.operation(), waiting.mode(), caller));
+            unsent.forEach(
+                    (caller, waiting) -> add(waiting.operation(), waiting.mode(), caller, waiting.deadlineMicros()));
             unsent.clear();
             core.flush(nowMicros());
         });
     }
 
-    /** Fails the operations that have waited at least this long for the first connection. */
-    public void failUnsent(Duration waited, Supplier<ClientException> reason) {
-        List<Awaited> failed = actAndGet(() -> takeUnsent(TimeUnit.MICROSECONDS.convert(waited)));
+    /** Fails the operations that wait for the first connection, and whose deadline is no later than this. */
+    public void failUnconnected(long micros) {
+        List<Awaited> failed = actAndGet(() -> {
+            List<Awaited> due = unsent.entrySet().stream()
+                    .filter(entry -> entry.getValue().deadlineMicros() <= micros)
+                    .map(Map.Entry::getKey)
+                    .toList();
+            due.forEach(unsent::remove);
+            return due;
+        });
         if (!failed.isEmpty()) {
-            completions.fail(failed, reason.get());
+            completions.fail(failed, group.whyNotConnected());
         }
-    }
-
-    private List<Awaited> takeUnsent(long waitedMicros) {
-        long now = nowMicros();
-        List<Awaited> taken = unsent.entrySet().stream()
-                .takeWhile(entry -> now - entry.getValue().sinceMicros() >= waitedMicros)
-                .map(Map.Entry::getKey)
-                .toList();
-        taken.forEach(unsent::remove);
-        return taken;
     }
 
     /** Higher than any operation number that was used. */
@@ -399,34 +424,54 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
     }
 
     private CompletableFuture<Reply> submit(RequestedOperation operation, Mode mode) {
-        Awaited caller = Awaited.of(operation, /* blocking= */ false);
+        Awaited caller = newCaller(operation, mode, /* blocking= */ false);
         start(operation, mode, caller);
         return caller.reply();
     }
 
+    private Awaited newCaller(RequestedOperation operation, Mode mode, boolean blocking) {
+        return new Awaited(
+                this,
+                Awaited.OVERHEAD_BYTES + operation.payload().size(),
+                blocking,
+                mode == Mode.READ || mode == Mode.READ_RECEIPT);
+    }
+
+    /** The deadline of a call that this thread makes now. */
+    private long deadlineMicros() {
+        return TimeUnit.NANOSECONDS.toMicros(CallScope.current().startNanos())
+                + TimeUnit.MILLISECONDS.toMicros(options.timeoutMillis());
+    }
+
     private void start(RequestedOperation operation, Mode mode, Awaited caller) {
+        long deadlineMicros = deadlineMicros();
         group.payloadLimit().check(operation.payload());
-        budget.takeInTime(caller.bytes(), options.timeoutMillis());
+        checkOpen();
+        if (!budget.tryTake(caller.bytes())) {
+            budget.takeInTime(
+                    caller.bytes(), TimeUnit.MICROSECONDS.toNanos(deadlineMicros - nowMicros()), () -> end != null);
+        }
         act(() -> {
             if (end != null) {
                 budget.give(caller.bytes());
                 throw end.get();
             } else if (!isConnected) {
-                unsent.put(caller, new Unsent(operation, mode, nowMicros()));
+                unsent.put(caller, new Unsent(operation, mode, deadlineMicros));
             } else {
-                add(operation, mode, caller);
+                add(operation, mode, caller, deadlineMicros);
                 if (mode != Mode.READ) {
                     flushOrLinger();
                 }
             }
         });
+        group.setTimer();
     }
 
-    private void add(RequestedOperation operation, Mode mode, Awaited caller) {
+    private void add(RequestedOperation operation, Mode mode, Awaited caller, long deadlineMicros) {
         switch (mode) {
-            case COMMAND -> core.add(operation, caller);
-            case READ -> core.read(operation, caller, nowMicros());
-            case RECEIPT -> core.addForReceipt(operation, caller);
+            case COMMAND -> core.add(operation, caller, deadlineMicros);
+            case READ -> core.read(operation, caller, deadlineMicros, nowMicros());
+            case RECEIPT, READ_RECEIPT -> core.addForReceipt(operation, caller, deadlineMicros);
         }
     }
 
@@ -462,33 +507,40 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
 
     @Override
     public Receipt<ByteString> receipt(int service, ByteString payload) {
-        return gather(new RequestedOperation(service, payload), options.timeoutMillis());
+        return CallScope.current().run(() -> gather(new RequestedOperation(service, payload), Mode.RECEIPT, 1));
     }
 
     @Override
     public Receipt<ByteString> readReceipt(int service, ByteString query) {
         RequestedOperation ordered = new RequestedOperation(CoreCommands.TAG, CoreCommands.read(service, query));
-        for (int tries = 1; ; tries++) {
-            try {
-                return gather(ordered, options.timeoutMillis() / QUERY_RECEIPT_TRIES);
-            } catch (NoReceiptException e) {
-                if (tries == QUERY_RECEIPT_TRIES) {
-                    throw e;
+        return CallScope.current().run(() -> gatherForQuery(ordered, QUERY_RECEIPT_TRIES));
+    }
+
+    private Receipt<ByteString> gatherForQuery(RequestedOperation ordered, int tries) {
+        try {
+            return gather(ordered, Mode.READ_RECEIPT, tries);
+        } catch (NoReceiptException answered) {
+            if (tries > 1) {
+                try {
+                    return gatherForQuery(ordered, tries - 1);
+                } catch (NotSentException e) {
+                    answered.addSuppressed(e);
                 }
             }
+            throw answered;
         }
     }
 
-    /** Waits for the reply as any call does, and then at most {@code waitMillis} for the signatures of a quorum. */
-    private Receipt<ByteString> gather(RequestedOperation operation, long waitMillis) {
-        Awaited caller = Awaited.of(operation, /* blocking= */ true);
+    /** Waits for the reply as any call does, and then for the signatures of a quorum. The tries share the time that is left. */
+    private Receipt<ByteString> gather(RequestedOperation operation, Mode mode, int tries) {
+        Awaited caller = newCaller(operation, mode, /* blocking= */ true);
         CompletableFuture<Optional<ClientEffect.Attested<Awaited>>> gathered = new CompletableFuture<>();
         receipts.put(caller, gathered);
         Reply reply;
         int signers;
         try {
-            reply = call(operation, Mode.RECEIPT, caller);
-            awaitQuietly(gathered, waitMillis);
+            reply = call(operation, mode, caller);
+            awaitQuietly(gathered, TimeUnit.MICROSECONDS.toMillis(deadlineMicros() - nowMicros()) / tries);
         } finally {
             signers = actAndGet(() -> core.endReceipt(caller));
             receipts.remove(caller);
@@ -508,11 +560,14 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
         try {
             return reply.get();
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof ClientException failure) {
-                throw failure;
-            }
-            throw new IllegalStateException("expected a ClientException", e);
+            throw unwrap(e);
         }
+    }
+
+    private static RuntimeException unwrap(ExecutionException wrapper) {
+        return wrapper.getCause() instanceof ClientException failure
+                ? failure
+                : new IllegalStateException("expected a ClientException", wrapper);
     }
 
     /** The caller reads the outcome from the future. An interrupt ends the wait, and stays set. */
@@ -527,7 +582,7 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
     }
 
     private Reply call(RequestedOperation requested, Mode mode) {
-        return call(requested, mode, Awaited.of(requested, /* blocking= */ true));
+        return call(requested, mode, newCaller(requested, mode, /* blocking= */ true));
     }
 
     private Reply call(RequestedOperation requested, Mode mode, Awaited operation) {
@@ -539,37 +594,39 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
             return await(operation.reply());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return abandon(operation);
+            withdraw(operation, "the thread was interrupted", IndeterminateOutcomeException::interrupted)
+                    .ifPresent(operation.reply()::completeExceptionally);
+        }
+        try {
+            return Uninterruptibles.getUninterruptibly(
+                    operation.reply()); // It is done, or another thread is completing it.
+        } catch (ExecutionException e) {
+            throw unwrap(e);
         }
     }
 
-    /**
-     * Stops waiting for an operation. Throws an exception that says whether it was sent, unless the reply has just
-     * arrived.
-     */
-    private Reply abandon(Awaited caller) {
-        Optional<OperationId> operation = actAndGet(() -> {
-            if (unsent.remove(caller) != null || core.withdraw(caller)) {
-                budget.give(caller.bytes());
-                throw new NotSentException("interrupted before the operation left for ordering");
-            }
-            return core.abandon(caller);
-        });
-        if (operation.isPresent()) {
-            throw IndeterminateOutcomeException.interrupted(operation.get());
-        }
-        return caller.reply().join(); // Another thread is completing it.
+    /** Ends a caller's wait, and returns the exception that says whether it was sent. It is empty if the call has just ended. */
+    Optional<ClientException> withdraw(Awaited caller, String reason, Function<OperationId, ClientException> ifSent) {
+        Optional<Withdrawn<Awaited>> call =
+                actAndGet(() -> unsent.remove(caller) == null ? core.withdraw(caller) : Optional.of(notSent(caller)));
+        call.ifPresent(unused -> budget.give(caller.bytes()));
+        return call.map(withdrawn -> failureOf(withdrawn, reason, ifSent));
+    }
+
+    private static Withdrawn<Awaited> notSent(Awaited caller) {
+        return new Withdrawn<>(caller, Optional.empty(), /* wasOverloaded= */ false);
     }
 
     @Override
     public CompletableFuture<Reply> retry(OperationId operation) {
+        long deadlineMicros = deadlineMicros();
         return actAndGet(() -> {
             Optional<Reply> late = core.lateReply(operation);
             if (late.isPresent()) {
                 return Completions.completed(operation, late.get());
             }
             checkOpen();
-            return core.retry(operation, nowMicros()).reply();
+            return core.retry(operation, deadlineMicros, nowMicros()).reply();
         });
     }
 
@@ -601,8 +658,9 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
 
     @Override
     public Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
+        long deadlineMicros = deadlineMicros();
         awaitConnected();
-        return ReceiptRenewal.renew(file, group, options.timeoutMillis());
+        return ReceiptRenewal.renew(file, group, deadlineMicros);
     }
 
     @Override
@@ -612,7 +670,7 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
 
     /** Throws the reason if the client has ended. */
     void requireOpen() {
-        act(this::checkOpen);
+        checkOpen();
     }
 
     @Override
@@ -636,7 +694,8 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
      */
     boolean onTimer(long nowNanos) {
         act(() -> core.tick(TimeUnit.NANOSECONDS.toMicros(nowNanos)));
-        return actAndGet(core::nextWakeMicros) != Long.MAX_VALUE;
+        failUnconnected(TimeUnit.NANOSECONDS.toMicros(nowNanos));
+        return actAndGet(() -> !unsent.isEmpty() || core.nextWakeMicros() != Long.MAX_VALUE);
     }
 
     @Override
@@ -664,7 +723,11 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
         if (closed.getAndSet(true)) {
             return;
         }
-        end(GroupClosedException::new);
+        end(
+                GroupClosedException::new,
+                call -> call.caller().isQuery()
+                        ? new GroupClosedException()
+                        : failureOf(call, "the client was closed", IndeterminateOutcomeException::closed));
         subscriptions.forEach(TopicSubscription::close);
         group.detach(this);
         faults.close();
@@ -672,16 +735,23 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
 
     /** As {@link #end}, after the replicas' queued messages, which may hold the last answers. */
     public void endSoon(Supplier<ClientException> reason) {
-        mailbox.execute(() -> end(reason));
+        mailbox.execute(() -> {
+            ClientException failure = reason.get();
+            end(reason, call -> failure);
+        });
     }
 
-    /** Stops sending, and fails all waiting callers with the reason. */
-    private void end(Supplier<ClientException> reason) {
-        List<Awaited> unanswered = actAndGet(() -> {
+    /** Stops sending, and fails all waiting callers. Later calls fail with the reason. */
+    private void end(Supplier<ClientException> reason, Function<Withdrawn<Awaited>, ClientException> failure) {
+        List<Withdrawn<Awaited>> unanswered = new ArrayList<>();
+        act(() -> {
             end = reason;
-            return ImmutableList.copyOf(Iterables.concat(takeUnsent(0), core.takeCallers()));
+            unsent.keySet().forEach(caller -> unanswered.add(notSent(caller)));
+            unsent.clear();
+            unanswered.addAll(core.withdrawAll());
         });
-        completions.fail(unanswered, reason.get());
+        unanswered.forEach(call -> completions.fail(call.caller(), () -> failure.apply(call)));
+        budget.give(0); // It wakes the callers that wait for memory.
         receipts.values().forEach(waiting -> waiting.complete(Optional.empty()));
     }
 }

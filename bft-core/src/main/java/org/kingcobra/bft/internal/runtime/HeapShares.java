@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.model.Limits;
 
@@ -89,12 +90,14 @@ public record HeapShares(long heapBytes, int replicas) {
             this.capacity = capacity;
         }
 
-        /** Takes the bytes for a new operation, or throws a {@link NotSentException}. */
-        void takeInTime(long bytes, int timeoutMillis) {
+        /** Takes the bytes for a new operation, or throws a {@link NotSentException}. A client that ends calls {@link #give}. */
+        void takeInTime(long bytes, long timeoutNanos, BooleanSupplier hasEnded) {
             try {
-                if (!take(bytes, TimeUnit.MILLISECONDS.toNanos(timeoutMillis))) {
-                    throw new NotSentException("unanswered operations have filled the clients' memory budget for "
-                            + timeoutMillis + " ms: send less, or retry later");
+                if (!take(bytes, timeoutNanos, hasEnded)) {
+                    throw new NotSentException(
+                            hasEnded.getAsBoolean()
+                                    ? "the client has ended while the call waited for memory"
+                                    : "unanswered operations have filled the clients' memory budget until the timeout: send less, or retry later");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -102,10 +105,9 @@ public record HeapShares(long heapBytes, int replicas) {
             }
         }
 
-        /** Takes the bytes as soon as they are free. Returns false on a timeout. */
-        synchronized boolean take(long bytes, long timeoutNanos) throws InterruptedException {
-            if (waiting.isEmpty() && fits(bytes)) {
-                taken += bytes;
+        /** Takes the bytes as soon as they are free. Returns false on a timeout, or if the client has ended. */
+        synchronized boolean take(long bytes, long timeoutNanos, BooleanSupplier hasEnded) throws InterruptedException {
+            if (tryTake(bytes)) {
                 return true;
             }
             Object ticket = new Object();
@@ -115,7 +117,7 @@ public record HeapShares(long heapBytes, int replicas) {
                 for (long left = timeoutNanos;
                         waiting.peek() != ticket || !fits(bytes);
                         left = deadline - System.nanoTime()) {
-                    if (left <= 0) {
+                    if (left <= 0 || hasEnded.getAsBoolean()) {
                         return false;
                     }
                     TimeUnit.NANOSECONDS.timedWait(this, left);
@@ -126,6 +128,13 @@ public record HeapShares(long heapBytes, int replicas) {
                 waiting.remove(ticket);
                 notifyAll(); // The next caller may fit as well.
             }
+        }
+
+        /** Takes the bytes if that needs no wait. */
+        synchronized boolean tryTake(long bytes) {
+            boolean isFree = waiting.isEmpty() && fits(bytes);
+            taken += isFree ? bytes : 0;
+            return isFree;
         }
 
         private boolean fits(long bytes) {

@@ -16,14 +16,17 @@ final class ReceiptRenewal {
 
     private ReceiptRenewal() {}
 
-    static Optional<ByteString> renew(ByteString file, GroupAccess group, long timeoutMillis)
+    static Optional<ByteString> renew(ByteString file, GroupAccess group, long deadlineMicros)
             throws InterruptedException {
         OldReceipt old = OldReceipt.read(file, group.configurations()).match(valid -> valid, reason -> {
             throw new IllegalArgumentException("the receipt is invalid, because " + reason);
         });
         Map<Integer, ByteString> signatures = new ConcurrentHashMap<>();
         for (int round = 0; round < ROUNDS; round++) {
-            Thread.sleep(round == 0 ? 0 : PAUSE_MILLIS);
+            long roundMillis = Math.max(0, TimeUnit.MICROSECONDS.toMillis(deadlineMicros - Workers.nowMicros()))
+                    / (ROUNDS - round);
+            long pauseMillis = round == 0 ? 0 : Math.min(PAUSE_MILLIS, roundMillis / 2);
+            Thread.sleep(pauseMillis);
             List<Integer> asked = group.configurations().newest().voters().stream()
                     .filter(voter ->
                             signatures.getOrDefault(voter, ByteString.EMPTY).isEmpty())
@@ -31,7 +34,7 @@ final class ReceiptRenewal {
             Semaphore answers = new Semaphore(0);
             for (int voter : asked) {
                 var unused = group.attest(voter, old.head())
-                        .completeOnTimeout(ByteString.EMPTY, timeoutMillis / ROUNDS, TimeUnit.MILLISECONDS)
+                        .completeOnTimeout(ByteString.EMPTY, roundMillis - pauseMillis, TimeUnit.MILLISECONDS)
                         .thenAccept(signature -> {
                             signatures.put(voter, signature);
                             answers.release();

@@ -21,6 +21,7 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Routing;
+import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
 import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
@@ -115,10 +116,12 @@ public final class Relay {
     /**
      * Sends an envelope that {@link #check} has accepted, and waits for the file of its receipt.
      *
+     * @param scope the timeout counts from its start
      * @return empty if the envelope has left, but no quorum has signed an answer in time
      * @throws ClientException if the envelope has not left
      */
-    public Optional<ByteString> send(Envelope envelope) throws DeclinedException, InterruptedException {
+    public Optional<ByteString> send(Envelope envelope, CallScope scope)
+            throws DeclinedException, InterruptedException {
         client.requireOpen();
         requireRoom(signers.count(envelope.client()));
         Passage passage = new Passage(envelope);
@@ -126,7 +129,7 @@ public final class Relay {
             throw new DeclinedException(Verdict.NUMBER_SPENT);
         }
         try {
-            return passage.run()
+            return passage.run(scope)
                     .map(parts -> ProofFile.of(ProofFile.Kind.RECEIPT, group.configurations(), parts)
                             .encode());
         } finally {
@@ -164,8 +167,8 @@ public final class Relay {
             this.state = new RelayedEnvelope(envelope, io);
         }
 
-        Optional<List<ByteString>> run() throws DeclinedException, InterruptedException {
-            long left = options.timeoutMillis();
+        Optional<List<ByteString>> run(CallScope scope) throws DeclinedException, InterruptedException {
+            long left = options.timeoutMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - scope.startNanos());
             long copiesBytes =
                     (long) io.configuration().size().n() * envelope.bytes().size();
             long roundMillis = options.retryMillis() + TimeUnit.MICROSECONDS.toMillis(Body.transitMicros(copiesBytes));

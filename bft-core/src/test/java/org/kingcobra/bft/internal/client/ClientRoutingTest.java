@@ -80,7 +80,7 @@ class ClientRoutingTest {
     }
 
     private Sent send(int bytes) {
-        core.add(new RequestedOperation(1, ByteString.copyFrom(new byte[bytes])), "caller");
+        core.add(new RequestedOperation(1, ByteString.copyFrom(new byte[bytes])), "caller", nowMicros + 15_000_000);
         core.flush(nowMicros);
         take();
         ClientEffect.Send<String> send = (ClientEffect.Send<String>) effects.get(effects.size() - 1);
@@ -425,7 +425,7 @@ class ClientRoutingTest {
             String agreedTime, boolean waits, boolean isSignedAgain) {
         Sent sent = send();
         if (!waits) {
-            assertTrue(core.abandon("caller").isPresent());
+            assertTrue(core.withdraw("caller").isPresent());
         }
         ByteString leaf =
                 Replies.reply(ALICE.id(), sent.number, Reply.refused(CoreStatus.DEADLINE_EXCEEDED, agreedTime));
@@ -502,7 +502,7 @@ class ClientRoutingTest {
         }
 
         @Override
-        public String successor(String caller, boolean isOnItsWay) {
+        public String successor(String caller) {
             return caller;
         }
 

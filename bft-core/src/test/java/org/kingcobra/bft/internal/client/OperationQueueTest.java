@@ -92,6 +92,7 @@ class OperationQueueTest {
     }
 
     private static Asked<String> operation(int bytes) {
-        return new Asked<>(new RequestedOperation(1, ByteString.copyFrom(new byte[bytes])), "a caller");
+        return new Asked<>(
+                new RequestedOperation(1, ByteString.copyFrom(new byte[bytes])), "a caller", ClientCore.NO_DEADLINE);
     }
 }

@@ -161,4 +161,7 @@ final class FakeGroup implements GroupAccess {
     public void detach(GroupClient client) {
         detached = true;
     }
+
+    @Override
+    public void setTimer() {}
 }

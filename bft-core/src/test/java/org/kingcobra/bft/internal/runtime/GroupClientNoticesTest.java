@@ -136,6 +136,31 @@ class GroupClientNoticesTest {
     }
 
     @Test
+    void aSlowReadIsNotOrderedEvenIfAFaultyReplicaAnswersAtOnce() {
+        CompletableFuture<Reply> reply = client.submitRead(1, QUERY);
+        answerRead(3, 5, 5, "false");
+        IntStream.range(0, 100).forEach(second -> group.timers.remove(0).run());
+        answerRead(0, 5, 5, "true");
+        answerRead(1, 5, 5, "true");
+        assertEquals("true", reply.getNow(Reply.DONE).text());
+        assertEquals(0, group.submitted.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReadIsOrderedIfReplicasDeclineItButNotIfTheyDeferIt(boolean declines) {
+        var unused = client.submitRead(1, QUERY);
+        ReadMark mark = new ReadMark(0, 6, 5);
+        ReadResponse answer = declines ? ReadResponse.declined(mark) : ReadResponse.deferred(mark);
+        IntStream.range(0, 4)
+                .forEach(replica -> client.notice(
+                        replica, new Notice.ReadReply(group.reads.get(0).number(), answer)));
+        runTimers();
+        assertEquals(declines ? 1 : 0, group.submitted.size());
+        assertEquals(List.of(), client.faults());
+    }
+
+    @Test
     void closingFailsAReadInFlight() {
         CompletableFuture<Reply> reply = client.submitRead(1, QUERY);
         client.close();

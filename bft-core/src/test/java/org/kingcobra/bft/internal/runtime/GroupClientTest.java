@@ -21,6 +21,7 @@ import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NoQuorumReplyException;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
@@ -137,6 +138,8 @@ class GroupClientTest {
         group.timers.get(0).run();
         client.onTimer(after(10_001));
         assertTrue(replies.get(0).isCompletedExceptionally());
+        submit(client, RECALL_NUMBERS + 1);
+        List.copyOf(group.timers).forEach(Runnable::run);
         assertEquals(List.of(full, full - RECALL_NUMBERS, RECALL_NUMBERS + 1), sizes());
         assertEquals(full + 1, group.envelopes().get(2).floor());
     }
@@ -289,7 +292,8 @@ class GroupClientTest {
         List<CompletableFuture<Reply>> replies = submit(client, 5);
         var subscription = client.subscribe("topic", event -> {});
         client.close();
-        replies.forEach(reply -> assertInstanceOf(GroupClosedException.class, failureOf(reply)));
+        replies.subList(0, 2).forEach(reply -> assertInstanceOf(IndeterminateOutcomeException.class, failureOf(reply)));
+        replies.subList(2, 5).forEach(reply -> assertInstanceOf(NotSentException.class, failureOf(reply)));
         assertTrue(group.detached);
         assertEquals(List.of(), group.sinks);
         assertThrows(GroupClosedException.class, () -> client.submit(1, ByteString.EMPTY));

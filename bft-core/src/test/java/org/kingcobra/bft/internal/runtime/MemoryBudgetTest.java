@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client;
@@ -66,10 +69,11 @@ class MemoryBudgetTest {
 
     @Test
     void aCallerThatTimesOutOnTheBudgetLearnsThatNothingWasSent() {
-        Client client = client(HASTY);
+        Client client = client(LONG_TIMEOUT);
         List<CompletableFuture<Reply>> sent =
                 new ArrayList<>(List.of(client.submit(1, PAYLOAD), client.submit(1, PAYLOAD)));
-        NotSentException told = assertThrows(NotSentException.class, () -> client.submit(1, PAYLOAD));
+        NotSentException told =
+                assertThrows(NotSentException.class, () -> client(HASTY).submit(1, PAYLOAD));
         assertTrue(String.valueOf(told.getMessage()).endsWith("nothing was sent"));
         client.close();
         sent.add(client(HASTY).submit(1, PAYLOAD)); // A closed client's operations are no longer charged.
@@ -88,10 +92,25 @@ class MemoryBudgetTest {
 
     @Test
     void anOperationLargerThanTheBudgetIsAdmittedAlone() throws InterruptedException {
-        assertTrue(budget.take(10_000, 0));
-        assertFalse(budget.take(1, 0));
+        assertTrue(budget.take(10_000, 0, () -> false));
+        assertFalse(budget.take(1, 0, () -> false));
         budget.give(10_000);
-        assertTrue(budget.take(1, 0));
-        assertFalse(budget.take(10_000, 0));
+        assertTrue(budget.take(1, 0, () -> false));
+        assertFalse(budget.take(10_000, 0, () -> false));
+    }
+
+    @Test
+    void closingEndsAWaitForMemoryThatAnotherClientHolds() {
+        budget.grow(3_000);
+        Client client = client(LONG_TIMEOUT);
+        FutureTask<Reply> call = new FutureTask<>(() -> client.execute(1, PAYLOAD));
+        Thread caller = new Thread(call);
+        caller.start();
+        Awaitility.await().until(() -> isWaitingOrDone(caller));
+        client.close();
+        Awaitility.await().until(call::isDone);
+        assertInstanceOf(
+                NotSentException.class,
+                assertThrows(ExecutionException.class, call::get).getCause());
     }
 }

@@ -67,6 +67,9 @@ final class SimClient {
     /** If several instances run, one of them restarts before one request in this many. */
     private static final int ONE_IN_RESTARTS = 3;
 
+    /** One request in this many has a short timeout, and another one is cancelled. */
+    private static final int ONE_IN_WITHDRAWALS = 8;
+
     private static final int ENVELOPE_OPERATIONS_MAX = 1_024;
     static final int ENVELOPE_BYTES_MAX = 256 << 10;
 
@@ -89,11 +92,17 @@ final class SimClient {
         }
     }
 
-    private record Caller(Question question, int index) {}
+    private record Caller(Question question, int index, RequestedOperation operation) {
+        /** A caller with an operation of its own, which {@link NotSentCheck} knows by its identity. */
+        static Caller of(Question question, int index, RequestedOperation operation) {
+            return new Caller(question, index, new RequestedOperation(operation.service(), operation.payload()));
+        }
+    }
 
     private record OpenRead(RequestedOperation query, long sinceMicros) {}
 
-    private static final Caller READER = new Caller(new Question(0, false), 0);
+    private static final Caller READER =
+            new Caller(new Question(0, false), 0, new RequestedOperation(0, ByteString.EMPTY));
 
     private final SimGroup group;
     private final Role role;
@@ -111,6 +120,8 @@ final class SimClient {
     private final RandomStream turns;
 
     private final RandomStream audits;
+    private final RandomStream withdrawals;
+    private final NotSentCheck notSent;
 
     /** The replicas whose links it has seen close. */
     private final Set<Integer> unlinked = new TreeSet<>();
@@ -138,6 +149,13 @@ final class SimClient {
         this.events = new TopicReceiver(() -> ReplyCollector.ofEvents(this::configuration, this::verify));
         this.turns = group.random("instances of " + role.node());
         this.audits = group.random("audits of " + role.node());
+        this.withdrawals = group.random("withdrawals of " + role.node());
+        this.notSent = new NotSentCheck(() -> group.violate(new Violation(
+                "I6",
+                group.nowMicros(),
+                role.node(),
+                0,
+                "the client has signed a command that it reported as not sent")));
         for (int i = 0; i < pace.instances(); i++) {
             cores.add(newCore());
         }
@@ -204,13 +222,13 @@ final class SimClient {
         }
 
         @Override
-        public Caller successor(Caller caller, boolean isOnItsWay) {
+        public Caller successor(Caller caller) {
             return caller;
         }
 
         @Override
         public Caller nobody() {
-            return new Caller(new Question(1, false), 0);
+            return new Caller(new Question(1, false), 0, READER.operation());
         }
     }
 
@@ -316,7 +334,7 @@ final class SimClient {
         if (question.isPresent()) {
             reading = Optional.of(new OpenRead(question.get(), group.nowMicros()));
             readAnswers.forget();
-            turns.pick(cores).read(question.get(), READER, group.nowMicros());
+            turns.pick(cores).read(question.get(), READER, ClientCore.NO_DEADLINE, group.nowMicros());
             perform();
             start();
             return;
@@ -344,7 +362,9 @@ final class SimClient {
         if (reading.isPresent() || (isBusy && role.actor().needsAnswers())) {
             return;
         }
-        cores.set(index, newCore()).takeCallers().forEach(caller -> questions.remove(caller.question()));
+        cores.set(index, newCore())
+                .withdrawAll()
+                .forEach(call -> questions.remove(call.caller().question()));
         if (isBusy) {
             group.reach(Mark.INSTANCE_KILLED);
         }
@@ -355,8 +375,16 @@ final class SimClient {
         ClientCore<Caller> core = turns.pick(cores);
         Question question = new Question(operations.size(), isHeard);
         questions.add(question);
-        for (int i = 0; i < operations.size(); i++) {
-            core.add(operations.get(i), new Caller(question, i));
+        int fate = withdrawals.below(ONE_IN_WITHDRAWALS);
+        long waitMicros = 1 + withdrawals.exponential(pace.retryMicros() >> withdrawals.below(10));
+        List<Caller> callers = new ArrayList<>();
+        for (RequestedOperation operation : operations) {
+            Caller caller = Caller.of(question, callers.size(), operation);
+            callers.add(caller);
+            core.add(caller.operation(), caller, fate == 0 ? group.nowMicros() + waitMicros : ClientCore.NO_DEADLINE);
+        }
+        if (fate == 1) {
+            group.after(waitMicros, () -> cancel(core, callers));
         }
         core.flush(group.nowMicros());
         if (cores.stream().filter(any -> any.oldest().isPresent()).count() > 1) {
@@ -365,10 +393,53 @@ final class SimClient {
         perform();
     }
 
+    private void cancel(ClientCore<Caller> core, List<Caller> callers) {
+        if (cores.contains(core)) {
+            callAgain(
+                    core,
+                    callers.stream()
+                            .flatMap(caller -> core.withdraw(caller).stream())
+                            .toList());
+            perform();
+        }
+    }
+
+    /** The actor needs its answers, so the client does as the guide says. It retries a sent command, and sends any other as a new one. */
+    private void callAgain(ClientCore<Caller> core, List<ClientEffect.Withdrawn<Caller>> calls) {
+        for (ClientEffect.Withdrawn<Caller> call : calls) {
+            Caller caller = call.caller();
+            if (call.sent().isPresent()) {
+                group.reach(Mark.CALL_INDETERMINATE);
+                var unused = core.retry(call.sent().get(), ClientCore.NO_DEADLINE, group.nowMicros());
+            } else {
+                group.reach(Mark.CALL_NOT_SENT);
+                notSent.reportedNotSent(caller.operation());
+                Caller next = Caller.of(caller.question(), caller.index(), caller.operation());
+                core.add(next.operation(), next, ClientCore.NO_DEADLINE);
+            }
+        }
+        core.flush(group.nowMicros());
+    }
+
+    private void performEffectsOf(ClientCore<Caller> core) {
+        List<ClientEffect.Withdrawn<Caller>> expired = new ArrayList<>();
+        for (ClientEffect<Caller> effect : core.takeEffects()) {
+            if (effect instanceof ClientEffect.Withdrawn<Caller> call) {
+                expired.add(call);
+            } else {
+                perform(effect);
+            }
+        }
+        if (!expired.isEmpty()) {
+            callAgain(core, expired);
+            performEffectsOf(core);
+        }
+    }
+
     private void perform() {
         long soonest = Long.MAX_VALUE;
         for (ClientCore<Caller> core : cores) {
-            core.takeEffects().forEach(this::perform);
+            performEffectsOf(core);
             soonest = Math.min(soonest, core.nextWakeMicros());
         }
         long wanted = soonest;
@@ -392,6 +463,7 @@ final class SimClient {
             byzantine.remember(bytes);
             Envelope envelope =
                     group.identities().envelopes().check(bytes).toOptional().orElseThrow();
+            notSent.signed(envelope, send.operations());
             group.publish(new Signed(group.nowMicros(), role.node(), envelope, honest));
             send.leader().ifPresentOrElse(leader -> send(leader, bytes), () -> send(bytes));
         } else if (effect instanceof ClientEffect.Repeat<Caller> repeat) {
@@ -497,6 +569,12 @@ final class SimClient {
     }
 
     private void believe(ClientEffect.Answered<Caller> answered) {
+        for (int i = 0; i < answered.replies().size(); i++) {
+            if (answered.replies().get(i).is(CoreStatus.DEADLINE_EXCEEDED)) {
+                notSent.refusedAsLate(new OperationId(
+                        answered.first().sender(), answered.first().number() + i));
+            }
+        }
         if (answered.replies().stream().anyMatch(reply -> reply.is(CoreStatus.EXPIRED))) {
             isDeaf = true; // A crowd has evicted it, so the outcome is unknown. The shipped client throws here.
             turnDishonest();

@@ -24,6 +24,7 @@ import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadMark;
+import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.order.OrderingReplica;
@@ -415,8 +416,9 @@ final class SimReplica {
     }
 
     /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
-    void answersRead(ReadMark mark) {
-        costs.read(node().executor().readSteps());
+    void answersRead(ReadResponse answer) {
+        ReadMark mark = answer.mark();
+        costs.read(answer.result().isPresent() ? node().executor().readSteps() : 0);
         if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
             String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
             group.violate(new Violation(

@@ -84,7 +84,7 @@ final class SimReplyRouter implements ReplyRouter.Out {
         PendingReads.ReadId id = new PendingReads.ReadId(new ClientInstance(link, 0), read.number());
         return new PendingReads.ReadRequest(id, read.minimum(), read.operation(), answer -> {
             if (!group.replica(replicaId).isCrashed()) {
-                group.replica(replicaId).answersRead(answer.mark());
+                group.replica(replicaId).answersRead(answer);
                 group.send(replicaId, from, new SimMessage.ReadAnswer(read.number(), answer));
             }
         });
