@@ -15,7 +15,7 @@ public final class LedgerQueries {
     /** The most coins or participants in one query, and the most coins in one page. */
     public static final int ASKED_MAX = 8_192;
 
-    /** The most payments in one answer, which then fits into an unordered read. */
+    /** The most payments in one answer, which then stays below 16 KiB. */
     public static final int PAGE_PAYMENTS = 50;
 
     private LedgerQueries() {}

@@ -18,7 +18,7 @@ final class Fingerprints {
     /** A client sends this many hashes at most, so it can be seven changes of a type ahead of the group. */
     private static final int SENT_MAX = 8;
 
-    /** The text fits into the answer to an unordered read. */
+    /** The text stays below 16 KiB. */
     private static final int SHOWN_CHARACTERS_MAX = 5_000;
 
     private final Shape shape;

@@ -39,7 +39,7 @@ final class EventLog {
     /** The largest topic and body together. A page with one such event is still a valid result. */
     static final int EVENT_BYTES_MAX = Limits.RESULT_BYTES_MAX - 256;
 
-    /** A page fits into the answer to an unordered read, unless its only event is larger. */
+    /** A page stays below 16 KiB, unless its only event is larger. */
     private static final int PAGE_BYTES = 16_000;
 
     /** The most that an event's numbers and field headers take in a page or in the state. */

@@ -33,7 +33,7 @@ import org.kingcobra.bft.state.WorkMeter;
  * the key's coins. A bound key stays with its party when it is revoked, or another party could bring a stolen key back.
  */
 final class PartyKeys implements Accounts {
-    /** A page of this many permits fits into the answer to an unordered read. */
+    /** A page of this many permits has at most 16 KiB. */
     private static final int LISTED_MAX = 120;
 
     private static final int DROPPED_MAX = 2_048;
