@@ -55,7 +55,7 @@ class StoredMapLimitsTest {
         try {
             IntStream.range(0, 1_000).forEach(i -> map.put(client + i, "x".repeat(960)));
         } catch (RefusedException e) {
-            assertTrue(String.valueOf(e.getMessage()).contains("a larger heap"), e::getMessage);
+            assertTrue(e.reply().explanation().contains("a larger heap"), e::getMessage);
         }
         return map.size() - before;
     }

@@ -95,7 +95,7 @@ class DeterminismCheckTest {
                 .skip(1)
                 .takeWhile(line -> !line.isEmpty())
                 .toList();
-        assertEquals(20, rows.size(), "expected a case for each row");
+        assertEquals(22, rows.size(), "expected a case for each row");
         assertContains(
                 "| " + finder + " |",
                 rows.stream().filter(line -> line.contains(row)).findFirst().orElseThrow());
