@@ -446,7 +446,11 @@ final class ValueReader {
 
     private int int32() throws IOException {
         long value = varint();
-        require(value == (int) value, "expected a number of 32 bits: if the field was widened, update its record");
+        require(
+                value == (int) value,
+                isRequest
+                        ? "expected a number of 32 bits"
+                        : "expected a number of 32 bits: if the field was widened, update its record");
         return (int) value;
     }
 
