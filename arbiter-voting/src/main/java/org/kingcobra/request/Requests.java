@@ -1,6 +1,8 @@
 package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -131,7 +133,9 @@ final class Requests {
     }
 
     private static TimerId deadline(ServiceRequest request, Invocation call) {
-        return call.afterMicros(request.terms().deadlineMicros() - call.nowMicros(), new RequestDeadline(request.id()));
+        return call.at(
+                Instant.EPOCH.plus(request.terms().deadlineMicros(), ChronoUnit.MICROS),
+                new RequestDeadline(request.id()));
     }
 
     private void announce(ServiceRequest request, ServiceOffer offer, Invocation call) {

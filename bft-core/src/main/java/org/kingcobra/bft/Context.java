@@ -4,9 +4,11 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
@@ -156,5 +158,22 @@ public interface Context {
     /** Logs a bug of the service without changing the command's result. A test fails for it, as for a thrown exception. */
     default void reportBug(RuntimeException bug) {
         throw bug;
+    }
+
+    /**
+     * Logs a warning about a refusal of {@link #attempt}, which no client hears of.
+     *
+     * @param during names the step
+     * @param consequence says whether the step is repeated
+     */
+    default void reportRefusal(String during, Reply refusal, String consequence) {}
+
+    /**
+     * For {@link Service#onTime}: what the clock showed whose reading has advanced agreed time, in microseconds since the epoch. One
+     * replica has signed it, so it may be false. It is empty for a manual clock.
+     */
+    @API(status = API.Status.INTERNAL)
+    default OptionalLong runningClockMicros() {
+        return OptionalLong.empty();
     }
 }

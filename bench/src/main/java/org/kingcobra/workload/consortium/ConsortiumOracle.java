@@ -369,7 +369,10 @@ final class ConsortiumOracle {
                 parties.follow(after.chain());
                 if (after.nowMicros() > nowMicros) {
                     nowMicros = after.nowMicros();
-                    model.onTime(callOf(envelope.operationId(0), /* hasQuota= */ false));
+                    model.onTime(
+                            callOf(envelope.operationId(0), /* hasQuota= */ false),
+                            CoreCommands.runningClockMicros(
+                                    envelope.operations().get(0).payload()));
                 }
                 record(envelope, 0, reply);
             }

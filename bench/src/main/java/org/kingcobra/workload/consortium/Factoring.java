@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Streams;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.kingcobra.bft.service.MapRange;
 import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.ServiceZone;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Leases;
 import org.kingcobra.workload.consortium.FactoringApi.Access;
@@ -272,11 +274,17 @@ final class Factoring {
     }
 
     private void handleReminders() {
+        ServiceZone zone = service.zone("Asia/Kolkata", "IST-5:30");
+        service.temporaryRefusals(Reason.NOT_YET);
         service.command(Remind.class, (remind, call) -> {
             Duration delay = Duration.of(remind.delayMicros(), ChronoUnit.MICROS);
-            return remind.isAbsolute()
-                    ? call.at(call.now().plus(delay), remind.reminder())
-                    : call.after(delay, remind.reminder());
+            Instant time = call.now().plus(delay);
+            return switch (remind.timing()) {
+                case AFTER -> call.after(delay, remind.reminder());
+                case AT -> call.at(time, remind.reminder());
+                case PERIODIC -> call.every(delay, remind.reminder());
+                case DAILY -> call.every(zone.daily(zone.timeAt(time).toLocalTime()), remind.reminder());
+            };
         });
         service.action(Dismiss.class, (dismiss, call) -> call.cancel(dismiss.timer()));
         service.timer(Reminder.class, (reminder, call) -> {
@@ -286,6 +294,9 @@ final class Factoring {
             call.publish(party(call), new InvoiceChanged(id.number(), "due"));
             if (reminder.repeats()) {
                 call.after(Duration.ZERO, reminder.repetition());
+            }
+            if (call.scheduledTime().isAfter(Instant.EPOCH.plus(reminder.untilMicros(), ChronoUnit.MICROS))) {
+                call.cancelCurrentTimer();
             }
             reminder.end(call.nowMicros());
         });

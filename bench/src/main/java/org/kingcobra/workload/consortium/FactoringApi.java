@@ -45,7 +45,8 @@ final class FactoringApi {
         NOT_YOURS,
         TAKEN,
         TOO_MANY_DESKS,
-        NO_FREE_DESK
+        NO_FREE_DESK,
+        NOT_YET
     }
 
     /** The end of a handler, after it has made its changes. */
@@ -203,20 +204,30 @@ final class FactoringApi {
     /**
      * A timer that writes a draft.
      *
-     * @param untilMicros from this agreed time on it succeeds, in spite of its ending
+     * @param untilMicros from this agreed time on it succeeds, in spite of its ending. A run that is scheduled after it is the last
      * @param isCostly two costly timers take all the work of one clock reading
+     * @param isTemporary whether a temporary refusal takes the place of its ending
      */
-    record Reminder(int number, Ending ending, long untilMicros, boolean isCostly, boolean repeats) {
+    record Reminder(
+            int number, Ending ending, long untilMicros, boolean isCostly, boolean repeats, boolean isTemporary) {
         Reminder repetition() {
-            return new Reminder(number + 1, ending, untilMicros, isCostly, false);
+            return new Reminder(number + 1, ending, untilMicros, isCostly, false, isTemporary);
         }
 
         void end(long nowMicros) {
+            RefusedException.unless(nowMicros >= untilMicros || !isTemporary, Reason.NOT_YET);
             (nowMicros < untilMicros ? ending : Ending.SUCCEED).happen();
         }
     }
 
-    record Remind(long delayMicros, boolean isAbsolute, Reminder reminder) implements Command<TimerId> {}
+    enum Timing {
+        AFTER,
+        AT,
+        PERIODIC,
+        DAILY
+    }
+
+    record Remind(long delayMicros, Timing timing, Reminder reminder) implements Command<TimerId> {}
 
     record Dismiss(TimerId timer) implements Command<Answer.Done> {}
 

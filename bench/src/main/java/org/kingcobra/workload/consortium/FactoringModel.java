@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
@@ -70,6 +71,7 @@ final class FactoringModel {
     private final ModelJournal journal;
     private final PartyModel parties;
     private final ModelDesks desks;
+    private final ModelDelays delays;
     private final Map<Book, ModelBook> books = new EnumMap<>(Book.class);
     private final Map<String, Handler> handlers = new TreeMap<>();
     private final List<String> stamps = new ArrayList<>();
@@ -84,8 +86,9 @@ final class FactoringModel {
         this.parties = parties;
         storage = new ModelStorage(journal, parties);
         events = new ModelEvents(journal);
-        timers = new ModelTimers(journal, storage);
-        desks = new ModelDesks(journal, storage, events);
+        delays = new ModelDelays(journal);
+        timers = new ModelTimers(journal, storage, delays);
+        desks = new ModelDesks(journal, storage, events, delays);
         motto = journal.cell("none");
         lastId = journal.cell(0L);
         settled = journal.cell(0L);
@@ -224,7 +227,7 @@ final class FactoringModel {
     }
 
     private void handleOthers() {
-        handle(Remind.class, (remind, call) -> timers.set(remind.delayMicros(), remind.reminder(), call));
+        handle(Remind.class, (remind, call) -> timers.set(remind, call));
         handle(Dismiss.class, (dismiss, call) -> {
             timers.cancel(dismiss.timer());
             return Answer.Done.DONE;
@@ -288,18 +291,20 @@ final class FactoringModel {
     }
 
     /** On a clock reading that advances agreed time: fire timers, end leases, and continue the backfills. */
-    void onTime(ModelCall reading) {
+    void onTime(ModelCall reading, OptionalLong runningClockMicros) {
+        delays.onReading(runningClockMicros);
         timers.fire(reading.nowMicros(), (client, reminder) -> {
             ModelCall call = reading.as(parties.requester(client));
             putBlank(Book.DRAFTS, reminder.number(), call);
             changed(new InvoiceChanged(reminder.number(), "due"), call);
             if (reminder.repeats()) {
-                timers.set(0, reminder.repetition(), call);
+                timers.set(new Remind(0, FactoringApi.Timing.AFTER, reminder.repetition()), call);
             }
             reminder.end(call.nowMicros());
             return Reply.DONE;
         });
         desks.lapse(reading);
+        delays.forgetOld(reading.nowMicros());
         for (ModelBook book : books.values()) {
             if (!book.backfill(reading.version())) {
                 return;

@@ -23,9 +23,11 @@ final class ModelDesks {
     private final ModelJournal journal;
     private final ModelStorage storage;
     private final ModelEvents events;
+    private final ModelDelays delays;
     private final Map<Integer, Lease> leases = new TreeMap<>();
 
-    ModelDesks(ModelJournal journal, ModelStorage storage, ModelEvents events) {
+    ModelDesks(ModelJournal journal, ModelStorage storage, ModelEvents events, ModelDelays delays) {
+        this.delays = delays;
         this.journal = journal;
         this.storage = storage;
         this.events = events;
@@ -38,12 +40,9 @@ final class ModelDesks {
             makeRoom(call);
         }
         Lease old = leases.getOrDefault(number, new Lease(number, desk, call.client(), now, now));
-        boolean isUseRecorded = now - old.usedMicros() > TERMS.idleMicros() / 64;
+        delays.begin(now);
         storage.write(number, ModelStorage.chargeFor(number, desk), call);
-        journal.put(
-                leases,
-                number,
-                new Lease(number, desk, old.owner(), old.openedMicros(), isUseRecorded ? now : old.usedMicros()));
+        journal.put(leases, number, new Lease(number, desk, old.owner(), old.openedMicros(), now));
         return old.owner();
     }
 
@@ -84,7 +83,9 @@ final class ModelDesks {
     void lapse(ModelCall reading) {
         while (nextDueMicros() <= reading.nowMicros()) {
             Lease oldest = Collections.min(leases.values(), Comparator.comparingLong(Lease::usedMicros));
-            if (oldest.number() == Factoring.FRONT_DESK) {
+            if (nextDueMicros() + delays.correctionMicros(oldest.usedMicros()) > reading.nowMicros()) {
+                return;
+            } else if (oldest.number() == Factoring.FRONT_DESK) {
                 occupy(oldest.number(), oldest.desk(), reading);
             } else {
                 end(oldest, /* hasLapsed= */ true, reading.as(Requester.of(oldest.owner(), Optional.empty())));

@@ -99,11 +99,13 @@ final class ModelEvents {
 
     ReadEvents.Page read(ReadEvents query, ModelCall call) {
         RefusedException.unless(
-                call.version() >= 2 || !query.topics().stream().allMatch(SETTLED::equals),
+                call.version() >= 2 || !query.topics().stream().allMatch(topic -> topic.startsWith(SETTLED)),
                 CoreStatus.MALFORMED_COMMAND);
         String first = query.topics().get(0); // The only hash that is drawn is that of InvoiceChanged.
         RefusedException.unless(
-                query.hashes().isEmpty() || first.startsWith(CHANGED) || (first.equals(SETTLED) && call.version() < 2),
+                query.hashes().isEmpty()
+                        || first.startsWith(CHANGED)
+                        || (first.startsWith(SETTLED) && call.version() < 2),
                 CoreStatus.TYPES_DIFFER);
         RefusedException.unless(
                 query.topics().stream()

@@ -6,6 +6,7 @@ import java.util.Optional;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.typed.KeyCodec;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /** The model of the storage quota. It keeps one charge for each entry, and adds them up anew for each decision. */
@@ -71,6 +72,11 @@ final class ModelStorage {
                 charges,
                 entry,
                 new Charge(Optional.ofNullable(charges.get(entry)).flatMap(Charge::owner), bytes));
+    }
+
+    /** The entry passes to a client, whatever its quota. */
+    void assign(Object entry, int bytes, ClientId client) {
+        journal.put(charges, entry, new Charge(Optional.of(parties.accountOf(client)), bytes));
     }
 
     void free(Object entry) {

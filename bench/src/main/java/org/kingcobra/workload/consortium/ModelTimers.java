@@ -5,30 +5,73 @@ import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.TimerId;
+import org.kingcobra.workload.consortium.FactoringApi.Remind;
 import org.kingcobra.workload.consortium.FactoringApi.Reminder;
+import org.kingcobra.workload.consortium.FactoringApi.Timing;
 
 /** The model of a service's timers. A timer keeps its first id, however often it is postponed. */
 final class ModelTimers {
     private static final int DOUBLINGS_MAX = 12;
+    private static final long DAY_MICROS = TimeUnit.DAYS.toMicros(1);
+    private static final long OFFSET_MICROS = TimeUnit.MINUTES.toMicros(330);
 
-    private record Waiting(TimerId id, long dueMicros, ClientId client, Reminder reminder, int failures) {}
+    /** @param delayFromMicros the time of its command while its delay is not corrected; otherwise 0 */
+    private record Waiting(
+            TimerId id,
+            long dueMicros,
+            long scheduledMicros,
+            ClientId client,
+            Remind remind,
+            int failures,
+            long delayFromMicros,
+            boolean hasMoved) {
+        Waiting moved(long due, long scheduled, int repeats) {
+            return new Waiting(id, due, scheduled, client, remind, repeats, 0, true);
+        }
+
+        long periodMicros() {
+            return remind.timing() == Timing.PERIODIC ? remind.delayMicros() : 0;
+        }
+
+        boolean isDaily() {
+            return remind.timing() == Timing.DAILY;
+        }
+
+        boolean recurs() {
+            return isDaily() || periodMicros() > 0;
+        }
+    }
 
     /** The fields for which a timer is charged. */
-    private record Charged(ClientId client, String name, ByteString body, int failures) {}
+    private record Charged(
+            ClientId client,
+            String name,
+            ByteString body,
+            int failures,
+            long delayFromMicros,
+            Optional<ChargedRun> run) {}
+
+    private record ChargedRun(long scheduledMicros, long periodMicros, Optional<ChargedDate> local) {}
+
+    private record ChargedDate(String zone, int dayOfWeek, int dayOfMonth, long nanoOfDay, long epochDay) {}
 
     private final ModelJournal journal;
     private final ModelStorage storage;
+    private final ModelDelays delays;
     private final Map<Long, Waiting> byNumber = new TreeMap<>();
     private final ModelJournal.Cell<Long> lastNumber;
 
-    ModelTimers(ModelJournal journal, ModelStorage storage) {
+    ModelTimers(ModelJournal journal, ModelStorage storage, ModelDelays delays) {
+        this.delays = delays;
         this.journal = journal;
         this.storage = storage;
         this.lastNumber = journal.cell(0L);
@@ -46,10 +89,17 @@ final class ModelTimers {
         lastNumber.set(number);
     }
 
-    TimerId set(long delayMicros, Reminder reminder, ModelCall call) {
+    TimerId set(Remind remind, ModelCall call) {
         lastNumber.set(lastNumber.get() + 1);
-        TimerId id = new TimerId(call.nowMicros() + Math.max(0, delayMicros), lastNumber.get());
-        Waiting timer = new Waiting(id, id.dueMicros(), call.client(), reminder, 0);
+        long now = call.nowMicros();
+        long delay = remind.delayMicros();
+        long due = now + (delay <= 0 && remind.timing() == Timing.DAILY ? delay + DAY_MICROS : Math.max(0, delay));
+        boolean isDelay = delay > 0 && (remind.timing() == Timing.AFTER || remind.timing() == Timing.PERIODIC);
+        if (isDelay) {
+            delays.begin(now);
+        }
+        TimerId id = new TimerId(due, lastNumber.get());
+        Waiting timer = new Waiting(id, due, due, call.client(), remind, 0, isDelay ? now : 0, false);
         storage.write(id, chargeFor(timer), call);
         journal.put(byNumber, id.number(), timer);
         return id;
@@ -57,10 +107,17 @@ final class ModelTimers {
 
     private static int chargeFor(Waiting timer) {
         RecordCodec<Reminder> codec = RecordCodec.of(Reminder.class);
+        long localMicros = timer.scheduledMicros() + OFFSET_MICROS;
+        Optional<ChargedDate> date = Optional.of(new ChargedDate(
+                        "Asia/Kolkata", 0, 0, localMicros % DAY_MICROS * 1_000, localMicros / DAY_MICROS))
+                .filter(unused -> timer.isDaily());
+        Optional<ChargedRun> run = Optional.of(new ChargedRun(timer.scheduledMicros(), timer.periodMicros(), date))
+                .filter(unused -> timer.hasMoved() || timer.recurs());
+        ByteString body = codec.encode(timer.remind().reminder());
         return ModelStorage.chargeFor(
                         timer.id(),
-                        new Charged(timer.client(), codec.name(), codec.encode(timer.reminder()), timer.failures()))
-                + (timer.failures() > 0 ? ModelStorage.chargeFor(timer.id().number(), timer.dueMicros()) : 0);
+                        new Charged(timer.client(), codec.name(), body, timer.failures(), timer.delayFromMicros(), run))
+                + (run.isPresent() ? ModelStorage.chargeFor(timer.id().number(), timer.dueMicros()) : 0);
     }
 
     void cancel(TimerId id) {
@@ -73,25 +130,42 @@ final class ModelTimers {
     }
 
     void fire(long nowMicros, BiFunction<ClientId, Reminder, Reply> handler) {
+        for (Waiting timer : List.copyOf(byNumber.values())) {
+            if (delays.isRunning() && timer.delayFromMicros() > 0 && timer.dueMicros() <= nowMicros) {
+                long end = timer.dueMicros() + delays.correctionMicros(timer.delayFromMicros());
+                keep(timer.moved(end, end, 0));
+            }
+        }
         int costly = 0;
         for (Waiting timer :
                 ImmutableList.sortedCopyOf(Comparator.comparingLong(Waiting::dueMicros), byNumber.values())) {
             if (timer.dueMicros() > nowMicros || costly == 2) {
                 return;
             }
-            costly += timer.reminder().isCostly() ? 1 : 0;
+            Reminder reminder = timer.remind().reminder();
+            costly += reminder.isCostly() ? 1 : 0;
             cancel(timer.id());
-            Reply reply = journal.atomically(() -> handler.apply(timer.client(), timer.reminder()));
-            if (reply.is(CoreStatus.SERVICE_FAILED) || reply.is(CoreStatus.INDEX_NOT_READY)) {
-                Waiting later = new Waiting(
-                        timer.id(),
+            Reply reply = journal.atomically(() -> handler.apply(timer.client(), reminder));
+            if (reply.is(CoreStatus.SERVICE_FAILED)
+                    || reply.is(CoreStatus.INDEX_NOT_READY)
+                    || reply.is(FactoringApi.Reason.NOT_YET)) {
+                keep(timer.moved(
                         nowMicros + retryMicros(timer.failures()),
-                        timer.client(),
-                        timer.reminder(),
-                        Math.min(timer.failures(), DOUBLINGS_MAX) + 1);
-                storage.resize(later.id(), chargeFor(later));
-                journal.put(byNumber, later.id().number(), later);
+                        timer.scheduledMicros(),
+                        Math.min(timer.failures(), DOUBLINGS_MAX) + 1));
+            } else if (timer.recurs() && !(reply.isDone() && timer.scheduledMicros() > reminder.untilMicros())) {
+                long next = timer.scheduledMicros()
+                        + (timer.isDaily()
+                                ? DAY_MICROS
+                                : ((nowMicros - timer.scheduledMicros()) / timer.periodMicros() + 1)
+                                        * timer.periodMicros());
+                keep(timer.moved(Math.max(nowMicros, next), next, 0));
             }
         }
+    }
+
+    private void keep(Waiting timer) {
+        storage.assign(timer.id(), chargeFor(timer), timer.client());
+        journal.put(byNumber, timer.id().number(), timer);
     }
 }

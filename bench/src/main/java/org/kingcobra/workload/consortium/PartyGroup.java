@@ -134,7 +134,9 @@ final class PartyGroup implements AutoCloseable {
                         machine.key,
                         List.of(new RequestedOperation(
                                 CoreCommands.TAG,
-                                CoreCommands.clockReading(forger.runs(machine) ? random.below(3) * now : now)))))
+                                CoreCommands.clockReading(
+                                        forger.runs(machine) ? random.below(3) * now : now,
+                                        /* isRunning= */ !forger.runs(machine) || random.below(2) == 0)))))
                 .toList());
     }
 

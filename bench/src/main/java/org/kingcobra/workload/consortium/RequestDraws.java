@@ -178,10 +178,17 @@ final class RequestDraws {
 
     private Remind remind() {
         long untilMicros = oracle.reference().agreedTimeMicros() + random.below(60) * SECOND_MICROS;
+        FactoringApi.Timing timing = random.pick(FactoringApi.Timing.class);
         return new Remind(
-                (random.below(12) - 2) * SECOND_MICROS,
-                oneIn(2),
-                new Reminder(NUMBERS + random.below(3), random.pick(Ending.class), untilMicros, oneIn(3), oneIn(4)));
+                (random.below(12) + (timing == FactoringApi.Timing.PERIODIC ? 1 : -2)) * SECOND_MICROS,
+                timing,
+                new Reminder(
+                        NUMBERS + random.below(3),
+                        random.pick(Ending.class),
+                        untilMicros,
+                        oneIn(3),
+                        oneIn(4),
+                        oneIn(4)));
     }
 
     private Stamp stamp() {

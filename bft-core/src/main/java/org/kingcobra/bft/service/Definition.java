@@ -27,7 +27,6 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Request;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
-import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -151,7 +150,8 @@ public final class Definition {
             Leases.Terms terms,
             BiConsumer<LeasedMap.Removed<K, V>, Invocation> onRemoval) {
         ServiceMap<K, V> entries = map(name, keys, values);
-        LeasedMap<K, V> leased = new LeasedMap<>(entries, new Leases<>(space(), name, SortKey.CODEC, terms), onRemoval);
+        LeasedMap<K, V> leased =
+                new LeasedMap<>(entries, terms, service.timers().delays(), onRemoval);
         service.add(leased);
         service.state().sweepable().remove(name);
         setting("terms of " + name, terms);
@@ -232,9 +232,12 @@ public final class Definition {
     }
 
     /**
-     * Handles the timers that {@link Invocation#after} sets with a value of this class. Each timer is atomic by itself, and
-     * runs as the client whose command set it. A refusal undoes and ends it. An exception undoes it and is logged; the timer
-     * then fires again after a second, and after twice as long each further time, up to about an hour.
+     * Handles the timers that an {@link Invocation} sets with a value of this class. Each run is atomic by itself, and runs as
+     * the client whose command set the timer.
+     *
+     * <p>A refusal or an exception undoes the run, with the timers that it has set, and is logged. After an exception or a
+     * {@linkplain #temporaryRefusals temporary refusal}, the run is repeated after a second. That delay doubles up to 4,096 seconds,
+     * until the run succeeds or the timer is cancelled. Any other refusal is final, but a recurring timer goes on with its next run.
      */
     public <T> void timer(Class<T> type, BiConsumer<T, Invocation> handler) {
         handle(Kind.TIMER, type, Optional.empty(), done(handler));
@@ -286,6 +289,7 @@ public final class Definition {
     /**
      * Declares the reasons for refusing that only mean "not yet", such as a full queue. A request id does not keep such a
      * refusal, so a repeat under the same id is judged anew. Every other refusal of the service is final for its id.
+     * A timer that meets such a refusal fires again.
      */
     public void temporaryRefusals(Enum<?>... reasons) {
         for (Enum<?> reason : reasons) {
@@ -345,6 +349,20 @@ public final class Definition {
      */
     public <V> GroupSetting<V> groupSetting(String name, String usual, Function<String, V> parser) {
         return service.groupSettings().declare(name, since, usual, parser);
+    }
+
+    /**
+     * Declares a time zone whose rules are replicated, for local dates and for timers at a local time. It is a {@link GroupSetting},
+     * so the rules can change without a new version.
+     *
+     * @param name the name of that setting, such as {@code Europe/Zurich}. No rules are looked up by it
+     * @param rules the first rules, as a constant: see {@link ServiceZone}
+     * @throws IllegalArgumentException if the rules are malformed, or the name is taken
+     */
+    public ServiceZone zone(String name, String rules) {
+        ServiceZone zone = new ServiceZone(service, name, since, rules);
+        service.timers().add(zone);
+        return zone;
     }
 
     /**

@@ -1,8 +1,8 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static com.google.common.base.Preconditions.checkState;
 
-import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,7 +73,10 @@ public final class Invocation implements Requester {
         return context.standing(key);
     }
 
-    /** The group's agreed time. It is the same on every replica, and never goes back. */
+    /**
+     * The group's agreed time. It is the same on every replica, and never goes back. By default it can be up to 5 s older than the
+     * command, so {@code now().plus(delay)} can come that much early. {@link #after} corrects for that.
+     */
     public Instant now() {
         return Instant.EPOCH.plus(command.agreedTimeMicros(), ChronoUnit.MICROS);
     }
@@ -109,6 +112,11 @@ public final class Invocation implements Requester {
      * Sets a timer in agreed time, which survives restarts. It fires once, with the first clock reading at or after its
      * time, in the handler that {@link Definition#timer} declares for the value's class.
      *
+     * <p>A command's delay counts from the next clock reading, because {@link #now()} can be seconds old. So it ends up to 5 s after
+     * {@code now().plus(delay)}. It can end early only by the time to order that reading, plus the difference between the replicas'
+     * clocks. A faulty replica can cancel the correction, so add 5 s where safety depends on the delay. With a manual clock, as in
+     * a {@code ServiceHarness}, the delay is exact.
+     *
      * @throws IllegalArgumentException if there is no such handler
      */
     public TimerId after(Duration delay, Object value) {
@@ -117,24 +125,63 @@ public final class Invocation implements Requester {
 
     /** As {@link #after}, with a delay in microseconds. */
     public TimerId afterMicros(long delayMicros, Object value) {
-        return set(LongMath.saturatedAdd(nowMicros(), delayMicros), value);
+        return service.timers().after(delayMicros, 0, value, this);
     }
 
-    /** As {@link #after}, at a moment. */
+    /** As {@link #after}, at a moment of agreed time. A moment in the past counts as now. */
     public TimerId at(Instant time, Object value) {
-        return set(micros(Duration.ofSeconds(time.getEpochSecond(), time.getNano())), value);
+        return service.timers().at(micros(time), value, this);
     }
 
-    /** A time in the past counts as now. Otherwise a client could put its timers before all others, again and again. */
-    private TimerId set(long dueMicros, Object value) {
-        return service.timers().set(Math.max(nowMicros(), dueMicros), value, client(), context.idFloor());
+    /**
+     * Sets a timer that fires at a fixed rate until it is {@linkplain #cancel cancelled}. The first run comes {@link #after} one period.
+     * If it has missed several runs, as in an outage, it runs once. {@link #scheduledTime()} is then that of the first missed run.
+     *
+     * @throws IllegalArgumentException if the period is below a microsecond, or the value has no handler
+     */
+    public TimerId every(Duration period, Object value) {
+        checkArgument(micros(period) > 0, "expected a period of at least 1 microsecond, got %s", period);
+        return service.timers().after(micros(period), micros(period), value, this);
+    }
+
+    /**
+     * Sets a timer that fires at a local time until it is {@linkplain #cancel cancelled}. It runs once for each date of the schedule
+     * after now. Runs that it has missed, as in an outage, follow in order, one with each clock reading.
+     * {@link ServiceZone#instantOf} says what happens when the clocks change.
+     *
+     * @throws IllegalArgumentException if another service has declared the zone, or the value has no handler
+     */
+    public TimerId every(LocalSchedule schedule, Object value) {
+        return service.timers().every(schedule, value, this);
+    }
+
+    /**
+     * The time for which the current run of a timer was scheduled. Unlike {@link #now()}, it is the same if the run is late or repeated.
+     *
+     * @throws IllegalStateException unless a timer of this service is firing
+     */
+    public Instant scheduledTime() {
+        return Instant.EPOCH.plus(service.timers().firing().dueMicros(), ChronoUnit.MICROS);
+    }
+
+    /**
+     * Makes the current run the last one of a recurring timer. A refusal undoes this too.
+     *
+     * @throws IllegalStateException unless a timer of this service is firing
+     */
+    public void cancelCurrentTimer() {
+        cancel(service.timers().firing());
+    }
+
+    static long micros(Instant time) {
+        return micros(Duration.ofSeconds(time.getEpochSecond(), time.getNano()));
     }
 
     private static long micros(Duration duration) {
         return TimeUnit.MICROSECONDS.convert(duration); // It saturates.
     }
 
-    /** Ends a timer. Nothing happens if it has fired already. */
+    /** Ends a timer, with all its later and repeated runs. Nothing happens if it has ended already. */
     public void cancel(TimerId timer) {
         service.timers().cancel(timer);
     }

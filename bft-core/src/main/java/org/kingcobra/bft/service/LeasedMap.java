@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.kingcobra.bft.Context;
 import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Leases;
@@ -11,7 +12,7 @@ import org.kingcobra.bft.state.Leases.Admission;
 
 /**
  * A map whose entries clients hold on lease, by the rules of {@link Leases}: each has an owner, their number is bounded,
- * and an unused one lapses. {@link Definition#leasedMap} makes it.
+ * and an unused one lapses. {@link Definition#leasedMap} makes it. The idle time counts as a delay of {@link Invocation#after} does.
  */
 public final class LeasedMap<K, V> {
     /**
@@ -24,11 +25,19 @@ public final class LeasedMap<K, V> {
     private final ServiceMap<K, V> entries;
 
     private final Leases<SortKey> leases;
+    private final long idleMicros;
+    private final DelayStarts delays;
     private final BiConsumer<Removed<K, V>, Invocation> onRemoval;
 
-    LeasedMap(ServiceMap<K, V> entries, Leases<SortKey> leases, BiConsumer<Removed<K, V>, Invocation> onRemoval) {
+    LeasedMap(
+            ServiceMap<K, V> entries,
+            Leases.Terms terms,
+            DelayStarts delays,
+            BiConsumer<Removed<K, V>, Invocation> onRemoval) {
         this.entries = entries;
-        this.leases = leases;
+        this.leases = new Leases<>(entries.state().space(), entries.name(), SortKey.CODEC, terms);
+        this.idleMicros = terms.idleMicros();
+        this.delays = delays;
         this.onRemoval = onRemoval;
     }
 
@@ -55,6 +64,7 @@ public final class LeasedMap<K, V> {
                         false,
                         call));
         entries.put(key, value);
+        delays.begin(call.nowMicros(), idleMicros);
     }
 
     /**
@@ -69,7 +79,11 @@ public final class LeasedMap<K, V> {
 
     /** Notes that an entry is in use, which keeps it from lapsing. Nothing happens if there is none. */
     public void use(K key, Invocation call) {
-        leases.use(entries.sortKey(key), call.nowMicros());
+        SortKey sortKey = entries.sortKey(key);
+        if (leases.owner(sortKey).isPresent()) {
+            leases.use(sortKey, call.nowMicros());
+            delays.begin(call.nowMicros(), idleMicros);
+        }
     }
 
     /** Removes an entry without calling the listener, and returns its value if there was one. */
@@ -103,8 +117,16 @@ public final class LeasedMap<K, V> {
     }
 
     /** The entry that has been unused for longest, if it has lapsed. */
-    Optional<K> nextLapsed(long nowMicros) {
-        return leases.lapsed(nowMicros, 1).stream().findFirst().map(entries.keyCodec()::decode);
+    Optional<K> nextLapsed(long nowMicros, Context reading) {
+        return leases.lapsed(nowMicros, 1).stream()
+                .findFirst()
+                .filter(key -> reading.runningClockMicros().isEmpty()
+                        || delays.endOf(nextLapseMicros() - idleMicros, nextLapseMicros()) <= nowMicros)
+                .map(entries.keyCodec()::decode);
+    }
+
+    String name() {
+        return entries.name();
     }
 
     long nextLapseMicros() {

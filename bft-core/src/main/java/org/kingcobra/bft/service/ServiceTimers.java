@@ -1,111 +1,319 @@
 package org.kingcobra.bft.service;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.bft.state.WorkMeter;
 
-/** The timers of one typed service, in the order in which they fall due. */
+/**
+ * The timers of one typed service, in the order in which they fall due.
+ *
+ * <p>A timer keeps its number when it moves to another time. It moves when its delay is corrected ({@link DelayStarts}), when a
+ * run must be repeated, when it recurs, and when the rules of its zone change. A timer has one entry at any time, so a repeated run
+ * holds back the later runs of its series.
+ */
 final class ServiceTimers {
     private static final long FIRST_RETRY_MICROS = 1_000_000;
     /** The longest delay is 4,096 seconds. */
     private static final int RETRY_DOUBLINGS_MAX = 12;
 
-    /** @param failures how often its handler has thrown */
-    private record Pending(ClientId client, String name, ByteString body, int failures) {}
+    private static final long NOT_REPLANNING = 0;
+
+    /**
+     * @param failures how often this run has been repeated
+     * @param delayFromMicros the agreed time that its command saw, while its delay is not corrected yet; otherwise 0
+     * @param run empty for a timer that fires once and has not moved
+     */
+    private record Pending(
+            ClientId client, String name, ByteString body, int failures, long delayFromMicros, Optional<Run> run) {
+        Pending movedTo(Run next, int repeats) {
+            return new Pending(client, name, body, repeats, 0, Optional.of(next));
+        }
+
+        Run runAt(TimerId id) {
+            return run.orElseGet(() -> new Run(id.dueMicros(), 0, Optional.empty()));
+        }
+    }
+
+    /** The next run of a timer. It recurs if it has a period or a local date. */
+    private record Run(long scheduledMicros, long periodMicros, Optional<LocalSchedule.Occurrence> local) {
+        boolean recurs() {
+            return periodMicros > 0 || local.isPresent();
+        }
+
+        Run at(long micros) {
+            return new Run(micros, periodMicros, local);
+        }
+    }
 
     private final TypedService service;
     private final ServiceMap<TimerId, Pending> pending;
-    /** The new time of each timer that waits for another attempt, by its number. */
-    private final ServiceMap<Long, Long> postponed;
+    /** The current time of each timer that has a {@link Run}, by its number. */
+    private final ServiceMap<Long, Long> moved;
 
     private final ReplicatedCell<Long> lastNumber;
+    /** The number of the next timer to check against changed zone rules. */
+    private final ReplicatedCell<Long> replanFrom;
+
+    private final DelayStarts delays;
+    private final Map<String, ServiceZone> zones = new TreeMap<>();
+
+    /** The scheduled time and the number of the timer whose handler runs. It is null between commands, and so no part of the state. */
+    private @Nullable TimerId firing;
 
     ServiceTimers(TypedService service, ServiceState state) {
         this.service = service;
         int since = Mount.FIRST_VERSION;
         pending = new ServiceMap<>(
                 state, StateEntry.TIMERS, since, RecordCodec.of(TimerId.class), RecordCodec.of(Pending.class));
-        postponed =
-                new ServiceMap<>(state, "$postponed", since, RecordCodec.of(Long.class), RecordCodec.of(Long.class));
-
+        moved = new ServiceMap<>(state, "$postponed", since, RecordCodec.of(Long.class), RecordCodec.of(Long.class));
         lastNumber = state.space().cell("$timer", Codec.LONG, 0L);
+        replanFrom = state.space().cell("$replan", Codec.LONG, NOT_REPLANNING);
+        delays = new DelayStarts(state.space());
     }
 
-    TimerId set(long dueMicros, Object value, ClientId client, long numberFloor) {
+    DelayStarts delays() {
+        return delays;
+    }
+
+    void add(ServiceZone zone) {
+        zones.put(zone.name(), zone);
+    }
+
+    void onSettingChanged(String name) {
+        if (zones.containsKey(name)) {
+            replanFrom.set(1L);
+        }
+    }
+
+    TimerId at(long dueMicros, Object value, Invocation call) {
+        return set(new Run(dueMicros, 0, Optional.empty()), /* isDelay= */ false, value, call);
+    }
+
+    /** A timer's handler runs within a clock reading, so its delays need no correction. */
+    TimerId after(long delayMicros, long periodMicros, Object value, Invocation call) {
+        Run first = new Run(LongMath.saturatedAdd(call.nowMicros(), delayMicros), periodMicros, Optional.empty());
+        return set(first, /* isDelay= */ delayMicros > 0 && firing == null, value, call);
+    }
+
+    TimerId every(LocalSchedule schedule, Object value, Invocation call) {
+        checkArgument(
+                zones.containsValue(schedule.zone()),
+                "the zone %s belongs to another service: declare it here with service.zone(...)",
+                schedule.zone().name());
+        return set(runOf(schedule.firstAfter(call.now())), /* isDelay= */ false, value, call);
+    }
+
+    private Run runOf(LocalSchedule.Occurrence local) {
+        Instant time = requireNonNull(zones.get(local.zone())).instantOf(local.dateTime());
+        return new Run(Invocation.micros(time), 0, Optional.of(local));
+    }
+
+    /** A time in the past counts as now. Otherwise a client could put its timers before all others, again and again. */
+    private TimerId set(Run first, boolean isDelay, Object value, Invocation call) {
         RecordCodec<Object> codec = RecordCodec.ofValue(value);
         if (!service.hasTimerInForce(codec.name())) {
             return new TimerId(0, 0);
         }
-        TimerId id = new TimerId(dueMicros, Math.max(lastNumber.get(), numberFloor) + 1);
-        pending.put(id, new Pending(client, codec.name(), service.state().encode(codec, value), 0));
+        long now = call.nowMicros();
+        TimerId id = new TimerId(
+                Math.max(now, first.scheduledMicros),
+                Math.max(lastNumber.get(), call.context().idFloor()) + 1);
+        ByteString body = service.state().encode(codec, value);
+        put(
+                id,
+                new Pending(
+                        call.client(),
+                        codec.name(),
+                        body,
+                        0,
+                        isDelay ? now : 0,
+                        Optional.of(first).filter(Run::recurs)));
         lastNumber.set(id.number());
+        if (isDelay) {
+            delays.begin(now, id.dueMicros() - now);
+        }
         return id;
     }
 
-    void cancel(TimerId id) {
-        if (pending.remove(id).isEmpty()) {
-            postponed.remove(id.number()).ifPresent(due -> pending.remove(new TimerId(due, id.number())));
+    private void put(TimerId id, Pending timer) {
+        pending.put(id, timer);
+        if (timer.run.isPresent()) {
+            try {
+                moved.put(id.number(), id.dueMicros());
+            } catch (RefusedException noStorage) {
+                pending.remove(id); // A handler may catch the refusal and go on.
+                throw noStorage;
+            }
         }
+    }
+
+    /** The timer's own client pays for the entry, and no quota refuses it. */
+    private void move(TimerId id, long dueMicros, Pending timer) {
+        cancel(id);
+        WorkMeter work = service.state().space().work();
+        work.chargeTo(timer.client, /* hasQuota= */ false);
+        put(new TimerId(dueMicros, id.number()), timer);
+        work.start(work.stepsLeft()); // What follows is the group's own work again.
+    }
+
+    void cancel(TimerId id) {
+        if (pending.remove(id).filter(timer -> timer.run.isEmpty()).isEmpty()) {
+            moved.remove(id.number()).ifPresent(due -> pending.remove(new TimerId(due, id.number())));
+        }
+    }
+
+    TimerId firing() {
+        checkState(firing != null, "no timer of this service is firing: call this in the handler of a timer");
+        return firing;
     }
 
     /** The pending timers with their records, without counting work. */
     Stream<StateEntry> entries() {
         return pending.listed().map(entry -> {
             Pending timer = (Pending) entry.value();
-            return new StateEntry(entry.collection(), entry.key(), service.timerValue(timer.name(), timer.body()));
+            String collection =
+                    timer.run.filter(Run::recurs).isPresent() ? StateEntry.RECURRING_TIMERS : StateEntry.TIMERS;
+            return new StateEntry(collection, entry.key(), service.timerValue(timer.name, timer.body));
         });
     }
 
     long nextDueMicros() {
-        return pending.first().map(timer -> timer.getKey().dueMicros()).orElse(Long.MAX_VALUE);
+        return replanFrom.get() != NOT_REPLANNING
+                ? 1
+                : pending.first().map(timer -> timer.getKey().dueMicros()).orElse(Long.MAX_VALUE);
     }
 
-    /** Fires the timers that are due, until the budget ends. Timers that they set wait for the next clock reading. */
-    void fire(Ordered reading, Context context, BooleanSupplier hasBudget) {
-
-        Iterator<Map.Entry<TimerId, Pending>> due = pending.upTo(
-                        new TimerId(reading.agreedTimeMicros(), Long.MAX_VALUE))
-                .entries()
-                .iterator();
-        while (hasBudget.getAsBoolean() && due.hasNext()) {
+    /**
+     * Fires the timers that are due, until the budget ends. Timers that they set, and their own next runs, wait for the next clock
+     * reading. All corrections come first, so that timers fire in the order of their corrected times.
+     */
+    void fire(Ordered reading, Context context, Supplier<BooleanSupplier> budgets) {
+        long now = reading.agreedTimeMicros();
+        boolean correctsDelays = context.runningClockMicros().isPresent();
+        BooleanSupplier mayCorrect = budgets.get();
+        replan(mayCorrect);
+        if (correctsDelays) {
+            correctDelays(now, mayCorrect);
+        }
+        BooleanSupplier mayFire = budgets.get();
+        Iterator<Map.Entry<TimerId, Pending>> due = dueAt(now);
+        while (replanFrom.get() == NOT_REPLANNING && mayFire.getAsBoolean() && due.hasNext()) {
             Map.Entry<TimerId, Pending> next = due.next();
+            if (correctsDelays && next.getValue().delayFromMicros > 0) {
+                return;
+            }
             fire(next.getKey(), next.getValue(), reading, context);
         }
     }
 
-    private void fire(TimerId id, Pending timer, Ordered reading, Context context) {
-        pending.remove(id);
-        if (timer.failures() > 0) {
-            postponed.remove(id.number());
-        }
-        Ordered cause = reading.as(timer.client());
-        Reply reply = context.attempt(
-                cause,
-                () -> "the timer " + service.timerValue(timer.name(), timer.body()),
-                own -> service.runTimer(timer.name(), timer.body(), cause, own));
-        if (reply.is(CoreStatus.SERVICE_FAILED) || reply.is(CoreStatus.INDEX_NOT_READY)) {
-            int doublings = Math.min(timer.failures(), RETRY_DOUBLINGS_MAX);
-            long dueMicros = reading.agreedTimeMicros() + retryMicros(doublings);
-            postponed.put(id.number(), dueMicros);
-            pending.put(
-                    new TimerId(dueMicros, id.number()),
-                    new Pending(timer.client(), timer.name(), timer.body(), doublings + 1));
+    private Iterator<Map.Entry<TimerId, Pending>> dueAt(long nowMicros) {
+        return pending.upTo(new TimerId(nowMicros, Long.MAX_VALUE)).entries().iterator();
+    }
+
+    private void correctDelays(long nowMicros, BooleanSupplier hasBudget) {
+        Iterator<Map.Entry<TimerId, Pending>> due = dueAt(nowMicros);
+        while (hasBudget.getAsBoolean() && due.hasNext()) {
+            Map.Entry<TimerId, Pending> next = due.next();
+            TimerId id = next.getKey();
+            Pending timer = next.getValue();
+            if (timer.delayFromMicros > 0) {
+                long endMicros = delays.endOf(timer.delayFromMicros, id.dueMicros());
+                move(id, endMicros, timer.movedTo(timer.runAt(id).at(endMicros), 0));
+            }
         }
     }
 
-    /** The delay after a failure that follows this many others. */
-    private static long retryMicros(int failures) {
-        return FIRST_RETRY_MICROS << Math.min(failures, RETRY_DOUBLINGS_MAX);
+    /** A run keeps its local date under new rules, so no date is skipped or runs twice. */
+    private void replan(BooleanSupplier hasBudget) {
+        if (replanFrom.get() == NOT_REPLANNING) {
+            return;
+        }
+        Iterator<Map.Entry<Long, Long>> rest =
+                moved.from(replanFrom.get()).entries().iterator();
+        while (hasBudget.getAsBoolean() && rest.hasNext()) {
+            Map.Entry<Long, Long> next = rest.next();
+            TimerId id = new TimerId(next.getValue(), next.getKey());
+            Pending timer = pending.get(id).orElseThrow();
+            timer.run
+                    .flatMap(Run::local)
+                    .map(this::runOf)
+                    .filter(run -> !run.equals(timer.runAt(id)))
+                    .ifPresent(run -> move(id, run.scheduledMicros, timer.movedTo(run, timer.failures)));
+        }
+        replanFrom.set(rest.hasNext() ? rest.next().getKey() : NOT_REPLANNING);
+    }
+
+    /** The next run is set before the handler runs. So the handler can cancel it, but a refusal cannot undo it. */
+    private void fire(TimerId id, Pending timer, Ordered reading, Context context) {
+        long now = reading.agreedTimeMicros();
+        Run run = timer.runAt(id);
+        if (run.recurs()) {
+            Run next = nextRun(run, now);
+            move(id, Math.max(now, next.scheduledMicros), timer.movedTo(next, 0));
+        } else {
+            cancel(id);
+        }
+        Ordered cause = reading.as(timer.client);
+        // Only the attempt's own context knows which services have taken part.
+        List<Context> attempts = new ArrayList<>(1);
+        Reply reply;
+        firing = new TimerId(run.scheduledMicros, id.number());
+        try {
+            reply = context.attempt(cause, () -> "the timer " + service.timerValue(timer.name, timer.body), own -> {
+                attempts.add(own);
+                return service.runTimer(timer.name, timer.body, cause, own);
+            });
+        } finally {
+            firing = null;
+        }
+        if (reply.effective()) {
+            return;
+        }
+        String consequence = run.recurs() ? "this run is skipped, and the timer recurs" : "the timer has ended";
+        if (reply.is(CoreStatus.SERVICE_FAILED)
+                || reply.is(CoreStatus.INDEX_NOT_READY)
+                || service.isTemporary(reply)
+                || attempts.get(0).isTemporary(reply)) {
+            int doublings = Math.min(timer.failures, RETRY_DOUBLINGS_MAX);
+            long retryMicros = FIRST_RETRY_MICROS << doublings;
+            move(id, LongMath.saturatedAdd(now, retryMicros), timer.movedTo(run, doublings + 1));
+            consequence = "it fires again in " + TimeUnit.MICROSECONDS.toSeconds(retryMicros) + " s";
+        }
+        context.reportRefusal(
+                "the timer " + timer.name + " number " + id.number() + " of " + timer.client, reply, consequence);
+    }
+
+    /** A local schedule runs once for each of its dates. A period keeps its phase, and leaves out the runs that it has missed. */
+    private Run nextRun(Run run, long nowMicros) {
+        return run.local
+                .map(local -> runOf(local.next()))
+                .orElseGet(() -> run.at(LongMath.saturatedAdd(
+                        nowMicros, run.periodMicros - (nowMicros - run.scheduledMicros) % run.periodMicros)));
     }
 }

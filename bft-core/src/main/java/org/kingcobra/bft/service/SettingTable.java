@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
@@ -31,13 +32,15 @@ final class SettingTable {
     private final ServiceState state;
     private final Map<String, String> founding;
     private final HandlerTable requests;
+    private final Consumer<String> onChange;
     private final Map<String, Integer> fixedSince = new TreeMap<>();
     private final Map<String, Changeable> changeable = new TreeMap<>();
 
     /** Null unless some version has a changeable setting, so other services have no such collection. */
     private @Nullable ReplicatedMap<String, String> changed;
 
-    SettingTable(ServiceState state, Map<String, String> founding, HandlerTable requests) {
+    SettingTable(ServiceState state, Map<String, String> founding, HandlerTable requests, Consumer<String> onChange) {
+        this.onChange = onChange;
         this.state = state;
         this.founding = founding;
         this.requests = requests;
@@ -99,9 +102,10 @@ final class SettingTable {
                 /* isGoverned= */ false));
     }
 
-    private InForce apply(ChangeSetting change) {
+    InForce apply(ChangeSetting change) {
         check(change);
         requireNonNull(changed).put(change.name(), change.value());
+        onChange.accept(change.name());
         return describe(change.name());
     }
 

@@ -5,10 +5,13 @@ import java.util.Optional;
 /**
  * One entry of a map, one cell or one pending timer, for tools that show a state. {@link Services#entries} lists them.
  *
- * @param collection the name of the map or cell, or {@link #TIMERS}
+ * @param collection the name of the map or cell, {@link #TIMERS} or {@link #RECURRING_TIMERS}
  * @param key empty for a cell; a {@link TimerId} for a timer
  */
 public record StateEntry(String collection, Optional<Object> key, Object value) {
-    /** The collection of pending timers. No map or cell can have this name. */
+    /** The collection of pending timers that fire once. No map or cell can have this name. */
     public static final String TIMERS = "$timers";
+
+    /** The collection of timers that recur until they are cancelled. */
+    public static final String RECURRING_TIMERS = "$recurring-timers";
 }

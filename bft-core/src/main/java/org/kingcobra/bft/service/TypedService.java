@@ -111,9 +111,9 @@ final class TypedService implements Dispatcher {
         this.givenSettings = groupSettings;
         this.onDeclaration = onDeclaration;
         state = new ServiceState(space, this::declare);
-        this.groupSettings = new SettingTable(state, groupSettings, requests);
-        eventGuards = new EventGuards(state);
         timers = new ServiceTimers(this, state);
+        this.groupSettings = new SettingTable(state, groupSettings, requests, timers::onSettingChanged);
+        eventGuards = new EventGuards(state);
         lastId = space.cell("$id", Codec.LONG, 0L);
         implementation = requireNonNull(
                 factory.apply(new Definition(this, Mount.FIRST_VERSION)), "expected the factory to return the service");
@@ -500,10 +500,12 @@ final class TypedService implements Dispatcher {
 
     @Override
     public void onTime(Ordered cause, Context context) {
+        timers.delays().onReading(context);
         untyped.onTime(cause, context);
-        timers.fire(cause, context, budget(DUE_STEPS_MAX));
+        timers.fire(cause, context, () -> budget(DUE_STEPS_MAX));
         BooleanSupplier hasBudget = budget(DUE_STEPS_MAX);
         leasedMaps.forEach(map -> lapse(map, cause, context, hasBudget));
+        timers.delays().forgetOld(cause.agreedTimeMicros());
         BooleanSupplier mayBackfill = budget(BACKFILL_STEPS_MAX);
         state.backfills().forEach(backfill -> backfill.advance(cause, context, mayBackfill));
     }
@@ -527,7 +529,7 @@ final class TypedService implements Dispatcher {
 
     /** An entry whose listener refuses or throws stays, and counts as used. So it does not block the others. */
     private <K> void lapse(LeasedMap<K, ?> map, Ordered reading, Context context, BooleanSupplier hasBudget) {
-        Optional<K> lapsed = map.nextLapsed(reading.agreedTimeMicros());
+        Optional<K> lapsed = map.nextLapsed(reading.agreedTimeMicros(), context);
         while (lapsed.isPresent() && hasBudget.getAsBoolean()) {
             K key = lapsed.get();
             Ordered cause = reading.as(map.owner(key).orElseThrow());
@@ -537,9 +539,13 @@ final class TypedService implements Dispatcher {
                 return Reply.DONE;
             });
             if (!reply.effective()) {
+                context.reportRefusal(
+                        "the expiry of a lease of " + cause.client() + " in " + map.name(),
+                        reply,
+                        "the lease begins anew");
                 map.use(key, new Invocation(this, cause, context));
             }
-            lapsed = map.nextLapsed(reading.agreedTimeMicros());
+            lapsed = map.nextLapsed(reading.agreedTimeMicros(), context);
         }
     }
 

@@ -30,8 +30,6 @@ import org.kingcobra.bft.model.ClientId;
  * @param <K> the key of a lease. It is immutable, and its order is consistent with equals
  */
 public final class Leases<K extends Comparable<K>> {
-    /** The use of a lease is recorded at most this many times in an idle period, or in the grace if it never lapses. */
-    private static final int USES_WRITTEN_PER_PERIOD = 64;
     /** The cost in steps of examining one lease when all are taken. */
     private static final int SCAN_STEPS = 16;
 
@@ -271,10 +269,8 @@ public final class Leases<K extends Comparable<K>> {
 
     /** Records that a lease was used. An unknown key is ignored. */
     public void use(K key, long nowMicros) {
-        long periodMicros = terms.idleMicros == Long.MAX_VALUE ? terms.graceMicros : terms.idleMicros;
         leases.get(key)
-                .filter(lease -> nowMicros - lease.usedMicros
-                        > (lease.usedMicros == 0 ? 0 : periodMicros / USES_WRITTEN_PER_PERIOD))
+                .filter(lease -> nowMicros > lease.usedMicros)
                 .ifPresent(lease -> put(key, lease.usedAt(nowMicros)));
     }
 

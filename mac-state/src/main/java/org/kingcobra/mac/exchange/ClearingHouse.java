@@ -195,7 +195,7 @@ final class ClearingHouse {
         private void rest(LimitOrder remainder) {
             long longest = call.service(Ledger.class).configuration().budget().escrowMicros();
             Duration lifetime = Duration.of(Math.min(lifetimeMicros, longest), ChronoUnit.MICROS);
-            TimerId expiry = call.after(lifetime, new Expiry(order.id()));
+            TimerId expiry = call.at(call.now().plus(lifetime), new Expiry(order.id()));
             OpenOrder resting = new OpenOrder(order, 0, expiry);
             open.open(order.id(), resting, call, ExchangeStatus.TOO_MANY_OPEN_ORDERS, ExchangeStatus.BOOK_IS_FULL);
             if (order.buys()) {

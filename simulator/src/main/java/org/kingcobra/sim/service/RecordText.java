@@ -147,7 +147,7 @@ final class RecordText implements OperationText {
 
     String entry(String service, StateEntry entry) {
         if (entry.key().orElse(entry) instanceof TimerId timer
-                && entry.collection().equals(StateEntry.TIMERS)) {
+                && List.of(StateEntry.TIMERS, StateEntry.RECURRING_TIMERS).contains(entry.collection())) {
             return service + " timer at " + seconds(timer.dueMicros()) + ": " + show(entry.value());
         }
         return service + " " + entry.collection()

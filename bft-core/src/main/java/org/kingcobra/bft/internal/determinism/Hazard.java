@@ -75,7 +75,7 @@ enum Hazard {
             java/io/ByteArrayOutputStream.toString[(][)]
             java/net/URL(En|De)coder.(en|de)code[(]Ljava/lang/String;[)]
             """),
-    ZONE("uses the time zone of the host: use java.time with ZoneOffset.UTC", """
+    ZONE("uses the time zone of the host: use java.time with ZoneOffset.UTC, or service.zone(name, rules)", """
             java/(time/Zone(Id|Offset).systemDefault|util/TimeZone.getDefault|text/SimpleDateFormat.<init>)
             java/util/(GregorianCalendar.<init>[(]III|Calendar.Builder.build)
             java/(util/Date|sql/(Date|Time|Timestamp))[.]
@@ -112,9 +112,17 @@ enum Hazard {
     ROUNDING(
             "rounds differently between Java versions and processors: use StrictMath",
             "java/lang/Math.(a?(sin|cos|tan)|exp|log|pow[(]|cbrt|hypot)"),
-    TABLES("uses tables that change with the Java version: use ASCII rules of your own, and ZoneOffset.UTC", """
+    ZONE_RULES(
+            "uses the time zone rules of this JDK, which differ between hosts: declare replicated rules, as in"
+                    + " service.zone(\"Europe/Zurich\", \"CET-1CEST,M3.5.0,M10.5.0/3\"), or use ZoneOffset.UTC",
+            """
+            java/time/(ZoneId.(of[(]|getAvailable)|zone/ZoneRulesProvider)
+            java/util/TimeZone.getTimeZone[(]Ljava/lang/String;
+            org/kingcobra/bft/service/ServiceZone.rulesOf
+            """),
+    TABLES("uses tables that change with the Java version: use ASCII rules of your own", """
             java/lang/Character[.](isLetter|isAlphabetic|isDefined|getType|getName)
-            java/time/(ZoneId.(of[(]|getAvailable)|.*[.](ofLocalized|getDisplayName))
+            java/time/.*[.](ofLocalized|getDisplayName)
             """);
 
     private static final Pattern PLAIN_FORMAT = Pattern.compile("(?:[^%]++|%[-#0-9$.]*[sbcxo%])*+");
@@ -165,8 +173,8 @@ enum Hazard {
                         ? flow.takesConstant(call, PLAIN_FORMAT)
                         : ((signature.contains(".ofPattern") && flow.takesConstant(call, NUMERIC_DATE))
                                 || hasLocale(site));
-            case TABLES -> flow.takesConstant(call, FIXED_ZONE);
             case CURRENCIES -> flow.takesConstant(call, LISTED_CURRENCY);
+            case ZONE_RULES -> flow.takesConstant(call, FIXED_ZONE);
             case CLOCK ->
                 !flow.sources(call, 0).isEmpty()
                         && flow.sources(call, 0).stream()

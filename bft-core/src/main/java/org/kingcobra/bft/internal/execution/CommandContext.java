@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -74,6 +75,7 @@ final class CommandContext {
     /** The positions of the services that have taken part. */
     private final BitSet entered = new BitSet();
 
+    private OptionalLong runningClockMicros = OptionalLong.empty();
     private long publishedBytes;
     private int callDepth;
     private boolean isUndoable = true;
@@ -199,6 +201,7 @@ final class CommandContext {
 
     /** Reports to the service at a position that agreed time advanced. */
     Reply notifyTimeAdvanced(int position) {
+        runningClockMicros = CoreCommands.runningClockMicros(command.payload());
         try {
             enter(position).onTime(command, new View(position));
             deliverEvents();
@@ -399,6 +402,23 @@ final class CommandContext {
         @Override
         public void reportBug(RuntimeException bug) {
             env.failures().add(new ServiceFailure(services.name(position), CommandContext.this.toString(), bug));
+        }
+
+        @Override
+        public void reportRefusal(String during, Reply refusal, String consequence) {
+            if (!refusal.is(CoreStatus.SERVICE_FAILED)) { // The attempt has logged its exception.
+                env.failures()
+                        .add(new RefusedWork(
+                                services.name(position),
+                                during + " in batch " + command.sequence(),
+                                refusal,
+                                consequence));
+            }
+        }
+
+        @Override
+        public OptionalLong runningClockMicros() {
+            return runningClockMicros;
         }
 
         @Override

@@ -6,6 +6,7 @@ import com.google.protobuf.UnknownFieldSet;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
@@ -81,8 +82,14 @@ public final class CoreCommands {
 
     /** The command by which a replica reports its clock (rule 12). */
     public static ByteString clockReading(long epochMicros) {
+        return clockReading(epochMicros, /* isRunning= */ false);
+    }
+
+    /** @param isRunning whether the clock runs between its readings, unlike a manual one */
+    public static ByteString clockReading(long epochMicros, boolean isRunning) {
         return CoreCommandProto.newBuilder()
-                .setClockReading(ClockReading.newBuilder().setEpochMicros(epochMicros))
+                .setClockReading(
+                        ClockReading.newBuilder().setEpochMicros(epochMicros).setIsRunning(isRunning))
                 .build()
                 .toByteString();
     }
@@ -487,5 +494,15 @@ public final class CoreCommands {
             state.time.set(state.time.get().after(current.voters().indexOf(replica), epochMicros));
         }
         return Reply.DONE;
+    }
+
+    /** The time in a reading of a running clock; empty for any other payload. */
+    public static OptionalLong runningClockMicros(ByteString payload) {
+        try {
+            ClockReading reading = decode(payload).getClockReading();
+            return reading.getIsRunning() ? OptionalLong.of(reading.getEpochMicros()) : OptionalLong.empty();
+        } catch (InvalidProtocolBufferException e) {
+            return OptionalLong.empty();
+        }
     }
 }

@@ -55,8 +55,10 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
      */
     static final class Log {
         private static final int KEPT_MAX = 16;
+        private static final int REFUSALS_MAX = 1_024;
 
         private final List<ServiceFailure> failures = new ArrayList<>();
+        private final List<RefusedWork> refusals = new ArrayList<>();
 
         private @Nullable Error local;
 
@@ -75,6 +77,18 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
             if (failures.size() < KEPT_MAX && !(failure.thrown instanceof TileException)) {
                 failures.add(failure);
             }
+        }
+
+        void add(RefusedWork refusal) {
+            if (refusals.size() < REFUSALS_MAX) {
+                refusals.add(refusal);
+            }
+        }
+
+        List<RefusedWork> takeRefusals() {
+            List<RefusedWork> taken = ImmutableList.copyOf(refusals);
+            refusals.clear();
+            return taken;
         }
 
         /** Throws a remembered error, so that its batch gets no answers. */

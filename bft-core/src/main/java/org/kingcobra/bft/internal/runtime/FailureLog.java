@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.internal.execution.RefusedWork;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
@@ -30,9 +31,13 @@ public final class FailureLog {
     private final Digest group;
     private final int replica;
     private final Logger log;
-    private long linesLeft = BURST;
-    private long countedNanos;
+    private final LineRate errors = new LineRate();
+
+    /** Any client can cause refusals, so they must not use up the lines for bugs. */
+    private final LineRate warnings = new LineRate();
+
     private long leftOut;
+    private long refusalsLeftOut;
 
     public FailureLog(Digest group, int replica, Logger log) {
         this.group = group;
@@ -48,10 +53,10 @@ public final class FailureLog {
     public synchronized int write(List<ServiceFailure> failures, long nowNanos) {
         int written = 0;
         for (ServiceFailure failure : failures) {
-            if (!isFirst(failure)) {
+            if (!isFirst(failure.service(), failure.during(), failure.thrown().getClass())) {
                 continue;
             }
-            if (mayWrite(nowNanos)) {
+            if (errors.mayWrite(nowNanos)) {
                 String others = leftOut == 0 ? "" : " (" + leftOut + " failures before it are not logged)";
                 log.error(
                         "replica {}: service {} failed at {}: fix this bug in the service{}",
@@ -69,21 +74,46 @@ public final class FailureLog {
         return written;
     }
 
-    private boolean isFirst(ServiceFailure failure) {
-        FailureKey key = new FailureKey(
-                group, failure.service(), failure.during(), failure.thrown().getClass());
+    /** Logs as many refusals as their own rate limit allows. A later call logs the number of the others. */
+    public synchronized void warn(List<RefusedWork> refusals, long nowNanos) {
+        if (refusalsLeftOut > 0 && warnings.mayWrite(nowNanos)) {
+            log.warn(
+                    "replica {}: at least {} more timers or expiries were refused, and are not logged",
+                    replica,
+                    refusalsLeftOut);
+            refusalsLeftOut = 0;
+        }
+        for (RefusedWork refused : refusals) {
+            if (!isFirst(refused.service(), refused.during(), RefusedWork.class)) {
+                continue;
+            }
+            if (warnings.mayWrite(nowNanos)) {
+                log.warn("replica {}: {}", replica, refused.message());
+            } else {
+                refusalsLeftOut++;
+            }
+        }
+    }
+
+    private boolean isFirst(String service, String during, Class<?> kind) {
+        FailureKey key = new FailureKey(group, service, during, kind);
         Integer first = FIRST.asMap().putIfAbsent(key, replica);
         return first == null || first == replica;
     }
 
-    private boolean mayWrite(long nowNanos) {
-        long earned = (nowNanos - countedNanos) / NANOS_PER_LINE;
-        linesLeft = Math.min(BURST, linesLeft + earned);
-        countedNanos = linesLeft == BURST ? nowNanos : countedNanos + earned * NANOS_PER_LINE;
-        if (linesLeft == 0) {
-            return false;
+    private static final class LineRate {
+        private long linesLeft = BURST;
+        private long countedNanos;
+
+        boolean mayWrite(long nowNanos) {
+            long earned = (nowNanos - countedNanos) / NANOS_PER_LINE;
+            linesLeft = Math.min(BURST, linesLeft + earned);
+            countedNanos = linesLeft == BURST ? nowNanos : countedNanos + earned * NANOS_PER_LINE;
+            if (linesLeft == 0) {
+                return false;
+            }
+            linesLeft--;
+            return true;
         }
-        linesLeft--;
-        return true;
     }
 }

@@ -928,6 +928,7 @@ public final class RunningReplica implements ReplicaHandle {
             monitor.executed(execution.sequence(), execution.chainHead());
             monitor.reached(StateTime.of(node.executor()));
             logFailures(execution.failures());
+            failures.warn(node.executor().takeRefusals(), System.nanoTime());
             hasServedClient |= replies.answersClient(execution);
             executedSequence = Math.max(executedSequence, execution.sequence());
             if (isRunning()) {

@@ -142,6 +142,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
     private Execution execute(DecidedBatch batch) {
         synchronized (executor) {
             Execution execution = executor.apply(batch);
+            failures.warn(executor.takeRefusals(), System.nanoTime());
             time = StateTime.of(executor);
             return execution;
         }

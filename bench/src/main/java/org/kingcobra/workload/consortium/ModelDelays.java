@@ -1,0 +1,54 @@
+package org.kingcobra.workload.consortium;
+
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** The model of a service's short delays, which count from the clock reading after their command. */
+final class ModelDelays {
+    private static final long AGE_MICROS_MAX = 5_000_000;
+    private static final long KEPT_MICROS = 600_000_000 + AGE_MICROS_MAX;
+
+    private final ModelJournal journal;
+    private final TreeMap<Long, Long> startsBySeen = new TreeMap<>();
+    private final ModelJournal.Cell<OptionalLong> unstarted;
+    private boolean isRunning;
+
+    ModelDelays(ModelJournal journal) {
+        this.journal = journal;
+        this.unstarted = journal.cell(OptionalLong.empty());
+    }
+
+    void begin(long nowMicros) {
+        unstarted.set(OptionalLong.of(nowMicros));
+    }
+
+    void onReading(OptionalLong runningClockMicros) {
+        isRunning = runningClockMicros.isPresent();
+        unstarted
+                .get()
+                .ifPresent(seen -> runningClockMicros.ifPresent(clock -> journal.put(
+                        startsBySeen,
+                        seen,
+                        Math.min(
+                                seen + AGE_MICROS_MAX,
+                                startsBySeen.values().stream().reduce(clock, Math::max)))));
+        unstarted.set(OptionalLong.empty());
+    }
+
+    /** Whether the current reading is of a running clock. */
+    boolean isRunning() {
+        return isRunning;
+    }
+
+    long correctionMicros(long seenMicros) {
+        return isRunning
+                ? Math.max(0, startsBySeen.getOrDefault(seenMicros, seenMicros + AGE_MICROS_MAX) - seenMicros)
+                : 0;
+    }
+
+    void forgetOld(long nowMicros) {
+        List.copyOf(startsBySeen.headMap(nowMicros - KEPT_MICROS).keySet())
+                .forEach(seen -> journal.remove(startsBySeen, seen));
+    }
+}

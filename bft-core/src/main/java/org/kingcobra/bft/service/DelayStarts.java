@@ -1,0 +1,71 @@
+package org.kingcobra.bft.service;
+
+import com.google.common.math.LongMath;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.kingcobra.bft.Context;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.ReplicatedMap;
+import org.kingcobra.bft.state.StateSpace;
+
+/**
+ * The times from which one service's delays count (docs/explanation/time.md).
+ *
+ * <p>The agreed time that a command sees can be seconds old, so a delay that counted from it would end early. A delay counts
+ * from the clock reading that next advances agreed time. All commands in between share one entry. Long delays get no entry, and
+ * assume the greatest age. So this map holds the readings of ten minutes at most.
+ *
+ * <p>A manual clock stands still between its readings, so its delays need no correction.
+ */
+final class DelayStarts {
+    /** The default age limit of agreed time. No faulty reading can lengthen a delay by more. */
+    private static final long AGE_MICROS_MAX = TimeUnit.SECONDS.toMicros(5);
+
+    private static final long SHORT_DELAY_MICROS_MAX = TimeUnit.MINUTES.toMicros(10);
+    private static final long AWAITS_READING = 0;
+
+    /** By the agreed time that the commands saw. */
+    private final ReplicatedMap<Long, Long> starts;
+
+    DelayStarts(StateSpace space) {
+        starts = space.map("$delay-starts", Codec.LONG, Codec.LONG);
+    }
+
+    void begin(long nowMicros, long delayMicros) {
+        if (delayMicros <= SHORT_DELAY_MICROS_MAX && !starts.contains(nowMicros)) {
+            starts.put(nowMicros, AWAITS_READING);
+        }
+    }
+
+    /** On a reading that advances agreed time: start the new delays, but not before those of earlier commands. */
+    void onReading(Context reading) {
+        Map.Entry<Long, Long> newest = starts.view().lastEntry();
+        if (newest == null || newest.getValue() != AWAITS_READING) {
+            return;
+        }
+        long seenMicros = newest.getKey();
+        Map.Entry<Long, Long> earlier = starts.view().lowerEntry(seenMicros);
+        long leastMicros = earlier == null ? 0 : earlier.getValue();
+        reading.runningClockMicros()
+                .ifPresentOrElse(
+                        clock ->
+                                starts.put(seenMicros, Math.min(Math.max(clock, leastMicros), latestStart(seenMicros))),
+                        () -> starts.remove(seenMicros));
+    }
+
+    /** The corrected end of a delay that a command began at the agreed time {@code seenMicros}. */
+    long endOf(long seenMicros, long uncorrectedEndMicros) {
+        long ageMicros = starts.getOrDefault(seenMicros, latestStart(seenMicros)) - seenMicros;
+        return LongMath.saturatedAdd(uncorrectedEndMicros, Math.max(0, ageMicros));
+    }
+
+    void forgetOld(long nowMicros) {
+        while (!starts.isEmpty() && latestStart(starts.view().firstKey()) < nowMicros - SHORT_DELAY_MICROS_MAX) {
+            starts.remove(starts.view().firstKey());
+        }
+    }
+
+    private static long latestStart(long seenMicros) {
+        return LongMath.saturatedAdd(seenMicros, AGE_MICROS_MAX);
+    }
+}
