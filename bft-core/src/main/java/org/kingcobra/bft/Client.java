@@ -6,9 +6,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.kingcobra.bft.internal.typed.GapListener;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -140,8 +142,19 @@ public interface Client extends AutoCloseable {
      *     the group does not answer within two seconds, the check comes before the first event, and its failure is logged
      */
     default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
+        return on(type, subject, listener, GapListener::warn);
+    }
+
+    /** As {@link #on(Class, Consumer)}, with a callback for gaps: see {@link #subscribe(String, Consumer, Consumer)}. */
+    default <E> Subscription on(Class<E> type, Consumer<? super E> listener, Consumer<EventGap> onGap) {
+        return on(type, "", listener, onGap);
+    }
+
+    /** As {@link #on(Class, String, Consumer)}, with a callback for gaps: see {@link #subscribe(String, Consumer, Consumer)}. */
+    default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener, Consumer<EventGap> onGap) {
         checkArgument(!type.isInterface(), "expected the class of an event, got the interface %s", type.getName());
-        return subscribe(NamedRequest.topic(type, subject), CheckedListener.of(this, RecordCodec.of(type), listener));
+        return subscribe(
+                NamedRequest.topic(type, subject), CheckedListener.of(this, RecordCodec.of(type), listener), onGap);
     }
 
     /**
@@ -210,10 +223,20 @@ public interface Client extends AutoCloseable {
 
     /**
      * Subscribes to the events of a topic from now on, in order; each was signed by f+1 replicas. The listener is called by one thread
-     * at a time and may block. Events that it has not taken yet have a share of the heap; the rest is dropped, which leaves a gap in
-     * their numbers.
+     * at a time and may block. The events that wait for listeners share a 32nd of the heap; beyond that, the oldest is dropped.
+     * The client logs a warning for each {@link EventGap}.
      */
     Subscription subscribe(String topic, Consumer<TopicEvent> listener);
+
+    /**
+     * As {@link #subscribe(String, Consumer)}, with a callback in place of the warning.
+     *
+     * @param onGap is called in the place of the missed events, and never at the same time as the listener. It may block, for example to
+     *     reload a cache
+     */
+    default Subscription subscribe(String topic, Consumer<TopicEvent> listener, Consumer<EventGap> onGap) {
+        return subscribe(topic, new GapListener(listener, onGap));
+    }
 
     /**
      * The faults of replicas that this client knows of: false answers that it has received, and faulty votes that
@@ -243,4 +266,11 @@ public interface Client extends AutoCloseable {
      * @param sequence the batch that published the event
      */
     record TopicEvent(String topic, long number, long sequence, ByteString payload) {}
+
+    /**
+     * A listener has missed events: it was too slow, its client was disconnected, or the replicas did not send them.
+     *
+     * @param missed the number of events. It is empty if that is unknown, as after a reconnection, and may then be 0
+     */
+    record EventGap(String topic, OptionalLong missed) {}
 }

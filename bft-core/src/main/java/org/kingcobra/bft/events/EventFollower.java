@@ -305,7 +305,7 @@ public final class EventFollower<E> implements AutoCloseable {
         hasSubscribed = true;
         try {
             for (String topic : query.topics()) {
-                subscriptions.add(client.subscribe(topic, unused -> pushes.offer(true)));
+                subscriptions.add(client.subscribe(topic, event -> pushes.offer(true), gap -> pushes.offer(true)));
             }
         } catch (IllegalArgumentException | IllegalStateException e) {
             LOG.warn(

@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.util.CallFuture;
+import org.kingcobra.bft.internal.typed.GapListener;
 import org.kingcobra.bft.internal.util.VirtualTime;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -421,7 +423,7 @@ final class LossyClient implements Client, VirtualTime {
 
     /** The events of one subscription. They keep their order, and the listener gets one at a time, even if it blocks. */
     private final class Pushes {
-        private record Push(TopicEvent event, long dueMicros) {}
+        private record Push(TopicEvent event, boolean isLost, long dueMicros) {}
 
         private final Consumer<TopicEvent> listener;
         private final Queue<Push> underWay = new ArrayDeque<>();
@@ -433,10 +435,11 @@ final class LossyClient implements Client, VirtualTime {
 
         void send(TopicEvent event) {
             long micros = faults.nextPushMicros(nameOf(event));
-            if (micros != NetworkFaults.NEVER) {
-                underWay.add(new Push(
-                        event, scheduler.schedule(micros, this::deliver).dueMicros()));
-            }
+            boolean isLost = micros == NetworkFaults.NEVER;
+            underWay.add(new Push(
+                    event,
+                    isLost,
+                    scheduler.schedule(isLost ? 0 : micros, this::deliver).dueMicros()));
         }
 
         private String nameOf(TopicEvent event) {
@@ -448,10 +451,15 @@ final class LossyClient implements Client, VirtualTime {
                     && !isClosed
                     && !underWay.isEmpty()
                     && underWay.element().dueMicros() <= scheduler.elapsedMicros()) {
-                TopicEvent event = underWay.remove().event();
+                Push push = underWay.remove();
+                TopicEvent event = push.event();
                 isListening = true;
                 try {
-                    listener.accept(event);
+                    if (push.isLost()) {
+                        GapListener.of(listener).onGap().accept(new EventGap(event.topic(), OptionalLong.of(1)));
+                    } else {
+                        listener.accept(event);
+                    }
                 } catch (ClientException | CompletionException e) {
                     if (!(Throwables.getRootCause(e) instanceof ClientException)) {
                         throw e;

@@ -354,7 +354,7 @@ class EventFollowerTest {
     void theStateAndThePositionsKeepTheirBytes() throws InterruptedException {
         write("a", "b", "c", "d");
         assertEquals(
-                "4-358c65e8d107e646 401ea232",
+                "4-358c65e8d107e646 e24c7127",
                 page(fromOldest()).position() + " "
                         + group.stateRoots()
                                 .getOrDefault(Diary.NAME, Digest.ZERO)

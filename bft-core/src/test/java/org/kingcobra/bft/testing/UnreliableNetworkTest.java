@@ -198,12 +198,14 @@ class UnreliableNetworkTest {
     @Test
     void pushedEventsHaveGapsButKeepTheirOrder() {
         List<Long> heard = new ArrayList<>();
-        network.faultRate(0.5).client("a").on(Added.class, added -> heard.add(added.total()));
+        List<Client.EventGap> gaps = new ArrayList<>();
+        network.faultRate(0.5).client("a").on(Added.class, added -> heard.add(added.total()), gaps::add);
         for (int i = 0; i < 30; i++) {
             harness.client("b").call(new Add());
         }
         network.settle();
         assertTrue(heard.size() > 5 && heard.size() < 30, heard::toString);
+        assertEquals(30 - heard.size(), gaps.size());
         assertEquals(List.copyOf(new TreeSet<>(heard)), heard);
     }
 

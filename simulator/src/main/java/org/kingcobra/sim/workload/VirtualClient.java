@@ -19,6 +19,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.typed.GapListener;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -97,8 +98,9 @@ final class VirtualClient implements Client {
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
         checkOpen();
         List<Consumer<TopicEvent>> own = listeners.computeIfAbsent(topic, any -> new ArrayList<>());
-        own.add(listener);
-        return () -> own.remove(listener);
+        Consumer<TopicEvent> checked = GapListener.comparingNumbers(listener);
+        own.add(checked);
+        return () -> own.remove(checked);
     }
 
     /** It is always empty, because the run's own invariants check the replicas' replies. */

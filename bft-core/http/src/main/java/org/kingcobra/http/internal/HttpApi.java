@@ -76,6 +76,7 @@ public final class HttpApi extends GatewayApi {
     static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     static final String LAST_EVENT_ID = "Last-Event-ID";
     static final String SUBJECT = "subject";
+    static final String SUBJECTS = "subjects";
     static final String KEY = "key";
     static final String AFTER = "after";
     static final String TYPES = "types";
@@ -380,7 +381,8 @@ public final class HttpApi extends GatewayApi {
             throws HttpProblem, InterruptedException {
         Map<String, String> parameters = parameters(uri);
         boolean isOfOneType = !known.streams().containsKey(uri.path());
-        List<String> allowed = isOfOneType ? List.of(SUBJECT, KEY, AFTER) : List.of(TYPES, SUBJECT, KEY, AFTER);
+        List<String> allowed =
+                isOfOneType ? List.of(SUBJECT, SUBJECTS, KEY, AFTER) : List.of(TYPES, SUBJECT, SUBJECTS, KEY, AFTER);
         checkArgument(allowed.containsAll(parameters.keySet()), "expected no parameters but %s", allowed);
         List<String> paths =
                 isOfOneType ? List.of(uri.path()) : known.pathsOfTypes(uri.path(), parameters.getOrDefault(TYPES, ""));
@@ -390,15 +392,20 @@ public final class HttpApi extends GatewayApi {
         String subject = subject(parameters);
         // A reader that reconnects keeps its URL, so the header is newer than the parameter.
         Optional<String> after = Optional.ofNullable(headers.get(LAST_EVENT_ID, parameters.get(AFTER)));
-        try (EventFollower<ByteString> follower =
-                EventFollower.ofBytes(client, service, subject, List.copyOf(pathsByName.keySet()))) {
+        List<String> types = List.copyOf(pathsByName.keySet());
+        try (EventFollower<ByteString> follower = parameters.containsKey(SUBJECTS)
+                ? EventFollower.ofBytesOfAllSubjects(client, service, types)
+                : EventFollower.ofBytes(client, service, subject, types)) {
             RetainedEventStream events =
                     new RetainedEventStream(follower, pathsByName, !isOfOneType, known, this::freshRoutes);
+            if (parameters.containsKey(SUBJECTS)) {
+                events.nameSubjects();
+            }
             exchange.pull(events.begin(after), () -> nextText(events));
         } catch (RefusedException e) {
             if (!e.is(CoreStatus.UNKNOWN_REQUEST)) {
                 throw e;
-            } else if (!isOfOneType || parameters.containsKey(AFTER)) {
+            } else if (!isOfOneType || parameters.containsKey(AFTER) || parameters.containsKey(SUBJECTS)) {
                 throw new HttpProblem(
                         HttpResponseStatus.NOT_IMPLEMENTED,
                         "EVENTS_NOT_RETAINED",
@@ -411,6 +418,13 @@ public final class HttpApi extends GatewayApi {
     private String subject(Map<String, String> parameters) {
         String key = parameters.get(KEY);
         checkArgument(key == null || !parameters.containsKey(SUBJECT), "expected either %s or %s", SUBJECT, KEY);
+        checkArgument(
+                !parameters.containsKey(SUBJECTS)
+                        || ("all".equals(parameters.get(SUBJECTS)) && key == null && !parameters.containsKey(SUBJECT)),
+                "expected %s=all, without %s or %s",
+                SUBJECTS,
+                SUBJECT,
+                KEY);
         return key == null
                 ? parameters.getOrDefault(SUBJECT, "")
                 : HexFormat.of().formatHex(JsonEncoder.key(names, key).key().toByteArray());

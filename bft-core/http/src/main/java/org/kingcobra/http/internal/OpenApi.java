@@ -210,6 +210,7 @@ public final class OpenApi {
                 "The id after which the stream begins, or '" + RetainedEventStream.OLDEST + "'.");
         return List.of(
                 parameter(HttpApi.SUBJECT, "query", false, TEXT),
+                parameter(HttpApi.SUBJECTS, "query", false, TEXT),
                 parameter(
                         HttpApi.KEY,
                         "query",

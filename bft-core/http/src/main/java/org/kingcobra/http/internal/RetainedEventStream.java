@@ -3,6 +3,7 @@ package org.kingcobra.http.internal;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
+import com.google.common.net.UrlEscapers;
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
@@ -32,6 +33,7 @@ final class RetainedEventStream {
     private final boolean namesEvents;
     private final Supplier<HttpRoutes> freshRoutes;
     private HttpRoutes routes;
+    private boolean namesSubjects;
 
     /**
      * @param pathsByName the path of each followed type, by the name under which it travels
@@ -49,6 +51,11 @@ final class RetainedEventStream {
         this.namesEvents = namesEvents;
         this.routes = routes;
         this.freshRoutes = freshRoutes;
+    }
+
+    /** Gives each event the field {@code subject}. It is percent-encoded, because a subject can hold a line break. */
+    void nameSubjects() {
+        namesSubjects = true;
     }
 
     /**
@@ -104,6 +111,12 @@ final class RetainedEventStream {
         for (EventPage.Event<ByteString> event : events) {
             String path = requireNonNull(pathsByName.get(event.name()));
             text.append(namesEvents ? "event: " + path.substring(path.lastIndexOf('/') + 1) + "\n" : "")
+                    .append(
+                            namesSubjects
+                                    ? "subject: "
+                                            + UrlEscapers.urlPathSegmentEscaper()
+                                                    .escape(event.subject()) + "\n"
+                                    : "")
                     .append("id: " + event.position() + "\ndata: " + json(path, event.value()) + "\n\n");
         }
         if (events.isEmpty() || !events.get(events.size() - 1).position().equals(page.position())) {

@@ -306,6 +306,9 @@ class HttpGatewayIT {
                 "event: Paid | id: 4 | data: {'receipt':'2'} | event: Sold | id: 5 | data: {'sku':'rice'}",
                 read(open(get("/till/events?types=Sold,Paid&after=oldest").header("Last-Event-ID", ids.get(1))), 6));
         assertEquals("id: 3 | data: {'sku':'milk'}", read(open(get("/till/events/Sold?after=oldest")), 2));
+        assertEquals(
+                "subject:  | id: 3 | data: {'sku':'milk'}",
+                read(open(get("/till/events/Sold?after=oldest&subjects=all")), 3));
     }
 
     @Test

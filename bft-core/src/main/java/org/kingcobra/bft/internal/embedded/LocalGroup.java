@@ -29,6 +29,7 @@ import org.kingcobra.bft.Service;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
+import org.kingcobra.bft.internal.runtime.EventBudget;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
@@ -73,6 +74,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     /** The first operation number of a key that this process has not seen. */
     private final long firstNumber;
 
+    private final EventBudget eventBudget = new EventBudget(heap::events);
     private final Map<EventSink, String> subscriptions = new ConcurrentHashMap<>();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean closed;
@@ -342,8 +344,8 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     }
 
     @Override
-    public long eventBytesMax() {
-        return heap.events(subscriptions.size());
+    public EventBudget eventBudget() {
+        return eventBudget;
     }
 
     @Override

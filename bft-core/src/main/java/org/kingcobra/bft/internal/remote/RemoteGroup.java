@@ -28,6 +28,7 @@ import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.net.Transport;
 import org.kingcobra.bft.internal.runtime.ClientRuntime;
+import org.kingcobra.bft.internal.runtime.EventBudget;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
 import org.kingcobra.bft.internal.runtime.GroupClient;
 import org.kingcobra.bft.internal.runtime.HeapShares;
@@ -52,6 +53,9 @@ import org.slf4j.LoggerFactory;
 
 /** A group as one {@link GroupClient} sees it through a transport: in an application, or in a replica. */
 abstract class RemoteGroup extends ClientRuntime {
+    /** All remote clients of a process share it. */
+    private static final EventBudget EVENT_BUDGET = new EventBudget(HeapShares.ofThisMachine(1)::events);
+
     private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
 
     final GroupConfig config;
@@ -341,7 +345,7 @@ abstract class RemoteGroup extends ClientRuntime {
     }
 
     @Override
-    public long eventBytesMax() {
-        return heap.events(ClientThreads.users() * topics.size());
+    public EventBudget eventBudget() {
+        return EVENT_BUDGET;
     }
 }

@@ -97,8 +97,8 @@ public interface GroupAccess {
     /** One client's memory limit for envelopes that were answered or have timed out. */
     long pastBytesMax();
 
-    /** What one subscription may keep of events that wait for a listener, and as much of those that wait for copies. */
-    long eventBytesMax();
+    /** The memory that the subscriptions share. */
+    EventBudget eventBudget();
 
     void later(Runnable task, long delayNanos);
 

@@ -700,17 +700,18 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
 
     @Override
     public Subscription subscribe(String topic, Consumer<TopicEvent> listener) {
-        Subscription made = actAndGet(() -> {
+        TopicSubscription made = actAndGet(() -> {
             checkOpen();
             TopicSubscription subscription = new TopicSubscription(id(), topic, listener, group, faults, this::accuse);
             subscriptions.add(subscription);
-            return () -> {
-                subscription.close();
-                subscriptions.remove(subscription);
-            };
+            return subscription;
         });
         group.awaitSubscribed();
-        return made;
+        made.established();
+        return () -> {
+            made.close();
+            subscriptions.remove(made);
+        };
     }
 
     @Override

@@ -69,12 +69,9 @@ public record HeapShares(long heapBytes, int replicas) {
         return heapBytes / 32 / Math.max(1, clients);
     }
 
-    /**
-     * The bytes for one subscription's undelivered events, given the number of subscriptions. Events that wait for
-     * further copies get as much again.
-     */
-    public long events(int subscriptions) {
-        return heapBytes / 32 / Math.max(1, subscriptions);
+    /** The limit of an {@link EventBudget}. */
+    public long events() {
+        return heapBytes / 32;
     }
 
     /**

@@ -3,40 +3,58 @@ package org.kingcobra.bft.internal.runtime;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client.Subscription;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.execution.SignedReplies;
+import org.kingcobra.bft.internal.typed.GapListener;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 
-/** Events of one topic, each accepted on f+1 signed copies and handed on in order of number. */
+/**
+ * Events of one topic, each accepted on f+1 signed copies and handed on in order of number. The listener is told of each gap.
+ *
+ * <ul>
+ *   <li>When n-f replicas have passed an event that lacks its copies: wait for the others, and then skip it.
+ *   <li>When f+1 links are new since the last event: report a gap of unknown size, because no later event may come to show it.
+ * </ul>
+ *
+ * <p>f replicas alone can cause neither. All fields belong to the mailbox, except the volatile ones.
+ */
 final class TopicSubscription implements Subscription {
-    /** What an event takes in memory beside its payload, rounded up; and what a signed copy of one does. */
-    private static final long EVENT_OVERHEAD_BYTES = 256;
+    /** How long the remaining replicas have for their copies or their links, before a gap is reported. */
+    private static final long GAP_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The pool for the copies of delivered events. No replica has this id. */
+    private static final int LATE_POOL = -1;
+
+    /** What a signed copy takes in memory beside its encoding, rounded up. */
     private static final long COPY_OVERHEAD_BYTES = 1_536;
 
     /** Late copies are compared for this many of the newest events, because they may convict those that were believed. */
     private static final int LATE_EVENTS_MAX = 64;
 
     private final String topic;
-    private final Consumer<TopicEvent> listener;
+    private final EventBudget.Account account;
     private final GroupAccess group;
     private final FaultLog faults;
     private final Consumer<ReplyCollector.Dispute> accuser;
     private final Executor mailbox;
-    private final Executor listening;
-    private final AtomicLong untoldBytes = new AtomicLong();
+    private final Set<Integer> relinked = new TreeSet<>();
     private final ClientId reader;
     private final Sink sink = new Sink();
     private final TreeMap<Long, ReplyCollector> waiting = new TreeMap<>();
@@ -47,27 +65,36 @@ final class TopicSubscription implements Subscription {
     private boolean started;
 
     private long nextNumber = 1;
+    private boolean awaitsCopies;
+    private volatile boolean isEstablished;
     private volatile boolean closed;
 
     /**
      * Events told by one replica that wait for others' copies, or for an earlier event. Each replica has as much room: one that invents
      * events spends only its own.
      */
-    private static final class Copies {
+    private final class Copies {
+        private final int replica;
         private final TreeMap<Long, Long> bytesByNumber = new TreeMap<>();
         private long bytes;
         private long newest;
-        private boolean dropped;
+        private long newestDropped;
+
+        Copies(int replica) {
+            this.replica = replica;
+        }
 
         void add(long number, long size) {
             bytesByNumber.merge(number, size, Long::sum); // A further copy is kept beside the first.
             bytes += size;
+            account.hold(replica, bytes);
             newest = Math.max(newest, number);
         }
 
         void remove(long number) {
             Long size = bytesByNumber.remove(number);
             bytes -= size == null ? 0 : size;
+            account.hold(replica, bytes);
         }
 
         void removeBelow(long number) {
@@ -87,12 +114,22 @@ final class TopicSubscription implements Subscription {
         this.reader = reader;
         this.accuser = accuser;
         this.topic = topic;
-        this.listener = listener;
         this.group = group;
         this.faults = faults;
         this.mailbox = MoreExecutors.newSequentialExecutor(group.workers());
-        this.listening = MoreExecutors.newSequentialExecutor(group.listeners());
-        group.subscribe(topic, sink);
+        this.account =
+                group.eventBudget().open(group.genesis().groupId(), topic, GapListener.of(listener), group.listeners());
+        try {
+            group.subscribe(topic, sink);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            account.close();
+            throw e;
+        }
+    }
+
+    /** The subscriber expects every event from now on, so a new link can mean a gap. */
+    void established() {
+        isEstablished = true;
     }
 
     private final class Sink implements GroupAccess.EventSink {
@@ -108,7 +145,9 @@ final class TopicSubscription implements Subscription {
 
         @Override
         public void linked(int replica) {
-            mailbox.execute(() -> copies.computeIfAbsent(replica, unused -> new Copies()).dropped = true);
+            if (isEstablished) {
+                mailbox.execute(() -> onNewLink(replica));
+            }
         }
 
         @Override
@@ -132,10 +171,23 @@ final class TopicSubscription implements Subscription {
         if (makeRoom(replica, number, reply.getSerializedSize())) {
             collect(replica, reply, number);
         }
-        if (started && isStuck(/* isGuarded= */ !told.get().getSalt().isEmpty())) {
-            started = false;
-            Optional.ofNullable(waiting.get(number)).ifPresent(collector -> advance(collector, number));
+        watchForGap();
+    }
+
+    private void onNewLink(int replica) {
+        if (relinked.add(replica)
+                && relinked.size() == group.configurations().newest().size().oneCorrect()) {
+            later(() -> {
+                if (relinked.size() >= group.configurations().newest().size().oneCorrect()) {
+                    relinked.clear();
+                    account.deliverGap(OptionalLong.empty());
+                }
+            });
         }
+    }
+
+    private void later(Runnable task) {
+        group.later(() -> mailbox.execute(task), GAP_WAIT_NANOS);
     }
 
     /** A client that has not connected yet knows no history. */
@@ -163,8 +215,10 @@ final class TopicSubscription implements Subscription {
             handedOn.put(number, collector);
         }
         long bytes = handedOn.values().stream().mapToLong(ReplyCollector::bytes).sum();
-        while (handedOn.size() > LATE_EVENTS_MAX || bytes > group.eventBytesMax() / collector.replicas()) {
+        account.hold(LATE_POOL, bytes);
+        while (handedOn.size() > LATE_EVENTS_MAX || account.holdsTooMuch(LATE_POOL, collector.replicas())) {
             bytes -= handedOn.pollFirstEntry().getValue().bytes();
+            account.hold(LATE_POOL, bytes);
         }
     }
 
@@ -186,6 +240,9 @@ final class TopicSubscription implements Subscription {
                 ? number > nextNumber && isFirst(collector)
                 : collector.isSupportedBy(group.configurations().newest().size().responsive());
         if (isStart) {
+            if (mayHaveLostBefore(number)) {
+                account.deliverGap(OptionalLong.empty());
+            }
             startAt(number);
         }
         handOn();
@@ -201,15 +258,14 @@ final class TopicSubscription implements Subscription {
 
     /** Before the first event the newest are kept, since the slowest replica decides where to start; then the oldest. */
     private boolean makeRoom(int replica, long number, int bytes) {
-        Copies told = copies.computeIfAbsent(replica, unused -> new Copies());
+        Copies told = copies.computeIfAbsent(replica, Copies::new);
         told.add(number, bytes + COPY_OVERHEAD_BYTES);
-        long bytesMax =
-                group.eventBytesMax() / group.configurations().newest().size().n();
+        int replicas = group.configurations().newest().size().n();
         boolean isKept = true;
-        while (isKept && told.bytes > bytesMax && told.bytesByNumber.size() > 1) {
+        while (isKept && account.holdsTooMuch(replica, replicas) && told.bytesByNumber.size() > 1) {
             long dropped = started ? told.bytesByNumber.lastKey() : told.bytesByNumber.firstKey();
             told.remove(dropped);
-            told.dropped = true;
+            told.newestDropped = Math.max(told.newestDropped, dropped);
             if (copies.values().stream().noneMatch(other -> other.bytesByNumber.containsKey(dropped))) {
                 waiting.remove(dropped);
             }
@@ -218,16 +274,59 @@ final class TopicSubscription implements Subscription {
         return isKept;
     }
 
-    /**
-     * Whether the next event will never get its copies, since they were dropped or a guard has withheld them: n-f replicas speak of later ones, so f+1 correct ones
-     * have told it. The subscription then starts anew, and the numbers of the events show what is left out.
-     */
-    private boolean isStuck(boolean isGuarded) {
-        long beyond = copies.values().stream()
-                .filter(told -> told.newest > nextNumber)
+    /** Without room at n-f replicas, waiting would only lose further events. */
+    private void watchForGap() {
+        Configuration newest = group.configurations().newest();
+        int responsive = newest.size().responsive();
+        long passed = newest.voters().stream()
+                .map(voter -> copies.computeIfAbsent(voter, Copies::new).newest)
+                .sorted(Comparator.reverseOrder())
+                .toList()
+                .get(responsive - 1);
+        if (!started || passed < nextNumber) {
+            return;
+        }
+        if (replicasWithoutRoom() >= responsive) {
+            skipThrough(passed);
+        } else if (!awaitsCopies) {
+            awaitsCopies = true;
+            later(() -> {
+                awaitsCopies = false;
+                skipThrough(passed);
+                watchForGap();
+            });
+        }
+    }
+
+    private long replicasWithoutRoom() {
+        return copies.values().stream()
+                .filter(told -> told.newestDropped >= nextNumber)
                 .count();
-        return beyond >= group.configurations().newest().size().responsive()
-                && (isGuarded || copies.values().stream().anyMatch(told -> told.dropped));
+    }
+
+    /** Delivers the accepted events up to a number, and reports the others as gaps. */
+    private void skipThrough(long last) {
+        while (nextNumber <= last) {
+            long resume = waiting.headMap(last, true).entrySet().stream()
+                    .filter(event -> event.getValue().accepted().isPresent())
+                    .map(Map.Entry::getKey)
+                    .findFirst()
+                    .orElse(last + 1);
+            account.deliverGap(OptionalLong.of(resume - nextNumber));
+            startAt(resume);
+            handOn();
+        }
+    }
+
+    /** Whether events before a start may be lost. Before the first start, an event without n-f copies is older than the subscription. */
+    private boolean mayHaveLostBefore(long start) {
+        int oneCorrect = group.configurations().newest().size().oneCorrect();
+        boolean hasAccepted = waiting.headMap(start).values().stream()
+                .anyMatch(event -> event.accepted().isPresent());
+        return start > nextNumber
+                && (relinked.size() >= oneCorrect
+                        || replicasWithoutRoom() >= oneCorrect
+                        || (hasAccepted && (started || replicasWithoutRoom() > 0)));
     }
 
     /**
@@ -238,10 +337,7 @@ final class TopicSubscription implements Subscription {
         started = true;
         nextNumber = number;
         waiting.headMap(number).clear();
-        copies.values().forEach(told -> {
-            told.removeBelow(number);
-            told.dropped = false;
-        });
+        copies.values().forEach(told -> told.removeBelow(number));
     }
 
     private void handOn() {
@@ -253,36 +349,18 @@ final class TopicSubscription implements Subscription {
                 first = waiting.firstEntry()) {
             waiting.pollFirstEntry();
             nextNumber++;
+            relinked.clear();
             copies.values().forEach(told -> told.removeBelow(nextNumber));
             blame(first.getKey(), first.getValue());
             tell(first.getValue());
         }
     }
 
-    /**
-     * Each call of the listener is a task of its own: what one throws keeps no other from being told. What a listener is too
-     * slow for is left out, and the numbers of the events show it.
-     */
     private void tell(ReplyCollector accepted) {
         accepted.accepted()
                 .flatMap(TopicSubscription::parse)
                 .map(event -> new TopicEvent(topic, event.getNumber(), accepted.acceptedSequence(), event.getPayload()))
-                .ifPresent(this::tell);
-    }
-
-    private void tell(TopicEvent event) {
-        long bytes = EVENT_OVERHEAD_BYTES + event.payload().size();
-        long untold = untoldBytes.addAndGet(bytes);
-        if (untold > bytes && untold > group.eventBytesMax()) {
-            untoldBytes.addAndGet(-bytes);
-            return;
-        }
-        listening.execute(() -> {
-            untoldBytes.addAndGet(-bytes);
-            if (!closed) {
-                Workers.guarded(() -> listener.accept(event));
-            }
-        });
+                .ifPresent(account::deliver);
     }
 
     private static Optional<PublishedEvent> parse(ByteString leaf) {
@@ -297,6 +375,7 @@ final class TopicSubscription implements Subscription {
     @Override
     public void close() {
         closed = true;
+        account.close();
         group.unsubscribe(topic, sink);
     }
 }

@@ -26,6 +26,7 @@ final class FakeGroup implements GroupAccess {
     final List<ReplySink> sinks = new ArrayList<>();
     Executor listeners = MoreExecutors.directExecutor();
     long eventBytesMax = 64L << 20;
+    private final EventBudget eventBudget = new EventBudget(() -> eventBytesMax);
     boolean detached;
     long fresh = 1;
     int signatureChecks;
@@ -128,8 +129,8 @@ final class FakeGroup implements GroupAccess {
     }
 
     @Override
-    public long eventBytesMax() {
-        return eventBytesMax;
+    public EventBudget eventBudget() {
+        return eventBudget;
     }
 
     @Override

@@ -6,19 +6,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client.EventGap;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
+import org.kingcobra.bft.internal.typed.GapListener;
 import org.kingcobra.bft.model.ClientId;
 
 class TopicSubscriptionTest {
     private final FakeGroup group = new FakeGroup();
     private final List<TopicEvent> heard = new ArrayList<>();
+    private final List<OptionalLong> gaps = new ArrayList<>();
     private final FaultLog faults = new FaultLog(Replies.REPLICAS.get(0).id(), group, fault -> {});
-    private final TopicSubscription subscription =
-            new TopicSubscription(ClientId.AUTHORITY, "news", this::hear, group, faults, dispute -> {});
+    private final TopicSubscription subscription = new TopicSubscription(
+            ClientId.AUTHORITY,
+            "news",
+            new GapListener(this::hear, gap -> gaps.add(gap.missed())),
+            group,
+            faults,
+            dispute -> {});
 
     private void hear(TopicEvent event) {
         heard.add(event);
@@ -75,6 +85,7 @@ class TopicSubscriptionTest {
         }
         long first = numbers().get(0);
         assertTrue(first > 1, "the oldest were dropped");
+        assertEquals(List.of(OptionalLong.empty()), gaps);
         assertEquals(LongStream.rangeClosed(first, lead).boxed().toList(), numbers());
     }
 
@@ -96,6 +107,9 @@ class TopicSubscriptionTest {
         assertEquals(20, numbers().get(numbers().size() - 1));
         assertEquals(numbers().stream().sorted().distinct().toList(), numbers());
         assertTrue(numbers().size() < 20, "their numbers show that some are left out");
+        assertEquals(
+                20 - heard.size(),
+                gaps.stream().mapToLong(OptionalLong::orElseThrow).sum());
     }
 
     @Test
@@ -108,28 +122,74 @@ class TopicSubscriptionTest {
     }
 
     @Test
-    void eventsThatAListenerIsTooSlowForAreLeftOutAndTheirNumbersShowIt() {
-        List<Runnable> untold = new ArrayList<>();
-        FakeGroup busy = new FakeGroup();
-        busy.eventBytesMax = 4 << 20;
-        busy.listeners = untold::add;
-        List<Long> seen = new ArrayList<>();
-        TopicSubscription slow = new TopicSubscription(
-                ClientId.AUTHORITY, "news", event -> seen.add(event.number()), busy, faults, dispute -> {});
-        ByteString large = ByteString.copyFrom(new byte[1 << 20]);
-        int fit = (int) (busy.eventBytesMax >> 20) - 1;
-        for (long number = 1; number <= fit + 3; number++) {
+    void aSlowListenerGetsTheGapAndAFastOneLosesNothing() {
+        List<Runnable> blocked = new ArrayList<>();
+        List<Object> seen = new ArrayList<>();
+        group.eventBytesMax = 350_000;
+        group.listeners = blocked::add;
+        subscribe(new GapListener(event -> seen.add(event.number()), seen::add));
+        for (long number = 1; number <= 6; number++) {
             for (int replica = 0; replica < 4; replica++) {
-                busy.sinks
-                        .get(0)
-                        .receive(replica, Replies.signed(replica, number, Replies.event("news", number, large)));
+                var copy = Replies.signed(replica, number, Replies.event("news", number, "x".repeat(100_000)));
+                group.sinks.get(0).receive(replica, copy);
+                group.sinks.get(1).receive(replica, copy);
             }
         }
-        for (int i = 0; i < untold.size(); i++) {
-            untold.get(i).run();
+        blocked.forEach(Runnable::run);
+        assertEquals(List.of(new EventGap("news", OptionalLong.of(3)), 4L, 5L, 6L), seen);
+        assertEquals(6, heard.size());
+        assertEquals(List.of(), gaps);
+    }
+
+    @Test
+    void neitherQuietSubscriptionsNorAFloodOnAnotherOneTakeTheRoomOfABurst() {
+        group.eventBytesMax = 4 * 64_000;
+        for (int quiet = 0; quiet < 200; quiet++) {
+            subscribe(event -> {});
         }
-        slow.close();
-        assertEquals(LongStream.rangeClosed(1, fit).boxed().toList(), seen);
+        for (long number = 1; number <= 20; number++) {
+            group.sinks.get(1).receive(3, Replies.signed(3, number, Replies.event("news", number, "x".repeat(20_000))));
+        }
+        for (int replica = 0; replica < 3; replica++) {
+            for (long number = 1; number <= 25; number++) {
+                tell(replica, number, "event");
+            }
+        }
+        assertEquals(25, heard.size());
+        assertEquals(List.of(), gaps);
+    }
+
+    @Test
+    void eventsThatTheReplicasHaveDroppedBecomeGaps() {
+        List.of(1, 4, 6).forEach(number -> tellAll(number, "event"));
+        passTime();
+        assertEquals(List.of(1L, 4L, 6L), numbers());
+        assertEquals(List.of(OptionalLong.of(2), OptionalLong.of(1)), gaps);
+    }
+
+    @Test
+    void aReconnectionIsAGapButOneReplicaCannotCauseAny() {
+        subscription.established();
+        tellAll(1, "one");
+        tell(0, Long.MAX_VALUE, "invented");
+        List.of(0, 0, 0).forEach(group.sinks.get(0)::linked);
+        passTime();
+        assertEquals(List.of(), gaps);
+        List.of(1, 2, 3).forEach(group.sinks.get(0)::linked);
+        passTime();
+        assertEquals(List.of(OptionalLong.empty()), gaps);
+    }
+
+    private void subscribe(Consumer<TopicEvent> listener) {
+        var unused = new TopicSubscription(ClientId.AUTHORITY, "news", listener, group, faults, dispute -> {});
+    }
+
+    private void passTime() {
+        while (!group.timers.isEmpty()) {
+            List<Runnable> due = List.copyOf(group.timers);
+            group.timers.clear();
+            due.forEach(Runnable::run);
+        }
     }
 
     @Test
