@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client.EventGap;
 import org.kingcobra.bft.Client.TopicEvent;
-import org.kingcobra.bft.internal.typed.GapListener;
+import org.kingcobra.bft.GapListener;
 import org.kingcobra.bft.model.Digest;
 
 /**

@@ -12,9 +12,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Client.EventGap;
 import org.kingcobra.bft.Client.TopicEvent;
+import org.kingcobra.bft.GapListener;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.runtime.GroupAccess.ReplySink;
-import org.kingcobra.bft.internal.typed.GapListener;
 import org.kingcobra.bft.model.ClientId;
 
 class TopicSubscriptionTest {

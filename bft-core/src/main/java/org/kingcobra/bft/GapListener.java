@@ -1,9 +1,9 @@
-package org.kingcobra.bft.internal.typed;
+package org.kingcobra.bft;
 
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.kingcobra.bft.Client;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Client.EventGap;
 import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -11,6 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A listener with a callback for gaps. It is a plain consumer to the clients that only pass a subscription on. */
+@API(status = API.Status.INTERNAL)
 public record GapListener(Consumer<TopicEvent> onEvent, Consumer<EventGap> onGap) implements Consumer<TopicEvent> {
     private static final Logger LOG = LoggerFactory.getLogger(Client.class);
 
