@@ -76,6 +76,10 @@
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-bftsmart</artifactId>
         </dependency>
+        <dependency>
+            <groupId>jakarta.validation</groupId>
+            <artifactId>jakarta.validation-api</artifactId>
+        </dependency>
     </dependencies>
 
     <build>

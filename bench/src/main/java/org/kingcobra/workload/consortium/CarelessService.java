@@ -2,6 +2,7 @@ package org.kingcobra.workload.consortium;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import jakarta.validation.constraints.Positive;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -32,6 +33,7 @@ final class CarelessService {
     /** Each mistake, with the status that the library must give it. */
     enum Mistake {
         LONG_SUBJECT(CoreStatus.MALFORMED_COMMAND),
+        VIOLATED_CONSTRAINT(CoreStatus.MALFORMED_COMMAND),
         GOVERNED_CALL(CoreStatus.NOT_THE_AUTHORITY),
         ENDLESS_CALLS(CoreStatus.SERVICE_FAILED),
         UNDECLARED_TIMER(CoreStatus.SERVICE_FAILED),
@@ -54,6 +56,8 @@ final class CarelessService {
     record Blunder(Mistake mistake) implements Command<Answer.Done> {}
 
     record Unused() implements Command<Answer.Done> {}
+
+    record Constrained(List<@Positive Integer> amounts) implements Command<Answer.Done> {}
 
     record Bulk(String text, List<Integer> numbers, Optional<Desk> desk) {}
 
@@ -98,6 +102,7 @@ final class CarelessService {
         if (hotfix != Hotfix.OF_REQUESTS) {
             (hotfix == Hotfix.OF_GOVERNANCE ? service : service.governed()).action(Unused.class, (unused, call) -> {});
         }
+        service.action(Constrained.class, (constrained, call) -> {});
         service.action(Blunder.class, this::blunder);
     }
 
@@ -114,6 +119,7 @@ final class CarelessService {
     private void blunder(Blunder blunder, Invocation call) {
         switch (blunder.mistake()) {
             case LONG_SUBJECT -> call.publish("s".repeat(Limits.TOPIC_BYTES_MAX), new Secret(""));
+            case VIOLATED_CONSTRAINT -> call.call(new Constrained(List.of(1, 0)));
             case GOVERNED_CALL -> call.call(new Unused());
             case ENDLESS_CALLS -> call.call(blunder);
             case UNDECLARED_TIMER -> call.after(Duration.ZERO, blunder);

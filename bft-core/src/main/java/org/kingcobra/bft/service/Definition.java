@@ -50,6 +50,9 @@ import org.kingcobra.bft.state.StateSpace;
  * is {@link Invocation#now()}. Each command is atomic. A refusal or an exception undoes its writes, timers and events, in
  * every service that it has called.
  *
+ * <p>Replicas enforce the annotations of Bean Validation on commands and queries, such as {@code @Positive}, before a handler runs.
+ * One that they cannot enforce is an {@link IllegalArgumentException} here. See docs/how-to/validate-requests.md.
+ *
  * <p>Each method throws an {@link IllegalArgumentException} for a type that {@link RecordCodec} does not list, and an
  * {@link IllegalStateException} once the constructor has returned.
  */

@@ -12,11 +12,27 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Requester;
+import org.kingcobra.bft.internal.typed.Constraints;
 
 /** The handlers of one typed service by name. A name has one handler for each version that changes its rule. */
 final class HandlerTable {
     /** The function gets an {@link Invocation}, unless it answers a query. */
-    record Handler(Declaration declaration, BiFunction<Object, Requester, ?> function, boolean isGoverned) {}
+    record Handler(
+            Declaration declaration,
+            BiFunction<Object, Requester, ?> function,
+            boolean isGoverned,
+            Constraints constraints) {
+        /** The service itself makes the values of its timers, so they are not validated. */
+        Handler(Declaration declaration, BiFunction<Object, Requester, ?> function, boolean isGoverned) {
+            this(
+                    declaration,
+                    function,
+                    isGoverned,
+                    declaration.kind() == Declaration.Kind.TIMER
+                            ? Constraints.NONE
+                            : Constraints.of(declaration.type()));
+        }
+    }
 
     /** The newest version comes first. */
     private final Map<String, Handler[]> byName = new LinkedHashMap<>();

@@ -142,6 +142,7 @@ final class TypedService implements Dispatcher {
     void handle(Handler handler) {
         Declaration declaration = handler.declaration();
         declare(declaration);
+        hasVersion(handler.constraints().newestVersion());
         (declaration.kind() == Kind.TIMER ? timerHandlers : requests).add(handler);
         if (handler.isGoverned()) {
             state.settings().set("governed " + declaration.name(), declaration.since(), true);
@@ -422,7 +423,9 @@ final class TypedService implements Dispatcher {
     private Object decodeOrRefuse(Handler handler, NamedRequest request) {
         refusalOf(handler.declaration(), request).ifPresent(this::refuseTypes);
         try {
-            return decode(handler, request);
+            Object value = decode(handler, request);
+            handler.constraints().check(request.name(), value, state.version());
+            return value;
         } catch (MalformedStateException e) {
             if (e.getCause() instanceof RefusedException refusal) {
                 throw refusal; // The author of a constructor has chosen this answer, as that of a handler may.

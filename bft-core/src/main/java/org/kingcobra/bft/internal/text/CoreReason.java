@@ -15,6 +15,7 @@ public enum CoreReason implements Reason {
     PROPOSAL_TOO_LARGE("expected a command of at most {0} bytes: propose it in parts"),
 
     // Decoding a request
+    CONSTRAINT_VIOLATED("{0} violates the constraint {1}"),
     INVALID_REQUEST("expected a valid {0} as version {1} of {2} has it"),
     INVALID_ENCODING("check its encoding"),
     CONSTRUCTOR_FAILED("the constructor of {0} refuses its fields"),

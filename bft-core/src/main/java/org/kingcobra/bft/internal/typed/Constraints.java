@@ -1,0 +1,172 @@
+package org.kingcobra.bft.internal.typed;
+
+import com.google.common.collect.Comparators;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.internal.text.CoreReason;
+import org.kingcobra.bft.internal.typed.ConstraintReader.Rules;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
+
+/**
+ * The constraints of Bean Validation within one command or query (docs/how-to/validate-requests.md).
+ *
+ * <p>A check visits each decoded value once, so the limits and the charge of decoding bound it too. It is charged no steps of its
+ * own. A new constraint therefore changes nothing for the requests that satisfy it, not even in a replay.
+ */
+public final class Constraints {
+    /** Accepts every value. */
+    public static final Constraints NONE = new Constraints(Map.of(), 1);
+
+    /** The path leads from the checked value to the invalid one, as in {@code .lines[2].amount}. */
+    private record Violation(String path, String constraint) {
+        static final Comparator<Violation> ORDER =
+                Comparator.comparing(Violation::path).thenComparing(Violation::constraint);
+
+        Violation within(String step) {
+            return new Violation(step + path, constraint);
+        }
+    }
+
+    private final Map<Class<?>, Shape.Struct> records;
+    private final int newestVersion;
+
+    private Constraints(Map<Class<?>, Shape.Struct> records, int newestVersion) {
+        this.records = records;
+        this.newestVersion = newestVersion;
+    }
+
+    /**
+     * Reads the annotations of a request and of all types within it.
+     *
+     * @throws IllegalArgumentException if replicas cannot enforce one. The message names it, its place and the remedy
+     */
+    public static Constraints of(RecordCodec<?> request) {
+        Map<Class<?>, Shape.Struct> records = new LinkedHashMap<>();
+        for (Shape part : request.parts()) {
+            if (part instanceof Shape.Struct struct && struct.type().isRecord() && !struct.isBox()) {
+                records.put(struct.type(), struct);
+            }
+        }
+        return records.keySet().stream()
+                .flatMap(type -> ConstraintReader.of(type).stream())
+                .flatMap(Rules::all)
+                .map(Constraint::since)
+                .max(Comparator.naturalOrder())
+                .map(newest -> new Constraints(records, newest))
+                .orElse(NONE);
+    }
+
+    /** Whether a value satisfies the newest constraints of a field, apart from those of the records within it. */
+    public static boolean allows(Shape.Struct record, Shape.Field field, Object value) {
+        return !record.type().isRecord()
+                || record.isBox()
+                || NONE.inValue(value, rulesOf(record, field), RecordCodec.NEWEST) == null;
+    }
+
+    /** The newest version that a constraint names, or 1. */
+    public int newestVersion() {
+        return newestVersion;
+    }
+
+    /** Throws a {@link RefusedException} that names the first invalid field and its constraint. */
+    public void check(String name, Object request, int version) {
+        Violation found = records.isEmpty() ? null : inValue(request, Rules.NONE, version);
+        if (found != null) {
+            throw new RefusedException(
+                    CoreStatus.MALFORMED_COMMAND,
+                    CoreReason.CONSTRAINT_VIOLATED.with(name + found.path, found.constraint));
+        }
+    }
+
+    private static Rules rulesOf(Shape.Struct record, Shape.Field field) {
+        return ConstraintReader.of(record.type()).get(field.number() - 1);
+    }
+
+    private @Nullable Violation inValue(Object value, Rules rules, int version) {
+        Violation own = first(rules, version, constraint -> !constraint.test().test(value));
+        if (own != null) {
+            return own;
+        } else if (value instanceof Optional<?> optional) {
+            return optional.isPresent()
+                    ? inValue(optional.get(), rules.argument(0), version)
+                    : first(rules.argument(0), version, Constraint::requiresValue);
+        } else if (value instanceof List<?> list) {
+            return inList(list, rules.argument(0), version);
+        } else if (value instanceof Collection<?> set) {
+            return inAnyOrder(set, "[]", rules.argument(0), version);
+        } else if (value instanceof Map<?, ?> map) {
+            Violation key = inAnyOrder(map.keySet(), "[key]", rules.argument(0), version);
+            return key != null ? key : inAnyOrder(map.values(), "[value]", rules.argument(1), version);
+        }
+        Shape.Struct record = records.get(value.getClass());
+        return record == null ? null : inRecord(value, record, version);
+    }
+
+    private @Nullable Violation inRecord(Object value, Shape.Struct record, int version) {
+        for (Shape.Field field : record.fields()) {
+            Violation found = field.since() > version
+                    ? null
+                    : inValue(field.accessor().apply(value), rulesOf(record, field), version);
+            if (found != null) {
+                return found.within("." + field.at(version).name());
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Violation inList(List<?> elements, Rules rules, int version) {
+        int index = 0;
+        for (Object element : elements) {
+            Violation found = inValue(element, rules, version);
+            if (found != null) {
+                return found.within("[" + index + "]");
+            }
+            index++;
+        }
+        return null;
+    }
+
+    /** A constructor may call {@code Set.copyOf}, whose order differs between JVMs. The least violation is the same in all. */
+    private @Nullable Violation inAnyOrder(Collection<?> elements, String step, Rules rules, int version) {
+        Violation least = null;
+        for (Object element : elements) {
+            Violation found = inValue(element, rules, version);
+            if (found != null) {
+                least = least == null ? found : Comparators.min(least, found, Violation.ORDER);
+            }
+        }
+        return least == null ? null : least.within(step);
+    }
+
+    private static @Nullable Violation first(Rules rules, int version, Predicate<Constraint> isViolated) {
+        for (Constraint constraint : rules.own()) {
+            if (constraint.since() <= version
+                    && isViolated.test(constraint)
+                    && !isReplaced(constraint, rules, version)) {
+                return new Violation("", constraint.text());
+            }
+        }
+        return null;
+    }
+
+    /** As with handlers, a later version's constraint takes the place of the earlier ones of its name. */
+    private static boolean isReplaced(Constraint constraint, Rules rules, int version) {
+        for (Constraint other : rules.own()) {
+            if (other.name().equals(constraint.name())
+                    && other.since() > constraint.since()
+                    && other.since() <= version) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
