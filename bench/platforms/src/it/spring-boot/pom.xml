@@ -44,6 +44,16 @@
             <scope>test</scope>
         </dependency>
         <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-jdbc</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
             <scope>test</scope>
@@ -74,6 +84,7 @@
                     </testIncludes>
                     <testExcludes>
                         <testExclude>**/*Test.java</testExclude>
+                        <testExclude>**/WalletsExampleIT.java</testExclude>
                     </testExcludes>
                 </configuration>
                 <executions>

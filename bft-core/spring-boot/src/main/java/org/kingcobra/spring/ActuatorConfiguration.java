@@ -6,6 +6,7 @@ import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.spring.KingCobraProperties.Mode;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -45,6 +46,16 @@ final class ActuatorConfiguration {
             return () -> health(HealthReport.ofReplica(replica.metrics()));
         }
 
+        @Bean
+        @ConditionalOnBean(SqlProjection.class)
+        @ConditionalOnMissingBean(name = "kingcobraProjectionsHealthIndicator")
+        @org.springframework.boot.actuate.autoconfigure.health.ConditionalOnEnabledHealthIndicator(
+                "kingcobra-projections")
+        org.springframework.boot.actuate.health.HealthIndicator kingcobraProjectionsHealthIndicator(
+                Projections projections) {
+            return () -> health(projections.health());
+        }
+
         private static org.springframework.boot.actuate.health.Health health(HealthReport report) {
             return org.springframework.boot.actuate.health.Health.status(report.status())
                     .withDetails(report.details())
@@ -72,6 +83,16 @@ final class ActuatorConfiguration {
         org.springframework.boot.health.contributor.HealthIndicator kingcobraReplicaHealthIndicator(
                 ReplicaServer replica) {
             return () -> health(HealthReport.ofReplica(replica.metrics()));
+        }
+
+        @Bean
+        @ConditionalOnBean(SqlProjection.class)
+        @ConditionalOnMissingBean(name = "kingcobraProjectionsHealthIndicator")
+        @org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator(
+                "kingcobra-projections")
+        org.springframework.boot.health.contributor.HealthIndicator kingcobraProjectionsHealthIndicator(
+                Projections projections) {
+            return () -> health(projections.health());
         }
 
         private static org.springframework.boot.health.contributor.Health health(HealthReport report) {

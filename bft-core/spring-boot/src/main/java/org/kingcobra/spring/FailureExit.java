@@ -47,6 +47,8 @@ final class FailureExit {
 
     private static boolean isIdle() {
         return Thread.getAllStackTraces().keySet().stream()
-                .allMatch(thread -> thread.isDaemon() || IDLE_THREADS.contains(thread.getName()));
+                .allMatch(thread -> thread.isDaemon()
+                        || IDLE_THREADS.contains(thread.getName())
+                        || thread.getName().startsWith(Projections.THREAD_PREFIX));
     }
 }

@@ -1,10 +1,12 @@
 package org.kingcobra.spring;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Maps;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.Split;
 import org.springframework.beans.factory.ObjectProvider;
 
 /**
@@ -13,12 +15,21 @@ import org.springframework.beans.factory.ObjectProvider;
  * @param status the code of one of Spring Boot's statuses
  */
 record HealthReport(String status, Map<String, Object> details) {
-    /** It is UP while the group answers the application's client. */
     static HealthReport ofGroup(GroupProbe probe, ObjectProvider<LocalReplicas> replicas) {
-        Optional<String> problem = probe.problem();
+        LocalReplicas local = replicas.getIfAvailable();
+        return ofGroup(probe.problem(), local == null ? Map.of() : local.states());
+    }
+
+    /** It is UP while the group answers the application's client, unless it is split. A split group may still answer reads. */
+    static HealthReport ofGroup(Optional<String> unanswered, Map<String, ReplicaMetrics.Health> replicas) {
+        Optional<String> problem = replicas.containsValue(ReplicaMetrics.Health.SPLIT)
+                ? Optional.of("the group is split, because its replicas have different results: see " + Split.PAGE)
+                : unanswered;
         Map<String, Object> details = new LinkedHashMap<>();
         problem.ifPresent(text -> details.put("problem", text));
-        replicas.ifAvailable(local -> details.put("replicas", local.states()));
+        if (!replicas.isEmpty()) {
+            details.put("replicas", Maps.transformValues(replicas, health -> Ascii.toLowerCase(health.name())));
+        }
         return new HealthReport(problem.isEmpty() ? "UP" : "DOWN", details);
     }
 

@@ -1,9 +1,11 @@
 package org.kingcobra.spring;
 
+import java.util.List;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -16,7 +18,7 @@ import org.springframework.context.annotation.Import;
  * Provides a {@link Client}, and runs the services that the application declares as {@link Mount} beans
  * (docs/how-to/use-spring-boot.md). A bean of the application replaces the starter's bean of the same type.
  *
- * <p>The application stops in this order: the web server and the {@link KingCobraHttpServer}, the beans that use the
+ * <p>The application stops in this order: the web server and the {@link KingCobraHttpServer}, each {@link SqlProjection}, the beans that use the
  * client, the client, and the replicas.
  */
 @AutoConfiguration
@@ -36,6 +38,12 @@ public final class KingCobraAutoConfiguration {
         return ClientOptions.DEFAULT.withTimeouts(
                 ClientOptions.DEFAULT.retryMillis(),
                 SetupException.millis(properties.client().timeout(), "kingcobra.client.timeout"));
+    }
+
+    /** It has no condition, so it also finds the projections of later auto-configurations. */
+    @Bean
+    Projections kingcobraProjections(List<SqlProjection<?>> projections, Client client, BeanFactory beans) {
+        return new Projections(projections, client, beans);
     }
 
     @Bean

@@ -1,6 +1,5 @@
 package org.kingcobra.spring;
 
-import com.google.common.base.Ascii;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,11 +98,9 @@ final class LocalReplicas implements ApplicationListener<ApplicationReadyEvent> 
     }
 
     /** The health of each replica, by its id. */
-    Map<String, String> states() {
-        Map<String, String> states = new LinkedHashMap<>();
-        metrics.forEach(replica -> states.put(
-                Integer.toString(replica.replica()),
-                Ascii.toLowerCase(replica.health().name())));
+    Map<String, ReplicaMetrics.Health> states() {
+        Map<String, ReplicaMetrics.Health> states = new LinkedHashMap<>();
+        metrics.forEach(replica -> states.put(Integer.toString(replica.replica()), replica.health()));
         return states;
     }
 }

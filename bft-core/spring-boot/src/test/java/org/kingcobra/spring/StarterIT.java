@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -44,18 +45,23 @@ import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.RequestIds;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.http.HttpGateway;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.FreeAddresses;
@@ -68,6 +74,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
@@ -131,6 +138,12 @@ class StarterIT {
     static class JsonCaller {
         record Holdings(ClientId owner, Map<Digest, ByteString> files) {}
 
+        sealed interface Tariff {}
+
+        record Daily(int rate) implements Tariff {}
+
+        record Offer(Tariff tariff) implements Command<Long> {}
+
         private final Client client;
 
         JsonCaller(Client client) {
@@ -141,6 +154,28 @@ class StarterIT {
         Holdings count(@RequestBody Holdings holdings) {
             var unused = client.call(new Tally.Add(holdings.files().size()));
             return holdings;
+        }
+
+        @PostMapping("/offer")
+        Offer echo(@RequestBody Offer offer) {
+            return offer;
+        }
+
+        @PostMapping("/fail")
+        long fail(@RequestBody String kind) {
+            OperationId operation = new OperationId(client.id(), 1);
+            return switch (kind) {
+                case "unknown" -> throw IndeterminateOutcomeException.unanswered(operation, 1);
+                case "unsent" -> throw new CompletionException(new NotSentException("no quorum"));
+                case "forgotten" -> throw new ResultForgottenException(operation, true);
+                default ->
+                    ServiceHarness.ofParties(List.of("a", "b"), 2, Services.mount("governed", service -> {
+                                service.governed().command(Offer.class, (offer, call) -> 1L);
+                                return kind;
+                            }))
+                            .client("a")
+                            .call(new Offer(new Daily(1)));
+            };
         }
     }
 
@@ -314,13 +349,18 @@ class StarterIT {
     }
 
     private String post(ApplicationContext application, String json) throws IOException, InterruptedException {
-        return send(web(application, "/holdings")
+        return post(application, "/holdings", json);
+    }
+
+    private String post(ApplicationContext application, String path, String json)
+            throws IOException, InterruptedException {
+        return send(web(application, path)
                 .header("Content-Type", "application/json")
                 .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"'))));
     }
 
     @Test
-    void aControllerAnswersWithKeysAndRefusalsAsJson() throws IOException, InterruptedException {
+    void aControllerHasTheJsonAndTheErrorsOfTheGateway() throws IOException, InterruptedException {
         ApplicationContext application = start(
                 "server.port=0 kingcobra.embedded.replicas=1 kingcobra.embedded.settings.tally.timesEach=5",
                 OneService.class,
@@ -333,6 +373,47 @@ class StarterIT {
         String refusal = post(application, "{'files':{}}");
         assertContains("409 ", refusal);
         assertContains("'reason':'NOT_POSITIVE'", refusal);
+
+        String offer = "{'tariff':{'Daily':{'rate':5}}}";
+        assertEquals("200 " + offer, post(application, "/offer", offer));
+        assertProblem(400, "INVALID_REQUEST", post(application, "/offer", "{'tariff':{}}"));
+        assertProblem(504, "OUTCOME_UNKNOWN", post(application, "/fail", "unknown"));
+        assertProblem(503, "NOT_SENT", post(application, "/fail", "unsent"));
+        assertProblem(202, "APPROVAL_RECORDED", post(application, "/fail", "pending"));
+        assertEquals("204 ", post(application, "/fail", "forgotten"));
+    }
+
+    private static void assertProblem(int status, String reason, String response) {
+        assertTrue(response.startsWith(status + " ") && response.contains("'reason':'" + reason + "'"), response);
+    }
+
+    static class OneProjection {
+        @Bean
+        SqlProjection<Tally.Added> added(JdbcTemplate sql) {
+            return SqlProjection.of(
+                    "added",
+                    "tally",
+                    Tally.Added.class,
+                    event -> sql.update(
+                            "insert into added values (?)", event.value().amount()));
+        }
+    }
+
+    @Test
+    void aProjectionRetriesReportsItsHealthAndStops() {
+        ConfigurableApplicationContext application =
+                start("server.port=0 kingcobra.embedded.replicas=1", OneService.class, OneProjection.class);
+        JdbcTemplate sql = application.getBean(JdbcTemplate.class);
+        assertEquals(7, application.getBean(Client.class).call(new Tally.Add(7)));
+        awaitActuator(application, "health/kingcobraProjections", "503 ", "failed on event 1");
+
+        sql.execute("create table added (amount int)");
+        awaitActuator(application, "health/kingcobraProjections", "200 ", "'position':'1-");
+        assertEquals(List.of(7), sql.queryForList("select amount from added", Integer.class));
+
+        application.close();
+        assertTrue(Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith(Projections.THREAD_PREFIX)));
     }
 
     /** Its answers depend on the host. */

@@ -201,17 +201,15 @@ public final class HttpApi extends GatewayApi {
         } catch (HttpProblem problem) {
             exchange.respond(problem.response());
         } catch (IllegalArgumentException e) {
-            exchange.respond(
-                    new HttpProblem(HttpResponseStatus.BAD_REQUEST, "INVALID_REQUEST", String.valueOf(e.getMessage()))
-                            .response());
+            exchange.respond(HttpProblem.invalid(String.valueOf(e.getMessage())).response());
         } catch (RefusedException e) {
             exchange.respond(HttpProblem.of(e.reply()).response());
         } catch (ClientException | CompletionException e) {
-            exchange.respond(unanswered(causeOf(e)).response());
+            exchange.respond(HttpProblem.unanswered(causeOf(e)).response());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            exchange.respond(
-                    unanswered(new NotSentException("the gateway stops")).response());
+            exchange.respond(HttpProblem.unanswered(new NotSentException("the gateway stops"))
+                    .response());
         }
     }
 
@@ -221,23 +219,6 @@ public final class HttpApi extends GatewayApi {
             onEnded.accept((ClientException) cause);
         }
         return cause;
-    }
-
-    private static HttpProblem unanswered(Throwable cause) {
-        if (cause instanceof ClientNotPermittedException) {
-            return new HttpProblem(
-                    HttpResponseStatus.FORBIDDEN,
-                    CoreStatus.CLIENT_NOT_PERMITTED.name(),
-                    String.valueOf(cause.getMessage()));
-        }
-        return cause instanceof NotSentException
-                ? new HttpProblem(
-                        HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", String.valueOf(cause.getMessage()))
-                : new HttpProblem(
-                        HttpResponseStatus.GATEWAY_TIMEOUT,
-                        "OUTCOME_UNKNOWN",
-                        "The group did not answer in time, and a command may still take effect. Repeat it with the same "
-                                + IDEMPOTENCY_KEY + ".");
     }
 
     private void route(HttpRequest request, ByteString body, Exchange exchange)
@@ -359,13 +340,7 @@ public final class HttpApi extends GatewayApi {
                 extensions = ImmutableMap.of(HttpProblem.FINAL, outcome.isFinal());
             }
         } catch (ResultForgottenException e) {
-            if (!e.effective()) {
-                throw new HttpProblem(
-                        HttpResponseStatus.CONFLICT,
-                        CoreStatus.RESULT_FORGOTTEN.name(),
-                        String.valueOf(e.getMessage()));
-            }
-            return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT);
+            return HttpProblem.responseTo(e);
         }
         Optional<Receipt<ByteString>> receipt = recorder.flatMap(ReceiptRecorder::last);
         if (receipt.isPresent()) {
@@ -442,7 +417,7 @@ public final class HttpApi extends GatewayApi {
             throw HttpProblem.of(e.reply());
         } catch (ClientException e) {
             Throwable cause = causeOf(e);
-            throw unanswered(
+            throw HttpProblem.unanswered(
                     cause instanceof ClientNotPermittedException
                             ? cause
                             : new NotSentException("the gateway has lost the group: connect again"));

@@ -4,11 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
+import org.kingcobra.bft.ClientException;
+import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NoReceiptException;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.idempotency.IdempotencyStatus;
 
 /** An HTTP request that ends without an answer of its service. It is sent as the problem details of RFC 9457. */
@@ -50,6 +57,54 @@ public final class HttpProblem extends Exception {
         return new HttpProblem(statusOf(reply), reply.statusName(), detail, extensions);
     }
 
+    /** The problem of a governed command that waits for further approvals. */
+    public static HttpProblem pending(String explanation) {
+        return new HttpProblem(HttpResponseStatus.ACCEPTED, CoreStatus.APPROVAL_RECORDED.name(), explanation);
+    }
+
+    /** The problem of a request that does not fit its type. */
+    public static HttpProblem invalid(String detail) {
+        return new HttpProblem(HttpResponseStatus.BAD_REQUEST, "INVALID_REQUEST", detail);
+    }
+
+    /** The response to a call that has thrown, for the gateway and for the controllers of an application. */
+    public static FullHttpResponse responseTo(ClientException failure) {
+        if (failure instanceof NoReceiptException answered) {
+            return answered.reply().isDone()
+                    ? new HttpProblem(
+                                    HttpResponseStatus.BAD_GATEWAY, "NO_RECEIPT", String.valueOf(failure.getMessage()))
+                            .response()
+                    : of(answered.reply()).response();
+        }
+        if (!(failure instanceof ResultForgottenException forgotten)) {
+            return unanswered(failure).response();
+        }
+        return forgotten.effective()
+                ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT)
+                : new HttpProblem(
+                                HttpResponseStatus.CONFLICT,
+                                CoreStatus.RESULT_FORGOTTEN.name(),
+                                String.valueOf(failure.getMessage()))
+                        .response();
+    }
+
+    static HttpProblem unanswered(Throwable cause) {
+        if (cause instanceof ClientNotPermittedException) {
+            return new HttpProblem(
+                    HttpResponseStatus.FORBIDDEN,
+                    CoreStatus.CLIENT_NOT_PERMITTED.name(),
+                    String.valueOf(cause.getMessage()));
+        }
+        return cause instanceof NotSentException
+                ? new HttpProblem(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", String.valueOf(cause.getMessage()))
+                : new HttpProblem(
+                        HttpResponseStatus.GATEWAY_TIMEOUT,
+                        "OUTCOME_UNKNOWN",
+                        "The group did not answer in time, and a command may still take effect. Repeat it with the same "
+                                + HttpApi.IDEMPOTENCY_KEY + ".");
+    }
+
     static HttpResponseStatus statusOf(Reply reply) {
         if (reply.isDone()) {
             return HttpResponseStatus.OK;
@@ -88,7 +143,7 @@ public final class HttpProblem extends Exception {
                 .buildOrThrow());
     }
 
-    FullHttpResponse response() {
+    public FullHttpResponse response() {
         HttpResponseStatus code = HttpResponseStatus.valueOf(status);
         FullHttpResponse response = HttpApi.response(code, MEDIA_TYPE, json());
         if (code.equals(HttpResponseStatus.UNAUTHORIZED)) {

@@ -1,0 +1,138 @@
+package org.kingcobra.spring;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.kingcobra.bft.Client;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.transaction.PlatformTransactionManager;
+
+/** Runs each {@link SqlProjection} bean on a thread of its own. The threads keep an application without a web server running. */
+final class Projections implements SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(Projections.class);
+
+    static final String THREAD_PREFIX = "kingcobra-projection-";
+
+    /** Projections stop after the web server, and before the connection pool. */
+    private static final int PHASE = SmartLifecycle.DEFAULT_PHASE - 4_096;
+
+    private static final long PAUSE_MILLIS_MIN = 100;
+    private static final long PAUSE_MILLIS_MAX = 10_000;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final List<SqlProjection<?>> projections;
+    private final Client client;
+    private final BeanFactory beans;
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile List<Projector<?>> projectors = List.of();
+    private volatile CountDownLatch stopped = new CountDownLatch(0);
+
+    Projections(List<SqlProjection<?>> projections, Client client, BeanFactory beans) {
+        Set<String> names = new HashSet<>();
+        for (SqlProjection<?> projection : projections) {
+            if (!names.add(projection.name())) {
+                throw new SetupException(
+                        "Two projections are named " + projection.name() + ", so they would share one position.",
+                        "Rename the new one.");
+            }
+        }
+        this.projections = projections;
+        this.client = client instanceof TrackedClient tracked ? tracked.untracked() : client;
+        this.beans = beans;
+    }
+
+    @Override
+    public synchronized void start() {
+        if (isRunning()) {
+            return;
+        }
+        projectors = projections.stream()
+                .<Projector<?>>map(
+                        each -> new Projector<>(each, client, each.database().orElseGet(this::primaryDatabase)))
+                .toList();
+        CountDownLatch stop = new CountDownLatch(1);
+        stopped = stop;
+        for (Projector<?> projector : projectors) {
+            Thread thread = new Thread(() -> run(projector, stop), THREAD_PREFIX + projector.name());
+            thread.setDaemon(false);
+            threads.add(thread);
+            thread.start();
+        }
+    }
+
+    private SqlProjection.Database primaryDatabase() {
+        DataSource source = beans.getBeanProvider(DataSource.class).getIfUnique();
+        PlatformTransactionManager transactions =
+                beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
+        if (source == null || transactions == null) {
+            throw new SetupException(
+                    "A SqlProjection needs one DataSource and one transaction manager, but there are none or several.",
+                    "Add spring-boot-starter-jdbc and set spring.datasource.url, or call SqlProjection.withDatabase.");
+        }
+        return new SqlProjection.Database(source, transactions);
+    }
+
+    private static void run(Projector<?> projector, CountDownLatch stop) {
+        try (projector) {
+            long pauseMillis = 0;
+            while (!stop.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+                pauseMillis =
+                        projector.step() ? 0 : Math.min(Math.max(PAUSE_MILLIS_MIN, 2 * pauseMillis), PAUSE_MILLIS_MAX);
+            }
+        } catch (InterruptedException e) {
+            LOG.warn(
+                    "The projection {} was interrupted. It continues when the application starts again",
+                    projector.name());
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Lets the running transactions end. An interrupt is the last resort, because it closes the files of an embedded database. */
+    @Override
+    public synchronized void stop() {
+        stopped.countDown();
+        long deadlineNanos = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        for (Thread thread : threads) {
+            Uninterruptibles.joinUninterruptibly(thread, Duration.ofNanos(deadlineNanos - System.nanoTime()));
+            if (thread.isAlive()) {
+                LOG.warn(
+                        "{} has not ended within {} s, and is interrupted", thread.getName(), STOP_TIMEOUT.toSeconds());
+                thread.interrupt();
+            }
+        }
+        threads.clear();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return stopped.getCount() > 0;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+
+    /** It is UP while every projection is. */
+    HealthReport health() {
+        Map<String, Object> details = new TreeMap<>();
+        boolean isUp = isRunning();
+        for (Projector<?> projector : projectors) {
+            HealthReport report = projector.health();
+            details.put(projector.name(), report.details());
+            isUp &= report.status().equals("UP");
+        }
+        return new HealthReport(isUp ? "UP" : "DOWN", details);
+    }
+}

@@ -1,0 +1,144 @@
+package org.kingcobra.spring;
+
+import com.google.common.base.Suppliers;
+import com.google.common.base.Throwables;
+import com.google.common.reflect.TypeToken;
+import java.lang.reflect.AnnotatedElement;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.schema.ApiSchema;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.schema.Shape;
+import org.kingcobra.bft.service.Declaration.Kind;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.http.internal.HttpProblem;
+import org.kingcobra.http.internal.JsonDecoder;
+import org.kingcobra.http.internal.JsonEncoder;
+
+/**
+ * Decides which classes have the gateway's JSON in controllers, for both versions of Jackson. They are the records, sealed
+ * interfaces and generated messages within requests, answers and events. Jackson asks once for each class or property.
+ *
+ * <p>A client may have no {@link Mount} beans, so the requests that share a top-level class with a type count too.
+ */
+final class ServiceJson {
+    private final Supplier<List<RecordCodec<?>>> mounted;
+
+    /** The mounts are read at the first use, because a bean of that type may itself need Jackson. */
+    ServiceJson(Supplier<Stream<Mount>> mounts) {
+        mounted = Suppliers.memoize(() -> mounts.get()
+                .flatMap(mount -> Services.declarations(mount).stream())
+                .filter(each -> each.kind() == Kind.COMMAND || each.kind() == Kind.QUERY || each.kind() == Kind.EVENT)
+                .<RecordCodec<?>>flatMap(each -> Stream.concat(Stream.of(each.type()), each.result().stream()))
+                .toList());
+    }
+
+    /** The gateway's JSON of one class. */
+    record Mapping<T>(Class<T> type, ApiSchema schema) {
+        static <T> Mapping<T> of(Class<T> type) {
+            ApiSchema.Builder schema = new ApiSchema.Builder();
+            schema.add("", ApiSchema.Kind.EVENT, RecordCodec.NEWEST, RecordCodec.of(type), Optional.empty());
+            return new Mapping<>(type, schema.build());
+        }
+
+        String print(Object value) {
+            return new JsonDecoder(schema).decode(index(), RecordCodec.of(type).encode(type.cast(value)));
+        }
+
+        T parse(String json) throws HttpProblem {
+            RecordCodec<T> codec = RecordCodec.of(type);
+            try {
+                return codec.decodeRequest(
+                        new JsonEncoder(schema, Map.of()).encode(index(), codec.name(), json), RecordCodec.NEWEST);
+            } catch (IllegalArgumentException e) {
+                throw HttpProblem.invalid(String.valueOf(e.getMessage()));
+            } catch (MalformedStateException e) {
+                throw e.getCause() instanceof RefusedException refusal
+                        ? HttpProblem.of(refusal.reply())
+                        : HttpProblem.of(Reply.malformed(e.getMessage() + ": "
+                                + Throwables.getRootCause(e).getMessage()));
+            }
+        }
+
+        private int index() {
+            return schema.entries().get(0).type();
+        }
+    }
+
+    /** The mapping of a parameter or property with this declared type. It is empty if the type is left to Jackson. */
+    Optional<Mapping<?>> ofDeclared(Class<?> type) {
+        boolean isOfAService = !type.getName().startsWith("java.")
+                && type.getTypeParameters().length == 0
+                && partsNear(type).anyMatch(type::equals);
+        return isOfAService && !isCustomized(type) ? Optional.of(Mapping.of(type)) : Optional.empty();
+    }
+
+    /** Refines {@link #ofValue} by the declared type of a property. An enum is a plain constant there. */
+    Optional<Mapping<?>> ofProperty(Class<?> declared) {
+        return declared.isEnum() ? Optional.of(Mapping.of(declared)) : ofDeclared(declared);
+    }
+
+    /** The mapping of a value whose declared type is unknown. A case is written as its sealed interface, unless it also travels alone. */
+    Optional<Mapping<?>> ofValue(Class<?> type) {
+        if (rootsNear(type).flatMap(root -> classOf(root.shape())).anyMatch(type::equals)) {
+            return ofDeclared(type);
+        }
+        return ofDeclared(partsNear(type)
+                .filter(part -> part.isSealed() && part.isAssignableFrom(type))
+                .min(Comparator.comparing(Class::getName))
+                .orElse(type));
+    }
+
+    private Stream<Class<?>> partsNear(Class<?> type) {
+        return rootsNear(type).flatMap(root -> root.parts().stream()).flatMap(ServiceJson::classOf);
+    }
+
+    private Stream<RecordCodec<?>> rootsNear(Class<?> type) {
+        Stream<Class<?>> neighbours =
+                type.isRecord() || type.isSealed() || type.isEnum() ? Stream.of(type.getNestMembers()) : Stream.empty();
+        return Stream.concat(
+                mounted.get().stream(),
+                neighbours.filter(Request.class::isAssignableFrom).flatMap(ServiceJson::withAnswer));
+    }
+
+    private static Stream<RecordCodec<?>> withAnswer(Class<?> request) {
+        try {
+            return request.isInterface()
+                    ? Stream.of(RecordCodec.of(request))
+                    : Stream.of(RecordCodec.of(request), NamedRequest.answerCodec(request));
+        } catch (IllegalArgumentException e) {
+            return Stream.empty(); // No service can handle this class, so the gateway has no JSON for it.
+        }
+    }
+
+    private static Stream<Class<?>> classOf(Shape shape) {
+        if (shape instanceof Shape.Struct struct && !struct.isBox()) {
+            return Stream.of(struct.type());
+        } else if (shape instanceof Shape.Generated generated) {
+            return Stream.of(generated.prototype().getClass());
+        }
+        return shape instanceof Shape.Union union ? Stream.of(union.type()) : Stream.empty();
+    }
+
+    /** The gateway's mapping would reveal a field that {@code @JsonIgnore} hides. */
+    private static boolean isCustomized(Class<?> type) {
+        return RecordCodec.of(type).parts().stream()
+                .flatMap(ServiceJson::classOf)
+                .<Class<?>>flatMap(part -> TypeToken.of(part).getTypes().rawTypes().stream())
+                .flatMap(part -> Stream.<AnnotatedElement[]>of(
+                        new Class<?>[] {part}, part.getDeclaredFields(), part.getDeclaredMethods()))
+                .flatMap(Stream::of)
+                .flatMap(element -> Stream.of(element.getAnnotations()))
+                .anyMatch(annotation -> annotation.annotationType().getName().contains(".jackson."));
+    }
+}

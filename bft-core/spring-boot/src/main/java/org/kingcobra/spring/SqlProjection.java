@@ -1,0 +1,100 @@
+package org.kingcobra.spring;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.events.EventFollower;
+import org.kingcobra.bft.events.EventPage;
+import org.springframework.transaction.PlatformTransactionManager;
+
+/**
+ * Writes the events of a service into a SQL database, exactly once and in order. Declare it as a bean, and the starter runs it:
+ *
+ * <pre>{@code
+ * @Bean
+ * SqlProjection<Paid> payments(JdbcTemplate sql) {
+ *     return SqlProjection.of("payments", "wallets", Paid.class, event ->
+ *             sql.update("insert into payments values (?, ?)", event.value().id(), event.value().cents()));
+ * }
+ * }</pre>
+ *
+ * <p>The handler runs on one thread, in a Spring transaction that also stores the position in the table
+ * {@code kingcobra_projection}. If anything fails, the transaction is rolled back and retried, and the health indicator
+ * {@code kingcobraProjections} is DOWN meanwhile. No event is ever skipped. Several instances of the application may
+ * run the same projection on one database.
+ *
+ * <p>Only the writes of that transaction happen exactly once. The handler itself can see an event again, so it should not
+ * send mail or begin a transaction of its own.
+ *
+ * @param <E> the type of the events
+ */
+public final class SqlProjection<E> {
+    record Database(DataSource source, PlatformTransactionManager transactions) {}
+
+    private final String name;
+    private final String service;
+    private final Class<E> type;
+    private final Consumer<EventPage.Event<E>> handler;
+    private final Optional<Database> database;
+
+    private SqlProjection(
+            String name,
+            String service,
+            Class<E> type,
+            Consumer<EventPage.Event<E>> handler,
+            Optional<Database> database) {
+        this.name = name;
+        this.service = service;
+        this.type = type;
+        this.handler = handler;
+        this.database = database;
+    }
+
+    /**
+     * A projection into the application's primary database, of all subjects that the application's client may read.
+     *
+     * @param name the key of its stored position: 1 to 100 lower-case letters, digits, hyphens and underscores. Under a new
+     *     name, a projection begins again with the first event
+     * @param service the name of the service's mount, such as {@code wallets}. The service must call {@code retainEvents}
+     * @param type the class of the events. A sealed interface stands for all its cases
+     * @param handler writes one event through {@code JdbcTemplate}, {@code JdbcClient} or anything else that joins the transaction
+     * @throws IllegalArgumentException if the name has another form
+     */
+    public static <E> SqlProjection<E> of(
+            String name, String service, Class<E> type, Consumer<EventPage.Event<E>> handler) {
+        checkArgument(
+                name.matches("[a-z0-9_-]{1,100}"),
+                "expected 1 to 100 lower-case letters, digits, hyphens and underscores as a projection's name, got '%s'",
+                name);
+        return new SqlProjection<>(name, service, type, handler, Optional.empty());
+    }
+
+    /**
+     * A copy of this projection for another database than the primary one.
+     *
+     * @param source the database to which the handler writes
+     * @param transactions the JDBC or JPA transaction manager of that database
+     */
+    public SqlProjection<E> withDatabase(DataSource source, PlatformTransactionManager transactions) {
+        return new SqlProjection<>(name, service, type, handler, Optional.of(new Database(source, transactions)));
+    }
+
+    String name() {
+        return name;
+    }
+
+    Optional<Database> database() {
+        return database;
+    }
+
+    EventFollower<E> follow(Client client) {
+        return EventFollower.ofAllSubjects(client, service, type);
+    }
+
+    void handle(EventPage.Event<E> event) {
+        handler.accept(event);
+    }
+}
