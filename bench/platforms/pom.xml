@@ -96,6 +96,20 @@
                         </goals>
                     </execution>
                     <execution>
+                        <id>example-with-spring-boot</id>
+                        <goals>
+                            <goal>run</goal>
+                        </goals>
+                        <configuration>
+                            <projectsDirectory>../../docs/examples</projectsDirectory>
+                            <cloneProjectsTo>${project.build.directory}/example-with-spring-boot</cloneProjectsTo>
+                            <pomIncludes>
+                                <pomInclude>spring-boot/pom.xml</pomInclude>
+                            </pomIncludes>
+                            <cloneClean>true</cloneClean>
+                        </configuration>
+                    </execution>
+                    <execution>
                         <id>example-with-maven</id>
                         <goals>
                             <goal>run</goal>
@@ -103,6 +117,9 @@
                         <configuration>
                             <projectsDirectory>../../docs/examples</projectsDirectory>
                             <cloneProjectsTo>${project.build.directory}/example</cloneProjectsTo>
+                            <pomIncludes>
+                                <pomInclude>project/pom.xml</pomInclude>
+                            </pomIncludes>
                             <cloneClean>true</cloneClean>
                             <goals>
                                 <goal>verify</goal>
