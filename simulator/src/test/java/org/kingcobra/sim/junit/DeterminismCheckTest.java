@@ -56,6 +56,7 @@ class DeterminismCheckTest {
             the text of | note.n() / 3.0 |
             Character.isLetter | Character.isLetter(note.n()) |
             the defaults | String.format("%.2f", 19.9) |
+            getAvailableCurrencies | Currency.getInstance(note.text()) |
             RoaringBitmap | new PriorityQueue<>(List.of(3, 1, (int) note.n())) |
             of a record or list | List.of(Month.MAY).hashCode() |
             ObjectOutputStream | f(null) | int f(java.io.ObjectOutput out) { try { out.writeObject(1); } catch (Exception e) {} return 0; }
@@ -95,7 +96,7 @@ class DeterminismCheckTest {
                 .skip(1)
                 .takeWhile(line -> !line.isEmpty())
                 .toList();
-        assertEquals(22, rows.size(), "expected a case for each row");
+        assertEquals(23, rows.size(), "expected a case for each row");
         assertContains(
                 "| " + finder + " |",
                 rows.stream().filter(line -> line.contains(row)).findFirst().orElseThrow());
