@@ -144,7 +144,7 @@ final class FormatSamples {
                 new LogRecord.Stopped(vote(SignedKind.STOP)),
                 new LogRecord.Led(SLOT.at(0)),
                 new LogRecord.Entered(SLOT.at(0)),
-                new LogRecord.Executed(SLOT.sequence(), Digest.ZERO, BATCH.digest(), 640),
+                new LogRecord.Executed(SLOT.sequence(), Digest.ZERO, BATCH.digest(), 640, List.of(-7L, 9L)),
                 new LogRecord.Decided(DECISION, BATCH),
                 new LogRecord.Entered(new Message.Sync(vote(SignedKind.SYNC), List.of(signedStopData()))));
     }

@@ -22,6 +22,7 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
     private static final int KEPT_WRITES_MAX = 1 << 18;
 
     private final Journal journal;
+    private final int nameHash;
     private final int elementBytes;
     private final int pageElements;
     private final ColumnPages pages;
@@ -34,8 +35,9 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
     private int overwrittenSize;
     private long journaledEpoch = -1;
 
-    Column(Journal journal, int elementBytes) {
+    Column(String name, Journal journal, int elementBytes) {
         this.journal = journal;
+        this.nameHash = name.hashCode();
         this.elementBytes = elementBytes;
         this.pageElements = journal.pageBytes() / elementBytes;
         this.pages = new ColumnPages(this, elementBytes, journal.pageBytes());
@@ -71,6 +73,7 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
     public final void grow(int count) {
         checkArgument(count >= 0, "expected a column to grow by at least 0 elements, got %s", count);
         resize(Math.addExact(size, count));
+        changed(size, 0);
     }
 
     /** An unchecked index from a command fails that command, and does not stop the replica. */
@@ -87,6 +90,11 @@ abstract class Column implements ReplicatedCollection, Journal.Undoable {
         overwrittenValues[at] = oldValue;
         overwrittenSize++;
         pages.overwriting(index, oldValue);
+    }
+
+    /** To be called after an element has changed. */
+    final void changed(int index, long newValue) {
+        journal.writes().add((long) nameHash << Integer.SIZE | index).add(newValue);
     }
 
     /** To be called before the first {@code count} pairs change. Pair i is elements 2i and 2i + 1. */

@@ -13,8 +13,8 @@ public final class IntColumn extends Column {
 
     private int[] elements = new int[INITIAL_ELEMENTS];
 
-    IntColumn(Journal journal) {
-        super(journal, Integer.BYTES);
+    IntColumn(String name, Journal journal) {
+        super(name, journal, Integer.BYTES);
     }
 
     /**
@@ -36,12 +36,14 @@ public final class IntColumn extends Column {
         checkIndex(index);
         changing(index, elements[index]);
         elements[index] = value;
+        changed(index, value);
     }
 
     /** Appends one element and returns its index. */
     public int add(int value) {
         int index = append();
         elements[index] = value;
+        changed(index, value);
         return index;
     }
 

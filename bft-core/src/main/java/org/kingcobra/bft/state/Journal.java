@@ -46,6 +46,8 @@ public final class Journal {
     private long[] oldNumbers = new long[INITIAL_CHANGES];
     private @Nullable Object[] keys = new @Nullable Object[INITIAL_CHANGES];
     private @Nullable Object[] oldValues = new @Nullable Object[INITIAL_CHANGES];
+    private long[] oldChecksums = new long[INITIAL_CHANGES];
+    private final WriteChecksum writes = new WriteChecksum();
     private final WorkMeter work = new WorkMeter();
     private final StorageBudget storage = new StorageBudget();
     private int changes;
@@ -100,6 +102,11 @@ public final class Journal {
         return work;
     }
 
+    /** The checksum to which each collection adds its writes. */
+    public WriteChecksum writes() {
+        return writes;
+    }
+
     /** A savepoint for {@link #undoTo(int)}. */
     public int mark() {
         epoch++;
@@ -144,6 +151,7 @@ public final class Journal {
         collections[changes] = collection;
         indexes[changes] = index;
         oldNumbers[changes] = oldNumber;
+        oldChecksums[changes] = writes.value;
         changes++;
     }
 
@@ -156,6 +164,7 @@ public final class Journal {
         collections[changes] = collection;
         keys[changes] = key;
         oldValues[changes] = oldValue;
+        oldChecksums[changes] = writes.value;
         changes++;
     }
 
@@ -165,6 +174,7 @@ public final class Journal {
         epoch++;
         while (changes > mark) {
             changes--;
+            writes.value = oldChecksums[changes];
             collections[changes].undo(indexes[changes], oldNumbers[changes], keys[changes], oldValues[changes]);
             keys[changes] = null;
             oldValues[changes] = null;
@@ -186,6 +196,7 @@ public final class Journal {
             collections = Arrays.copyOf(collections, larger);
             indexes = Arrays.copyOf(indexes, larger);
             oldNumbers = Arrays.copyOf(oldNumbers, larger);
+            oldChecksums = Arrays.copyOf(oldChecksums, larger);
             keys = Arrays.copyOf(keys, larger);
             oldValues = Arrays.copyOf(oldValues, larger);
         }

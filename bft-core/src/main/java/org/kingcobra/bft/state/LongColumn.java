@@ -14,8 +14,8 @@ public final class LongColumn extends Column {
 
     private long[] elements = new long[INITIAL_ELEMENTS];
 
-    LongColumn(Journal journal) {
-        super(journal, Long.BYTES);
+    LongColumn(String name, Journal journal) {
+        super(name, journal, Long.BYTES);
     }
 
     /**
@@ -37,6 +37,7 @@ public final class LongColumn extends Column {
         checkIndex(index);
         changing(index, elements[index]);
         elements[index] = value;
+        changed(index, value);
     }
 
     /**
@@ -62,17 +63,22 @@ public final class LongColumn extends Column {
      */
     public void setPairs(int[] pairs, int count, long[] firsts, long[] seconds) {
         changingPairs(pairs, count, elements);
+        long checksum = 0;
         for (int i = 0; i < count; i++) {
             int index = 2 * pairs[i];
             elements[index] = firsts[i];
             elements[index + 1] = seconds[i];
+            checksum = WriteChecksum.extend(
+                    checksum, WriteChecksum.extend(WriteChecksum.extend(0, index), firsts[i]) + seconds[i]);
         }
+        changed(count, checksum);
     }
 
     /** Appends one element and returns its index. */
     public int add(long value) {
         int index = append();
         elements[index] = value;
+        changed(index, value);
         return index;
     }
 

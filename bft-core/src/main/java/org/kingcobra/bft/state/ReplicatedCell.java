@@ -1,5 +1,6 @@
 package org.kingcobra.bft.state;
 
+import com.google.protobuf.ByteString;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.Page.PageList;
@@ -7,12 +8,14 @@ import org.kingcobra.bft.state.Page.PageList;
 /** One replicated, immutable value. {@link StateSpace#cell} creates it. */
 public final class ReplicatedCell<V> implements ReplicatedCollection, Journal.Undoable {
     private final Journal journal;
+    private final int nameHash;
     private final Codec<V> codec;
     private V value;
     private @Nullable PageList page;
 
-    ReplicatedCell(Journal journal, Codec<V> codec, V initial) {
+    ReplicatedCell(String name, Journal journal, Codec<V> codec, V initial) {
         this.journal = journal;
+        this.nameHash = name.hashCode();
         this.codec = codec;
         this.value = initial;
     }
@@ -28,8 +31,10 @@ public final class ReplicatedCell<V> implements ReplicatedCollection, Journal.Un
      */
     public void set(V newValue) {
         codec.check(newValue);
+        ByteString encoded = codec.encode(newValue);
         journal.record(this, null, value);
         change(newValue);
+        journal.writes().add(nameHash).add(encoded);
     }
 
     private void change(V newValue) {

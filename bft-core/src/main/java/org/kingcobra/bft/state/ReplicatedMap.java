@@ -18,14 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedMap<K extends Comparable<K>, V> implements ReplicatedCollection, Journal.Undoable {
     private final Journal journal;
+    private final int nameHash;
     private final Codec<K> keys;
     private final Codec<V> values;
     private final TreeMap<K, V> entries = new TreeMap<>();
     private final NavigableMap<K, V> view = Collections.unmodifiableNavigableMap(entries);
     private final EntryPages<K, V> pages;
 
-    ReplicatedMap(Journal journal, Codec<K> keys, Codec<V> values) {
+    ReplicatedMap(String name, Journal journal, Codec<K> keys, Codec<V> values) {
         this.journal = journal;
+        this.nameHash = name.hashCode();
         this.keys = keys;
         this.values = values;
         this.pages = new EntryPages<>(new Contents(), journal.pageBytes());
@@ -52,9 +54,12 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
     public void put(K key, V value) {
         keys.check(key);
         values.check(value);
+        ByteString encodedKey = keys.encode(key);
+        ByteString encodedValue = values.encode(value);
         journal.prepare();
         journal.record(this, key, entries.put(key, value));
         pages.changed(key);
+        journal.writes().add(nameHash).add(encodedKey).add(encodedValue);
     }
 
     /** Removes the entry if there is one. */
@@ -64,6 +69,7 @@ public final class ReplicatedMap<K extends Comparable<K>, V> implements Replicat
         if (old != null) {
             journal.record(this, key, old);
             pages.changed(key);
+            journal.writes().add(nameHash).add(keys.encode(key));
         }
     }
 

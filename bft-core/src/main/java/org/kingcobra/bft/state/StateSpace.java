@@ -56,22 +56,22 @@ public final class StateSpace {
 
     /** Declares a sorted map of immutable values. */
     public <K extends Comparable<K>, V> ReplicatedMap<K, V> map(String collection, Codec<K> keys, Codec<V> values) {
-        return add(collection, new ReplicatedMap<>(journal, keys, values));
+        return add(collection, new ReplicatedMap<>(collection, journal, keys, values));
     }
 
     /** Declares one immutable value. */
     public <V> ReplicatedCell<V> cell(String collection, Codec<V> values, V initial) {
-        return add(collection, new ReplicatedCell<>(journal, values, initial));
+        return add(collection, new ReplicatedCell<>(collection, journal, values, initial));
     }
 
     /** Declares a dense array of {@code long} values. */
     public LongColumn longs(String collection) {
-        return add(collection, new LongColumn(journal));
+        return add(collection, new LongColumn(collection, journal));
     }
 
     /** Declares a dense array of {@code int} values. */
     public IntColumn ints(String collection) {
-        return add(collection, new IntColumn(journal));
+        return add(collection, new IntColumn(collection, journal));
     }
 
     /**

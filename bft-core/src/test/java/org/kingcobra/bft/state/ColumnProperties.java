@@ -40,8 +40,8 @@ class ColumnProperties {
     /** Both columns on one journal, and the lists that they should equal. */
     private static final class Pair {
         final Journal journal = new Journal();
-        final LongColumn longs = new LongColumn(journal);
-        final IntColumn ints = new IntColumn(journal);
+        final LongColumn longs = new LongColumn("test", journal);
+        final IntColumn ints = new IntColumn("test", journal);
         final Deque<Mark> marks = new ArrayDeque<>();
         List<Long> longModel = new ArrayList<>();
         List<Integer> intModel = new ArrayList<>();
@@ -175,8 +175,8 @@ class ColumnProperties {
 
     @Example
     void equalBytesOfAnotherLengthHaveAnotherRoot() {
-        LongColumn one = new LongColumn(new Journal());
-        LongColumn two = new LongColumn(new Journal());
+        LongColumn one = new LongColumn("test", new Journal());
+        LongColumn two = new LongColumn("test", new Journal());
         two.grow(1);
         assertEquals(
                 1,
@@ -200,8 +200,8 @@ class ColumnProperties {
     void pagesOfAnyBytesRestoreOrAreMalformed(@ForAll @Size(max = 4) List<@Size(max = 20) byte[]> bytes) {
         List<Page> pages =
                 bytes.stream().map(ByteString::copyFrom).map(Page::of).toList();
-        restoreOrRefuse(new LongColumn(new Journal()), pages, Long.BYTES);
-        restoreOrRefuse(new IntColumn(new Journal()), pages, Integer.BYTES);
+        restoreOrRefuse(new LongColumn("test", new Journal()), pages, Long.BYTES);
+        restoreOrRefuse(new IntColumn("test", new Journal()), pages, Integer.BYTES);
     }
 
     private static void restoreOrRefuse(Column column, List<Page> pages, int elementBytes) {

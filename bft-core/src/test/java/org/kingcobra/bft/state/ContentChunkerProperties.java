@@ -80,7 +80,7 @@ class ContentChunkerProperties {
 
     @Example
     void anEntryMoreInALargeMapLeavesAlmostAllChunksAsTheyAre() {
-        ReplicatedMap<Long, String> map = new ReplicatedMap<>(new Journal(), Codec.LONG, Codec.STRING);
+        ReplicatedMap<Long, String> map = new ReplicatedMap<>("test", new Journal(), Codec.LONG, Codec.STRING);
         for (long key = 1; key <= 30_000; key++) {
             map.put(key * 7, "x".repeat(100));
         }

@@ -118,7 +118,7 @@ class FrozenStateProperties {
 
     @Example
     void aFewWritesToEveryPageCopyNone() {
-        LongColumn column = new LongColumn(new Journal());
+        LongColumn column = new LongColumn("test", new Journal());
         column.grow(100 * LongColumn.PAGE_ELEMENTS);
         List<Page> pages = column.pages();
         for (int index = 0; index < column.size(); index += 1_000) {
@@ -132,8 +132,8 @@ class FrozenStateProperties {
     void oldPagesOfColumnsStay(@ForAll long seed) {
         Random random = new Random(seed);
         Journal journal = new Journal(2_048);
-        LongColumn longs = new LongColumn(journal);
-        IntColumn ints = new IntColumn(journal);
+        LongColumn longs = new LongColumn("test", journal);
+        IntColumn ints = new IntColumn("test", journal);
         List<List<Page>> kept = new ArrayList<>();
         List<ByteString> expected = new ArrayList<>();
         for (int command = 0; command < 80; command++) {
@@ -177,7 +177,7 @@ class FrozenStateProperties {
     /** Keys that were chosen to make one page grow still have different digests. */
     @Example
     void noPageOfAMapIsLargerThanItMayBeUnlessOneEntryIs() {
-        ReplicatedMap<Long, String> map = new ReplicatedMap<>(new Journal(), Codec.LONG, Codec.STRING);
+        ReplicatedMap<Long, String> map = new ReplicatedMap<>("test", new Journal(), Codec.LONG, Codec.STRING);
         for (long key = 0; key < 20_000; key++) {
             map.put(key << 40, "x".repeat(20));
         }

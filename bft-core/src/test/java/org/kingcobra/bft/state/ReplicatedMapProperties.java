@@ -40,8 +40,8 @@ class ReplicatedMapProperties {
 
     private static final class State {
         final Journal journal = new Journal();
-        final ReplicatedMap<String, String> map = new ReplicatedMap<>(journal, Codec.STRING, Codec.STRING);
-        final ReplicatedCell<String> cell = new ReplicatedCell<>(journal, Codec.STRING, "");
+        final ReplicatedMap<String, String> map = new ReplicatedMap<>("test", journal, Codec.STRING, Codec.STRING);
+        final ReplicatedCell<String> cell = new ReplicatedCell<>("test", journal, Codec.STRING, "");
         final Deque<Mark> marks = new ArrayDeque<>();
         TreeMap<String, String> mapModel = new TreeMap<>();
         String cellModel = "";
@@ -149,8 +149,8 @@ class ReplicatedMapProperties {
         assertDeclared(() -> state.map.restore(chunks));
         assertDeclared(() -> state.cell.restore(chunks));
         Journal journal = new Journal();
-        assertDeclared(() -> new ReplicatedMap<>(journal, Codec.LONG, Codec.CLIENT).restore(chunks));
-        assertDeclared(() -> new ReplicatedMap<>(journal, Codec.CLIENT, Codec.LONG).restore(chunks));
+        assertDeclared(() -> new ReplicatedMap<>("test", journal, Codec.LONG, Codec.CLIENT).restore(chunks));
+        assertDeclared(() -> new ReplicatedMap<>("test", journal, Codec.CLIENT, Codec.LONG).restore(chunks));
     }
 
     private interface Restoring {

@@ -104,7 +104,7 @@ record StoredHistory(
         SetMultimap<Long, Digest> heads =
                 MultimapBuilder.treeKeys().treeSetValues().build();
         log.forEachRecord(owner, entry -> {
-            if (entry instanceof LogRecord.Executed executed) {
+            if (entry instanceof LogRecord.Executed executed && !executed.isRetraction()) {
                 heads.put(executed.sequence(), executed.chainHead());
             }
         });

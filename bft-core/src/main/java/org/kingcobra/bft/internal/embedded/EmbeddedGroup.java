@@ -34,6 +34,7 @@ import org.kingcobra.bft.internal.runtime.PeerLog;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;
 import org.kingcobra.bft.internal.runtime.ReplicaSetup;
 import org.kingcobra.bft.internal.runtime.RunningReplica;
+import org.kingcobra.bft.internal.runtime.SharedProgress;
 import org.kingcobra.bft.internal.wire.LinkRelayOffer;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -78,8 +79,10 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
         List<RunningReplica> replicas = direct.replicas;
         Links links = wrapper.apply(direct);
         SharedVerdicts verdicts = new SharedVerdicts(Ed25519.fastest());
+        SharedProgress progress = new SharedProgress();
         Function<Self, RunningReplica> factory = self -> new RunningReplica(
-                self, ReplicaSetup.embedded(self, mounts, options, verdicts), links, NetworkDriver.NONE);
+                        self, ReplicaSetup.embedded(self, mounts, options, verdicts), links, NetworkDriver.NONE)
+                .sharing(progress);
         for (Identity identity : founders.identities()) {
             replicas.add(factory.apply(new Self(genesis, replicas.size(), identity)));
         }
@@ -175,6 +178,13 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
     @Override
     protected void crashEngine(int replica) {
         replicas().get(replica).end();
+    }
+
+    @Override
+    protected void beforeClose() {
+        if (durability != Durability.MEMORY) {
+            FinalCheckpoint.take(replicas(), size());
+        }
     }
 
     @Override

@@ -99,6 +99,9 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     /** Stops the engine's threads for one replica abruptly. */
     protected abstract void crashEngine(int replica);
 
+    /** Runs at a clean stop, when the application's clients are closed and the replicas still order. */
+    protected void beforeClose() {}
+
     /** Stops the engine cleanly, and returns when none of its threads, ports and timers is left. */
     protected abstract void closeEngine();
 
@@ -370,6 +373,12 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
             closed = true;
         }
         if (!wasClosed) {
+            clocks.stop();
+            clients.values().stream()
+                    .filter(client -> configurations().lastWith(client.id()).isEmpty())
+                    .toList()
+                    .forEach(GroupClient::close);
+            beforeClose();
             List.copyOf(clients.values()).forEach(GroupClient::close);
             closeEngine();
             replicas.forEach(replica -> replica.stop("the group was closed"));

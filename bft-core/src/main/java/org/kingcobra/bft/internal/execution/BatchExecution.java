@@ -216,6 +216,9 @@ final class BatchExecution {
         } else {
             env.journal().undoTo(mark);
         }
+        if (!CoreCommands.isCheckpointRequest(operation)) {
+            env.requests().end(reply, reply.effective() && now() == timeBefore ? transition.publications() : List.of());
+        }
         env.journal().commit();
         return reply;
     }
@@ -280,6 +283,7 @@ final class BatchExecution {
         List<CommandContext.Publication> publications = new ArrayList<>();
         for (int position = 0; position < env.services().count(); position++) {
             Transition notified = notifyTimeAdvanced(command, position);
+            env.requests().end(notified.reply(), notified.publications());
             publications.addAll(notified.publications());
             if (notified.reply().is(CoreStatus.SERVICE_FAILED)) {
                 reply = Reply.ended(CoreStatus.SERVICE_FAILED, notified.reply().result());
@@ -362,6 +366,7 @@ final class BatchExecution {
                 tree,
                 List.copyOf(workDone),
                 dueSteps + workDone.stream().mapToLong(EnvelopeWork::steps).sum(),
+                env.requests().checksums(),
                 env.failures().take());
     }
 

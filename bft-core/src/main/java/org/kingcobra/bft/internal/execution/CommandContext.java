@@ -96,8 +96,7 @@ final class CommandContext {
     /** Describes the command, for the log. */
     @Override
     public String toString() {
-        return "operation " + command.operation().number() + " of " + command.client() + " in batch "
-                + command.sequence() + ", at agreed time " + command.agreedTimeMicros() + " us";
+        return RequestTracker.describe(command) + ", at agreed time " + command.agreedTimeMicros() + " us";
     }
 
     private Service enter(int position) {
@@ -108,6 +107,7 @@ final class CommandContext {
 
     /** Executes the command in its service, and passes on the events that follow from it. */
     Reply apply(Route route) {
+        env.requests().begin(services.requestName(route), command);
         Reply reply = execute(route, command, OptionalInt.empty());
         if (reply.effective()) {
             deliverEvents();
@@ -120,6 +120,7 @@ final class CommandContext {
         Approvals approvals = env.state().approvals;
         Route route = services.route(NamedRequest.TAG, approval.getRequest());
         return approvals.refusal(command.client(), approval).or(route::refusal).orElseGet(() -> {
+            env.requests().begin(services.requestName(route), command);
             ((Dispatcher) services.at(route.position())).check(route.request().orElseThrow());
             return approvals.approve(command, approval, () -> {
                 work.chargeTo(ClientId.AUTHORITY, /* hasQuota= */ true);
@@ -202,6 +203,7 @@ final class CommandContext {
     /** Reports to the service at a position that agreed time advanced. */
     Reply notifyTimeAdvanced(int position) {
         runningClockMicros = CoreCommands.runningClockMicros(command.payload());
+        env.requests().begin("the timers, expiries and migrations of the service " + services.name(position), command);
         try {
             enter(position).onTime(command, new View(position));
             deliverEvents();
@@ -235,6 +237,9 @@ final class CommandContext {
     @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
     private Reply attempt(int position, Supplier<String> description, Function<Context, Reply> step) {
         long stepsBefore = work.stepsLeft();
+        env.requests()
+                .observer()
+                .entered(() -> description.get() + " of " + command.client() + " in batch " + command.sequence());
         work.start(EnvelopeWork.CLIENT_STEPS_MAX);
         work.chargeTo(command.client(), /* hasQuota= */ false);
         try {

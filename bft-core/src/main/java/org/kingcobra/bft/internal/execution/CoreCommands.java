@@ -61,6 +61,10 @@ public final class CoreCommands {
     /** The tags and lengths around the evidence of an accusation, rounded up. */
     private static final int ACCUSATION_OVERHEAD_BYTES = 16;
 
+    /** The command by which a voter asks that the next checkpoint is not deferred (rule 13). It runs no code of a service. */
+    public static final ByteString REQUEST_CHECKPOINT =
+            CoreCommandProto.newBuilder().setCheckpoint(true).build().toByteString();
+
     private final SignatureCheck signatures;
     private final CoreState state;
     private final ExecutionLimits rules;
@@ -68,6 +72,9 @@ public final class CoreCommands {
     private final BitSet readThisBatch = new BitSet();
     private final Set<ClientId> endorsedThisBatch = new TreeSet<>();
     private final Set<ClientId> announcedThisBatch = new TreeSet<>();
+
+    /** The voters that have asked since the last multiple of K. A replica restores only states at such multiples, so none holds this set. */
+    private final Set<ClientId> checkpointRequesters = new TreeSet<>();
 
     CoreCommands(
             SignatureCheck signatures,
@@ -192,8 +199,16 @@ public final class CoreCommands {
     /** Whether the operation is one of those by which a replica keeps the group running. A replica signs no others. */
     static boolean isReplicaCommand(RequestedOperation operation) {
         return switch (kindOf(operation)) {
-            case CLOCK_READING, REJOIN, ENDORSE, ANNOUNCE, STARTED, ACCUSE, CONFIRM_CONVICTED, TAKE_OVER, RECALL ->
-                true;
+            case CLOCK_READING,
+                    REJOIN,
+                    ENDORSE,
+                    ANNOUNCE,
+                    STARTED,
+                    CHECKPOINT,
+                    ACCUSE,
+                    CONFIRM_CONVICTED,
+                    TAKE_OVER,
+                    RECALL -> true;
             default -> false;
         };
     }
@@ -215,7 +230,20 @@ public final class CoreCommands {
                 : CoreCommandProto.CommandCase.COMMAND_NOT_SET;
     }
 
-    void beginBatch() {
+    static boolean isCheckpointRequest(RequestedOperation operation) {
+        return operation.service() == TAG && operation.payload().equals(REQUEST_CHECKPOINT);
+    }
+
+    /** A checkpoint of a large state is expensive, so faulty voters alone cannot cause one. */
+    boolean isCheckpointRequested(long sequence) {
+        return checkpointRequesters.size()
+                > state.configurations.at(sequence).size().f();
+    }
+
+    void beginBatch(long sequence) {
+        if ((sequence - 1) % rules.checkpointInterval() == 0) {
+            checkpointRequesters.clear();
+        }
         announcedThisBatch.clear();
         endorsedThisBatch.clear();
         readThisBatch.clear();
@@ -246,6 +274,7 @@ public final class CoreCommands {
                 case MEMBERSHIP_STATUS -> metered(state.configurations.membershipStatus(command.sequence()));
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
                 case STARTED -> started(command, decoded.getStarted());
+                case CHECKPOINT -> requestCheckpoint(command);
                 case ANNOUNCE -> announce(command, decoded.getAnnounce());
                 case ACCUSE -> state.convictions.accuse(command, decoded.getAccuse(), signatures);
                 case CONFIRM_CONVICTED ->
@@ -438,6 +467,15 @@ public final class CoreCommands {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);
         }
         state.starts.add(replicaId, command.sequence(), nonce);
+        return Reply.DONE;
+    }
+
+    private Reply requestCheckpoint(Ordered command) {
+        Configuration current = state.configurations.at(command.sequence());
+        if (!current.votes(current.replicaIdOf(command.client()))) {
+            return Reply.refused(CoreStatus.NOT_A_REPLICA);
+        }
+        checkpointRequesters.add(command.client());
         return Reply.DONE;
     }
 

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientInstance;
@@ -15,6 +16,8 @@ import org.kingcobra.bft.model.Digest;
  * @param leaves one for each executed envelope, then one for each event and each recalled envelope
  * @param work the work for each executed envelope
  * @param steps the metered work of all envelopes, and of all that has fallen due
+ * @param checksums for each name of a request, in the order of execution: a checksum of its answers, events and writes. It is
+ *     empty if the batch cannot depend on the code of a service
  * @param failures the exceptions of services in this batch and in the reads before it, for the log
  */
 public record Execution(
@@ -24,10 +27,11 @@ public record Execution(
         MerkleTree tree,
         List<EnvelopeWork> work,
         long steps,
+        Map<String, Long> checksums,
         List<ServiceFailure> failures) {
     /** An outcome without pending envelopes or failures. */
     public Execution(long sequence, Digest chainHead, List<Answer> leaves, MerkleTree tree) {
-        this(sequence, chainHead, leaves, tree, List.of(), 0, List.of());
+        this(sequence, chainHead, leaves, tree, List.of(), 0, Map.of(), List.of());
     }
 
     /**

@@ -47,7 +47,8 @@ import org.kingcobra.bft.state.StateSpace;
  * A mount that is not in force takes no part in any command, and has no part in the state.
  */
 final class MountedServices {
-    private record Mounted(Mount mount, List<String> collections, StateSpace space, Service service) {
+    private record Mounted(
+            Mount mount, List<String> collections, StateSpace space, Service service, String untypedRequest) {
         boolean runs(int version) {
             return version >= mount.oldestVersion() && version <= mount.newestVersion();
         }
@@ -129,7 +130,9 @@ final class MountedServices {
             checkArgument(names.add(mount.name()), "two services are named %s", mount.name());
             StateSpace space = new StateSpace(mount.name(), journal);
             Service service = mount.factory().apply(space);
-            byTag.put(mount.tag(), new Mounted(mount, space.seal(), space, service));
+            byTag.put(
+                    mount.tag(),
+                    new Mounted(mount, space.seal(), space, service, "a request to the service " + mount.name()));
             if (service instanceof Dispatcher dispatcher) {
                 typed.put(mount.name(), dispatcher);
             }
@@ -360,6 +363,13 @@ final class MountedServices {
 
     String name(int position) {
         return mounted.get(position).space.name();
+    }
+
+    /** The name of a routed request, for the log. */
+    String requestName(Route route) {
+        return route.request().isPresent()
+                ? route.request().get().name()
+                : mounted.get(route.position()).untypedRequest;
     }
 
     /** Whether all changes of the service can be undone. */

@@ -255,6 +255,16 @@ public final class FileStorage implements Storage, AutoCloseable {
         }
     }
 
+    /** Waits until the operating system has everything queued. It then survives the end of this process, but not a power failure. */
+    public void flush() {
+        lock.lock();
+        try {
+            awaitWritten();
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private void awaitWritten() {
         while ((isWriting || !queue.isEmpty()) && takesMore()) {
             hasWork.signal();

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.message;
 
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
@@ -54,8 +55,18 @@ public sealed interface LogRecord {
      * record.
      *
      * @param steps the metered work of the batch
+     * @param checksums of the answers, events and writes, one for each name of a request in the batch
      */
-    record Executed(long sequence, Digest previousHead, Digest chainHead, long steps) implements LogRecord {
+    record Executed(long sequence, Digest previousHead, Digest chainHead, long steps, List<Long> checksums)
+            implements LogRecord {
+        /** A record that replaces an earlier one of this sequence, and matches no replay. */
+        public static Executed retraction(long sequence) {
+            return new Executed(sequence, Digest.ZERO, Digest.ZERO, 0, List.of());
+        }
+
+        public boolean isRetraction() {
+            return equals(retraction(sequence));
+        }
 
         @Override
         public boolean isAwaited() {

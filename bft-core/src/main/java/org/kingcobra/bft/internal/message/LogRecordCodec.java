@@ -2,6 +2,7 @@ package org.kingcobra.bft.internal.message;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AcceptedProto;
@@ -53,7 +54,8 @@ public final class LogRecordCodec {
                     .setSequence(executed.sequence())
                     .setPreviousHead(executed.previousHead().bytes())
                     .setChainHead(executed.chainHead().bytes())
-                    .setSteps(executed.steps()));
+                    .setSteps(executed.steps())
+                    .addAllChecksums(executed.checksums()));
         } else {
             throw new IllegalArgumentException("unknown log record: " + entry);
         }
@@ -84,7 +86,8 @@ public final class LogRecordCodec {
                         entry.getExecuted().getSequence(),
                         new Digest(entry.getExecuted().getPreviousHead()),
                         new Digest(entry.getExecuted().getChainHead()),
-                        entry.getExecuted().getSteps());
+                        entry.getExecuted().getSteps(),
+                        List.copyOf(entry.getExecuted().getChecksumsList()));
             case RECORD_NOT_SET -> throw new IllegalArgumentException("expected a record of the log");
         };
     }

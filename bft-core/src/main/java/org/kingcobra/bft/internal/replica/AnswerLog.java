@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.replica;
 
+import com.google.common.collect.Maps;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.execution.Execution;
@@ -10,13 +12,18 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Logs the chain head and the work of each answered batch, and compares a replay with that log. So changed code never signs a second
- * answer.
+ * Keeps a new release from changing the past.
+ *
+ * <p>A replica that starts executes the batches since its last checkpoint again. If its code has changed, it would sign second
+ * answers, or store other values than its clients have seen. So this class logs the chain head, the work and the checksums of the
+ * writes of each batch, and stops a replay that differs.
  */
 final class AnswerLog {
     private final WriteBarrier barrier;
     /** The answers of earlier runs that are not replayed yet, by sequence. */
     private final TreeMap<Long, LogRecord.Executed> earlier = new TreeMap<>();
+
+    private long lastCodeDependent;
 
     /** @param executed the sequence of the state that the replica starts with */
     AnswerLog(List<LogRecord> records, long executed, WriteBarrier barrier) {
@@ -26,6 +33,7 @@ final class AnswerLog {
                 earlier.put(answered.sequence(), answered);
             }
         }
+        earlier.values().removeIf(LogRecord.Executed::isRetraction);
     }
 
     boolean hasUnreplayed() {
@@ -37,36 +45,60 @@ final class AnswerLog {
         return earlier.isEmpty() ? 0 : earlier.lastKey();
     }
 
-    /** The group's state has replaced this replica's, so its earlier answers bind it no longer. */
-    void restored() {
+    /** The last batch of this run that another release might execute differently, or 0. */
+    long lastCodeDependent() {
+        return lastCodeDependent;
+    }
+
+    /**
+     * The group's state replaces this replica's, so the results that it has computed after that state no longer bind it.
+     * They may have the right chain heads and the wrong writes, so they are retracted in the log too.
+     */
+    void restored(long sequence, long lastAnswered) {
         earlier.clear();
+        for (long later = sequence + 1; later <= lastAnswered; later++) {
+            barrier.append(LogRecord.Executed.retraction(later));
+        }
     }
 
     /**
      * Logs or compares a batch's answers, before they are sent. A record that began at another chain head is ignored.
      * It comes from a run that had diverged, and whose state was replaced since.
      *
-     * @throws UnfitServicesException if an earlier run answered the same batch differently, or with other work
+     * @throws UnfitServicesException if an earlier run answered the same batch differently, or with other writes or work
      */
     void add(Digest previousHead, Execution execution) {
         long sequence = execution.sequence();
-        long steps = execution.steps();
+        List<Long> checksums = List.copyOf(execution.checksums().values());
+        LogRecord.Executed now =
+                new LogRecord.Executed(sequence, previousHead, execution.chainHead(), execution.steps(), checksums);
         LogRecord.Executed before = earlier.remove(sequence);
         if (before == null || !before.previousHead().equals(previousHead)) {
-            barrier.append(new LogRecord.Executed(sequence, previousHead, execution.chainHead(), steps));
-        } else if (!before.chainHead().equals(execution.chainHead())) {
+            barrier.append(now);
+        } else if (!before.equals(now)) {
             throw new UnfitServicesException(
-                    "its services answer batch " + sequence
-                            + " differently than this replica did before: they have changed without a new version, or are not"
-                            + " deterministic. Its files are kept: start the release that gave those answers. If there is none, or that release was wrong, follow "
-                            + Split.PAGE,
-                    /* lacksVersion= */ false);
-        } else if (before.steps() != steps) {
-            throw new UnfitServicesException(
-                    "its services do " + steps + " steps of work in batch " + sequence + ", and did " + before.steps()
-                            + " before. Work decides where a full batch ends, so other writes or range reads need a new"
-                            + " version. Its files are kept: start the previous release, and put the change under a new version",
+                    "this release would change the past: in the replay of batch " + sequence + ", its services "
+                            + difference(before, execution)
+                            + ". They have changed without a new version, or are not deterministic. Its files are kept."
+                            + " Keep the previous handler, and declare the new one under the next version, such as service.since(2)."
+                            + " For an embedded group you can instead start the previous release, stop it cleanly, and then start this one."
+                            + " See docs/how-to/ship-a-change.md. If no release repeats the log, follow " + Split.PAGE,
                     /* lacksVersion= */ false);
         }
+        lastCodeDependent = checksums.isEmpty() ? lastCodeDependent : sequence;
+    }
+
+    private static String difference(LogRecord.Executed before, Execution now) {
+        Set<String> differing = Maps.filterValues(
+                        now.checksums(), checksum -> !before.checksums().contains(checksum))
+                .keySet();
+        String requests =
+                differing.isEmpty() ? String.join(" or ", now.checksums().keySet()) : String.join(" and ", differing);
+        if (!before.chainHead().equals(now.chainHead())) {
+            return "give other answers or events than before for " + requests;
+        }
+        return differing.isEmpty() && before.steps() != now.steps()
+                ? "do " + now.steps() + " steps of work instead of " + before.steps() + " for " + requests
+                : "store other values than before for " + requests;
     }
 }

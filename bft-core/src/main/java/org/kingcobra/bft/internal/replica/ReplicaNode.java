@@ -466,6 +466,18 @@ public final class ReplicaNode {
         return Math.max(executor.sequence(), answers.lastUnreplayed());
     }
 
+    /**
+     * How far the checkpoints cover the log, as sequences.
+     *
+     * @param needed the last batch that another release might execute differently
+     * @param taken the last checkpoint, which need not be stable yet
+     */
+    public record CheckpointProgress(long needed, long taken, long stable) {}
+
+    public CheckpointProgress checkpointProgress() {
+        return new CheckpointProgress(answers.lastCodeDependent(), schedule.lastSequence(), order.stableSequence());
+    }
+
     /** Whether the group has its services, and has recorded which versions this replica can run. */
     public boolean isAnnounced() {
         return announcing.isRecorded() && executor.hasServices();
@@ -742,9 +754,10 @@ public final class ReplicaNode {
         if (fork.isPresent()) {
             throw new ForkException(fork.getAsLong(), executor.sequence());
         }
+        answers.restored(sequence, lastAnswered());
         executor = transferred;
         onStateChanged();
-        answers.restored();
+
         checkpoints.restored(state);
         scheduleAfter(state);
         barrier.takeOver(CheckpointStates.snapshot(state));

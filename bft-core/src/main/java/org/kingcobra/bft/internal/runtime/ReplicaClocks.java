@@ -56,6 +56,7 @@ public final class ReplicaClocks {
     private Standing standing = Standing.PLAUSIBLE;
     private String problem = "";
     private volatile boolean isReplaying;
+    private volatile boolean isStopped;
     private List<CompletableFuture<Reply>> lastReport = List.of();
     private long lastReportNanos = System.nanoTime();
 
@@ -85,7 +86,7 @@ public final class ReplicaClocks {
      * earlier readings are in flight, or if the group is closing.
      */
     public void onTimer(long nowNanos) {
-        if (periodNanos == 0 || nowNanos - lastReportNanos < periodNanos) {
+        if (isStopped || periodNanos == 0 || nowNanos - lastReportNanos < periodNanos) {
             return;
         }
         long readingMicros = readClock();
@@ -140,6 +141,11 @@ public final class ReplicaClocks {
                     () -> onTimer(System.nanoTime()),
                     Math.max(TIMER_MILLIS_MIN, TimeUnit.NANOSECONDS.toMillis(periodNanos)));
         }
+    }
+
+    /** Ends the periodic readings, so that no further timer of a service fires. */
+    public void stop() {
+        isStopped = true;
     }
 
     public void reportNowUnlessClosed() {

@@ -137,6 +137,13 @@ public final class ReplicaDisk {
         files.ifPresentOrElse(opened -> opened.sync(synced, failed), synced);
     }
 
+    /** As {@link FileStorage#flush}. In the other modes no log is replayed after a crash. */
+    void flush() {
+        if (durability == Durability.DURABLE) {
+            files.ifPresent(FileStorage::flush);
+        }
+    }
+
     void close() {
         files.ifPresent(FileStorage::close);
     }

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupStartException;
+import org.kingcobra.bft.HandlerLogs;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.Reply;
@@ -124,9 +125,11 @@ public final class RunningReplica implements ReplicaHandle {
     private final ReplicaMonitor monitor;
     private final PeerLog peerLog;
     private final FailureLog failures;
+    private final HandlerWatchdog watchdog;
     private final SenderBudgets budgets = new SenderBudgets();
 
     private volatile ReplicaSetup setup;
+    private volatile Optional<SharedProgress> process = Optional.empty();
     private volatile @Nullable Loop loop;
     private volatile @Nullable GroupClient client;
     private volatile Optional<HistoryKeeper> keeper = Optional.empty();
@@ -150,6 +153,7 @@ public final class RunningReplica implements ReplicaHandle {
         });
         setup.heapCheck().warning().ifPresent(text -> LOG.warn("replica {}: {}", self.replicaId(), text));
         this.monitor = new ReplicaMonitor(replicaId, RunningReplica::nowMicros);
+        this.watchdog = new HandlerWatchdog(replicaId);
         this.peerLog = new PeerLog(monitor);
         this.failures = new FailureLog(genesis.groupId(), replicaId, FailureLog.LOG);
     }
@@ -189,6 +193,7 @@ public final class RunningReplica implements ReplicaHandle {
         checkState(previous == null || !previous.isAlive(), "expected replica %s to have stopped", replicaId);
         end(); // The disk is free once the previous thread has ended.
         monitor.starting();
+        watchdog.start();
         Loop next = new Loop(setup);
         loop = next;
         stopReason = "";
@@ -212,6 +217,12 @@ public final class RunningReplica implements ReplicaHandle {
         setup = mounts.map(setup::withMounts).orElse(setup);
         start();
         awaitReplay();
+    }
+
+    /** Declares that the whole group runs in this process. To be called before the start. */
+    public RunningReplica sharing(SharedProgress progress) {
+        process = Optional.of(progress);
+        return this;
     }
 
     /** From now on each executed batch goes to this history. The caller closes it after the replica's stop. */
@@ -243,6 +254,7 @@ public final class RunningReplica implements ReplicaHandle {
     /** Ends the thread abruptly, without reporting a stop. */
     public void end() {
         Optional.ofNullable(loop).ifPresent(Loop::end);
+        watchdog.stop();
         monitor.stopped();
         setup.disk().close(); // A failed start leaves the disk open too.
     }
@@ -508,7 +520,8 @@ public final class RunningReplica implements ReplicaHandle {
                     Membership.first(setup.group().chain(), counted).inHistory(replies.historyId());
             Supplier<BatchExecutor> newExecutor = () -> BatchExecutor.upgradable(
                             genesis, envelopes.decided(), setup.mounts(), setup.limits(), setup.signatures())
-                    .inHistory(membership.historyId());
+                    .inHistory(membership.historyId())
+                    .observedBy(watchdog);
 
             config = new ReplicaConfig(
                     new Replica(membership, replicaId, replies.identity()),
@@ -703,6 +716,7 @@ public final class RunningReplica implements ReplicaHandle {
                 throw cause; // The device has failed, so another start would fail too.
             }
             damaged("starts again from its log: " + cause.getMessage());
+            watchdog.left();
             node.stop();
             Boot start = disk.start(config);
             start.repairs().forEach(this::damaged);
@@ -910,7 +924,11 @@ public final class RunningReplica implements ReplicaHandle {
         public Execution execute(DecidedBatch batch, Supplier<Execution> execution) {
             network.flush(); // Peers may need this replica's vote for the same batch.
             monitor.executing(batch);
-            return ServiceThread.callFromOrdinary(replicaId, batch, execution);
+            boolean isFirst =
+                    process.map(shared -> shared.begin(batch.sequence())).orElse(true)
+                            && batch.sequence() > node.lastAnswered();
+            return ServiceThread.callFromOrdinary(
+                    replicaId, batch, isFirst ? execution : () -> HandlerLogs.repeat(execution));
         }
 
         @Override
@@ -931,6 +949,9 @@ public final class RunningReplica implements ReplicaHandle {
             failures.warn(node.executor().takeRefusals(), System.nanoTime());
             hasServedClient |= replies.answersClient(execution);
             executedSequence = Math.max(executedSequence, execution.sequence());
+            if (!execution.checksums().isEmpty()) {
+                process.ifPresent(shared -> shared.awaitLogged(execution.sequence(), disk));
+            }
             if (isRunning()) {
                 replies.send(batch, execution, node.executor());
             }

@@ -50,20 +50,22 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
     long insertions;
 
     private final Journal journal;
+    private final int nameHash;
     private final RunPage.Cache cache = new RunPage.Cache();
     private Optional<Redactor> redactor = Optional.empty();
     private long size;
     private long bufferHeapBytes;
     private @Nullable List<Page> pages;
 
-    public RunMap(Journal journal) {
+    public RunMap(String name, Journal journal) {
         this.journal = journal;
+        this.nameHash = name.hashCode();
         replace(List.of(), List.of());
     }
 
     /** Declares a map in a space. */
     public static RunMap in(StateSpace space, String name) {
-        return space.add(name, new RunMap(space.journal()));
+        return space.add(name, new RunMap(name, space.journal()));
     }
 
     public long size() {
@@ -105,6 +107,7 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         journal.prepare();
         set(range, key, next != null || hides ? new Buffered(next, hides, insertion) : null, after);
         journal.record(this, key, before);
+        journal.writes().add(nameHash).add(key.bytes).add(next);
     }
 
     private static Live with(Live live, SortKey key, int added, long bytes) {

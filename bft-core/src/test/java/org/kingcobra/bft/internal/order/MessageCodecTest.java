@@ -78,7 +78,7 @@ class MessageCodecTest {
                 new LogRecord.Stopped(TestReplica.stop(1, 2).vote()),
                 new LogRecord.Led(new Slot(0, 1, 0)),
                 new LogRecord.Entered(new Slot(0, 1, 0)),
-                new LogRecord.Executed(1, Digest.ZERO, ONE.digest(), 640),
+                new LogRecord.Executed(1, Digest.ZERO, ONE.digest(), 640, List.of(-7L, 9L)),
                 new LogRecord.Decided(DECISION, ONE),
                 new LogRecord.Decided(DECISION, Optional.empty()));
     }

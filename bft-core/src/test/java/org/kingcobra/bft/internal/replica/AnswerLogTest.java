@@ -36,7 +36,7 @@ class AnswerLogTest {
     void anAnswerFromBeforeARepairOfTheStateBindsNoReplay() {
         changed.crash(100);
         Digest diverged = Digest.hasher().add(1).digest();
-        List<LogRecord> records = List.of(new LogRecord.Executed(5, diverged, diverged, 0));
+        List<LogRecord> records = List.of(new LogRecord.Executed(5, diverged, diverged, 0, List.of()));
         WriteBarrier barrier = changed.read(Durability.DURABLE).orElseThrow().barrier();
         Execution replay = new Execution(5, Digest.ZERO, List.of(), new MerkleTree(List.of()));
         new AnswerLog(records, 4, barrier).add(Digest.ZERO, replay);

@@ -37,7 +37,7 @@ class RunMapProperties {
 
     private static final class Copy {
         final Journal journal = new Journal(PAGE_BYTES);
-        final RunMap map = new RunMap(journal);
+        final RunMap map = new RunMap("test", journal);
 
         void put(SortKey key, @Nullable ByteString value) {
             map.write(key, map.get(key), value);
@@ -160,7 +160,7 @@ class RunMapProperties {
     void thePagesAndTheWorkArePartOfTheFormat() throws MalformedStateException {
         Copy small = play(1);
         Journal journal = new Journal();
-        RunMap large = new RunMap(journal);
+        RunMap large = new RunMap("test", journal);
         Random random = new Random(1);
         for (int i = 1; i <= 60_000; i++) {
             SortKey key = SortKey.of(random.nextInt(40_000));
@@ -194,7 +194,7 @@ class RunMapProperties {
     @Example
     void aQueueCostsLittleAlsoAfterOtherKeys() {
         Journal journal = new Journal();
-        RunMap map = new RunMap(journal);
+        RunMap map = new RunMap("test", journal);
         IntStream.range(0, 30_000).forEach(i -> map.write(SortKey.of(i), null, ByteString.EMPTY));
         for (int taken = 0; taken < 4_000; taken++) {
             journal.commit();
@@ -238,7 +238,7 @@ class RunMapProperties {
                         count.incrementAndGet();
                         return page.bytes();
                     }));
-            RunMap map = new RunMap(journal);
+            RunMap map = new RunMap("test", journal);
             IntStream.range(0, 8_000).forEach(i -> map.write(SortKey.of(i), null, ByteString.copyFrom(new byte[200])));
             journal.commit();
             Compaction.afterBatch(List.of(map), Journal.PAGE_BYTES);

@@ -64,6 +64,7 @@ final class RecordLog implements ReplicatedCollection, Journal.Undoable {
         journalRecords(1);
         for (int field = 0; field < tail.length; field++) {
             tail[field][tailRecords] = fields[field];
+            journal.writes().add(fields[field]);
         }
         growTail(1);
         return size() - 1;

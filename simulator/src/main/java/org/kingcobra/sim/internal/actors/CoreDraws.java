@@ -74,6 +74,7 @@ public final class CoreDraws {
                         .setOperations(random.below(4));
             case MEMBERSHIP_STATUS -> command.setMembershipStatus(true);
             case LINKS_AFTER -> command.setLinksAfter(random.below(4) - 1L);
+            case CHECKPOINT -> command.setCheckpoint(true);
             case STARTED -> command.setStarted(random.nextLong());
             case ANNOUNCE -> command.setAnnounce(malformedAtTimes(announcement(group, 1)));
             case AUTHORITY -> command.setAuthority(verb(random.pick(AuthorityCommandProto.CommandCase.class), group));

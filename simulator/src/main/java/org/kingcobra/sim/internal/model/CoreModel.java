@@ -139,6 +139,7 @@ public final class CoreModel {
                             ENDORSE,
                             ANNOUNCE,
                             STARTED,
+                            CHECKPOINT,
                             ACCUSE,
                             CONFIRM_CONVICTED,
                             TAKE_OVER,
@@ -203,6 +204,8 @@ public final class CoreModel {
                 require(takesTurn(step, command), CoreRefusal.SECOND_READING_IN_A_BATCH);
                 convictions.attendance.heard(step, current);
             }
+            case CHECKPOINT ->
+                require(current.votes(current.replicaIdOf(step.sender())), CoreRefusal.CHECKPOINT_OF_NO_VOTER);
             case STARTED -> require(current.replicaIdOf(step.sender()) >= 0, CoreRefusal.START_OF_NO_MEMBER);
             case RECALL -> require(isWellFormed(command.getRecall(), step.firstNumber()), CoreRefusal.RECALL_MALFORMED);
             case REJOIN -> members.rejoin(step, command.getRejoin().getNonce());

@@ -1,0 +1,25 @@
+package org.kingcobra.bft.internal.runtime;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The progress of replicas that share a process, for the work that one of them can do for all. It is thread-safe. */
+public final class SharedProgress {
+    private final AtomicLong begun = new AtomicLong();
+    private final AtomicLong flushed = new AtomicLong();
+
+    /** Notes that a replica executes the batches up to this one. Returns whether it is the first to do so. */
+    boolean begin(long sequence) {
+        return begun.getAndAccumulate(sequence, Math::max) < sequence;
+    }
+
+    /**
+     * Returns when the results of this batch are in the log file of some replica. All replicas end together if the process is
+     * killed. Without this wait, the next release could execute an answered batch with nothing to compare it to.
+     */
+    void awaitLogged(long sequence, ReplicaDisk own) {
+        if (flushed.get() < sequence) {
+            own.flush();
+            flushed.accumulateAndGet(sequence, Math::max);
+        }
+    }
+}
