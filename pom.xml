@@ -42,6 +42,8 @@
         <!-- libraries; docs/decisions says why each is here -->
         <!-- This is the oldest version that common platforms bring. Code that is generated for it runs on 4.x, but not the reverse. -->
         <protobuf.version>3.25.9</protobuf.version>
+        <!-- The command line runs users' services, whose generated code may need the newest runtime (decision 2). -->
+        <protobuf.server.version>4.36.2</protobuf.server.version>
         <guava.version>33.8.0-jre</guava.version>
         <netty.version>4.2.21.Final</netty.version>
         <bouncycastle.version>1.87</bouncycastle.version>

@@ -25,6 +25,7 @@
         <forkCount>2</forkCount>
         <!-- The tutorials take longest, so they must not begin last. -->
         <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
+        <protobuf.version>${protobuf.server.version}</protobuf.version>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
 

@@ -21,7 +21,7 @@ import org.kingcobra.bft.model.Digest;
 
 /**
  * Replicas of two releases run side by side, and an auditor replays old batches with a new one. So each build must execute
- * a kept history with the same answers, states and steps of work.
+ * a kept history with the same answers, writes, states and steps of work.
  */
 class KeptHistoryTest {
     static final Path KEPT = Path.of("src", "test", "resources", "formats", "history");
@@ -45,7 +45,10 @@ class KeptHistoryTest {
         BatchExecutor end = HistoryReplay.run(history, Optional.empty(), HistorySample.mounts(group, 2), listener)
                 .executor();
 
-        List<String> lines = new ArrayList<>(Lists.transform(batches, batch -> batch.sequence() + " " + batch.steps()));
+        List<String> lines = new ArrayList<>(Lists.transform(
+                batches,
+                batch -> batch.sequence() + " " + batch.steps() + " "
+                        + batch.checksums().values()));
         end.stateRoots().forEach((service, root) -> lines.add(service + " " + root));
         if (renews) {
             Files.write(KEPT.resolve("steps.txt"), lines);

@@ -152,11 +152,12 @@ public final class Backups {
     }
 
     /**
-     * Founds an embedded group on the state of one that had no authority. {@link Replicas#embedded} with the same arguments
+     * Founds an embedded group on the state of another one. {@link Replicas#embedded} with the same arguments
      * then starts it.
      *
      * @param from a backup, one replica's folder, or a group's folder. It is only read, and only what a quorum has signed counts
-     * @param options with a {@link GroupOptions#in folder} that is new or empty
+     * @param options with a {@link GroupOptions#in folder} that is new or empty. They must name the old group's authority,
+     *     if it had one, and may name a new one otherwise
      * @param mounts all services of the old group. They execute the batches after its last checkpoint again
      * @throws IOException if the source is damaged, the mounts do not fit it, or the folder cannot be written
      */

@@ -156,13 +156,18 @@ public final class GroupOptions {
         return changed(draft -> draft.folder = Optional.of(new Folder(path, durability)));
     }
 
-    /** Lets a client with this key change replicas and clients. The group must live in memory, on the default engine. */
+    /**
+     * Lets a client with this key govern the group: run governed commands, change settings, permit clients and erase data. In an
+     * in-memory group it can also add, replace and remove replicas. The group must run on the default engine.
+     *
+     * @param key the public key of the first authority. A group in a folder records it at its first start, and cannot get one later
+     */
     public GroupOptions withAuthority(ClientId key) {
         return changed(draft -> draft.authority = Optional.of(key));
     }
 
     /**
-     * Runs standbys beside the n replicas, with the ids from n on. The group needs an {@link #authority}.
+     * Runs standbys beside the n replicas, with the ids from n on. The group must live in memory, and needs an {@link #authority}.
      *
      * @throws IllegalArgumentException if the count is negative
      */

@@ -161,6 +161,12 @@ final class ConsortiumOracle {
                 execution.steps(),
                 batch.sequence(),
                 expected.steps());
+        Breach.unless(
+                execution.checksums().equals(expected.checksums()),
+                "I1",
+                "%s has other writes in batch %s than the newest release, so a replay would refuse that release",
+                replica,
+                batch.sequence());
     }
 
     /** Compares a state of any batch. The first state of a recovered group follows no batch, and is checked by its use. */

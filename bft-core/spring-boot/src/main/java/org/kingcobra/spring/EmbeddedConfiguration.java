@@ -2,6 +2,7 @@ package org.kingcobra.spring;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions;
@@ -9,6 +10,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaGroup;
 import org.kingcobra.bft.Replicas;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.spring.KingCobraProperties.Mode;
@@ -27,6 +29,9 @@ import org.springframework.context.annotation.Lazy;
 final class EmbeddedConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedConfiguration.class);
 
+    /** The gateway signs with the application's key, so the authority must have another one. */
+    private Optional<Identity> authority = Optional.empty();
+
     /** The key lasts as long as the state, in which it may own things. */
     @Bean
     @ConditionalOnMissingBean
@@ -37,6 +42,27 @@ final class EmbeddedConfiguration {
     @Bean
     @ConditionalOnMissingBean
     GroupOptions kingcobraGroupOptions(KingCobraProperties properties, ClientOptions client) {
+        GroupOptions options = optionsOf(properties, client);
+        authority = options.folder()
+                .map(folder -> ApplicationKey.find(folder.path(), ApplicationKey.AUTHORITY_FILE))
+                .orElseGet(() -> Optional.of(Identities.generate()));
+        return authority.map(key -> options.withAuthority(key.id())).orElse(options);
+    }
+
+    @Bean
+    @Lazy
+    @ConditionalOnMissingBean
+    GroupAuthority kingcobraAuthority(ReplicaGroup group) {
+        return new GroupAuthority(
+                group.client(
+                        authority.orElseThrow(
+                                () -> new SetupException(
+                                        "The starter does not have the key of the embedded group's authority.",
+                                        "Restore the file " + ApplicationKey.AUTHORITY_FILE
+                                                + " in the group's folder. If you declare a GroupOptions bean, declare a GroupAuthority bean too."))));
+    }
+
+    private static GroupOptions optionsOf(KingCobraProperties properties, ClientOptions client) {
         GroupOptions options =
                 GroupOptions.DEFAULT.withClient(client).withSettings(ReplicaSettings.engine(properties.engine()));
         String folder = properties.embedded().folder();

@@ -13,6 +13,7 @@ import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.service.Services;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.util.ClassUtils;
 
 /** The settings and the services that an embedded group and a replica have in common. */
 final class ReplicaSettings {
@@ -37,6 +38,9 @@ final class ReplicaSettings {
 
     /** The application's services in the order of their tags, with request ids unless it mounts those itself. */
     static Mount[] mounts(ObjectProvider<Mount> beans, Supplier<Mount> requestIds) {
+        if (ClassUtils.isPresent("ch.qos.logback.classic.LoggerContext", ReplicaSettings.class.getClassLoader())) {
+            HandlerLogFilter.install(); // before any replica replays its log
+        }
         List<Mount> mounts = new ArrayList<>(beans.stream().toList());
         if (mounts.isEmpty()) {
             throw new SetupException(

@@ -205,11 +205,6 @@ public final class RecordCodec<T> implements Codec<T> {
         return ValueWriter.write(shape, value, version);
     }
 
-    @Override
-    public void check(T value) {
-        var unused = encode(value);
-    }
-
     /**
      * The value as a replica would read it back under a version. Nobody can change the result. It always passes
      * through the constructor again: a shortcut for some types would differ between releases with other fields.

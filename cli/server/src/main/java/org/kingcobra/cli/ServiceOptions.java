@@ -12,7 +12,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URI;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -228,7 +227,9 @@ public final class ServiceOptions {
                 throw new UsageException(SafeText.line("invalid --class-path: " + entry + " cannot be read"));
             }
         }
-        return new URLClassLoader(urls.toArray(URL[]::new), ServiceOptions.class.getClassLoader());
+        ServiceClassLoader loader = new ServiceClassLoader(urls);
+        loader.checkVersions();
+        return loader;
     }
 
     /** The classes and libraries of a Spring Boot jar. No loader of the JDK reads a nested jar, so each gets a temporary copy. */

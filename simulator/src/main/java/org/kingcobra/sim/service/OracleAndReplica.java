@@ -2,6 +2,7 @@ package org.kingcobra.sim.service;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -86,6 +87,19 @@ final class OracleAndReplica {
                     List.of(
                             ServiceOracle.ADVICE,
                             "A cache also changes the counted work, which decides where a batch ends."));
+        } else if (!actual.checksums().equals(expected.get().checksums())) {
+            compareStates();
+            oracle.fail(
+                    "I1",
+                    "the replica makes other writes, or makes them in another order, for "
+                            + String.join(
+                                    " and ",
+                                    Maps.difference(
+                                                    actual.checksums(),
+                                                    expected.get().checksums())
+                                            .entriesDiffering()
+                                            .keySet()),
+                    List.of(ServiceOracle.ADVICE, "A replica would refuse to replay this batch from its log."));
         } else if (batch.sequence() % BATCHES_PER_STATE_COMPARISON == 0) {
             compareStates();
         }

@@ -20,11 +20,13 @@ import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.determinism.DeterminismCheck;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.net.NetworkDriver;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.GroupClient;
@@ -144,6 +146,15 @@ public final class EmbeddedGroup extends LocalGroup<RunningReplica> {
                 "expected a new key to which the authority has given replica id %s",
                 replicaId);
         launchAndLink(replicaId, () -> startNewcomer(new Self(genesis(), replicaId, identity)));
+    }
+
+    /** The folder holds the keys of the first replicas alone, so the group could not start again with others. */
+    @Override
+    public void checkSupported(RequestedOperation operation) {
+        if (durability != Durability.MEMORY && CoreCommands.changesReplicas(operation)) {
+            throw new UnsupportedOperationException(
+                    "an embedded group in a folder keeps its replicas. To change their number or keys, move its state to a new folder with Backups.recover");
+        }
     }
 
     private void launchAndLink(int replica, Runnable start) {

@@ -42,10 +42,12 @@ public final class GroupLauncher implements Replicas.Launcher {
                 .withStandbys(keys.subList(n, keys.size()));
         String engine = options.engine().orElse(EmbeddedGroup.ENGINE);
         checkArgument(
-                options.authority().isEmpty()
-                        || (engine.equals(EmbeddedGroup.ENGINE)
-                                && options.folder().isEmpty()),
-                "expected a group with an authority in memory and on engine smart: use Replicas.join for one with files");
+                options.authority().isEmpty() || engine.equals(EmbeddedGroup.ENGINE),
+                "withAuthority requires the default engine, %s",
+                EmbeddedGroup.ENGINE);
+        checkArgument(
+                options.standbys() == 0 || options.folder().isEmpty(),
+                "withStandbys requires an in-memory group: use Replicas.join for standbys with files");
         LocalGroup<?> group;
         if (!engine.equals(EmbeddedGroup.ENGINE)) {
             checkArgument(

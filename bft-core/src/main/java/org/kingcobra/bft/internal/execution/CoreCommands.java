@@ -167,6 +167,15 @@ public final class CoreCommands {
                 .setReply((fits ? known : SignedReplies.withoutLeaf(reply)).toByteString()));
     }
 
+    /** Whether the operation is a command of the authority that adds, replaces, moves or removes a replica. */
+    public static boolean changesReplicas(RequestedOperation operation) {
+        return operation.service() == TAG
+                && parse(operation.payload())
+                        .map(CoreCommandProto::getAuthority)
+                        .filter(command -> command.hasReconfigure() || command.getReplicasCount() > 0)
+                        .isPresent();
+    }
+
     /** Whether the operation is an ACCUSE. */
     public static boolean isAccusation(RequestedOperation operation) {
         return kindOf(operation) == CoreCommandProto.CommandCase.ACCUSE;

@@ -85,18 +85,18 @@ public final class BackupProvider implements Backups.Provider {
                 options.folder().isPresent(),
                 "expected options with a folder for the new group: use GroupOptions.in(folder)");
         checkArgument(
-                options.nonce().isEmpty() && options.authority().isEmpty(),
-                "expected options without a genesis and an authority: a recovered group gets a new genesis");
+                options.nonce().isEmpty(), "expected options without a genesis: a recovered group gets a new genesis");
         Path folder = options.folder().get().path();
         requireNew(folder, from);
         LostGroup lost = new LostGroup(from, Backups.OldGroup.EMBEDDED, mounts);
-        if (lost.chain().newest().authority().isPresent()) {
+        Optional<Authority> authority = lost.chain().newest().authority();
+        if (authority.isPresent() && !authority.equals(options.authority().map(Authority::of))) {
             throw new IOException(
-                    "the group in " + from
-                            + " has an authority, which an embedded group in a folder cannot keep: recover it as a group on several machines");
+                    "the group in " + from + " has an authority, which is " + authority.get()
+                            + ". If that is one key, pass it to GroupOptions.withAuthority. Otherwise recover it as a group on several machines");
         }
         List<Identity> keys = keys(n);
-        Genesis genesis = new Genesis(Identities.nonce(), Lists.transform(keys, Identity::id));
+        Genesis genesis = new Genesis(Identities.nonce(), Lists.transform(keys, Identity::id), options.authority());
         GroupConfig.Rules rules = lost.rules(Optional.of(ReplicaSetup.rulesForThisHeap(options, n)));
         seed(lost, lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);

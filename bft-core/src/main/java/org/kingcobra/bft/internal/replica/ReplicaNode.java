@@ -109,6 +109,7 @@ public final class ReplicaNode {
     private long nextTransferMicros = Long.MIN_VALUE;
     private boolean isSyncing;
     private boolean hasWarnedOfVotes;
+    private long storedCheckpoint;
     private long retryMicros;
     private long nowMicros;
 
@@ -471,11 +472,12 @@ public final class ReplicaNode {
      *
      * @param needed the last batch that another release might execute differently
      * @param taken the last checkpoint, which need not be stable yet
+     * @param stable the last stable checkpoint of this run. {@link #stop} completes its snapshot
      */
     public record CheckpointProgress(long needed, long taken, long stable) {}
 
     public CheckpointProgress checkpointProgress() {
-        return new CheckpointProgress(answers.lastCodeDependent(), schedule.lastSequence(), order.stableSequence());
+        return new CheckpointProgress(answers.lastCodeDependent(), schedule.lastSequence(), storedCheckpoint);
     }
 
     /** Whether the group has its services, and has recorded which versions this replica can run. */
@@ -610,6 +612,7 @@ public final class ReplicaNode {
 
     private void onStable(Certificate checkpoint) {
         checkpoints.stable(checkpoint).ifPresent(this::keep);
+        storedCheckpoint = checkpoint.sequence();
         io.stable(checkpoint.sequence());
     }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaFault;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.Notice;
@@ -36,6 +37,9 @@ public interface GroupAccess {
 
     /** Hands an envelope to every replica; does not wait. */
     void submitToAll(ByteString envelope);
+
+    /** Throws {@link UnsupportedOperationException} for an operation whose effect this kind of group could not carry out. */
+    default void checkSupported(RequestedOperation operation) {}
 
     /** The largest payload that an envelope of this group can carry. */
     HeapShares.PayloadLimit payloadLimit();

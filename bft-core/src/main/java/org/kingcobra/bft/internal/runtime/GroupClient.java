@@ -446,6 +446,7 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
     private void start(RequestedOperation operation, Mode mode, Awaited caller) {
         long deadlineMicros = deadlineMicros();
         group.payloadLimit().check(operation.payload());
+        group.checkSupported(operation);
         checkOpen();
         if (!budget.tryTake(caller.bytes())) {
             budget.takeInTime(

@@ -39,12 +39,13 @@ import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.replica.Boot;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * The folder from which an embedded group restarts. {@code genesis} holds the nonce and the replicas' public keys,
+ * The folder from which an embedded group restarts. {@code genesis} holds the nonce, and the public keys of the replicas and of the first authority.
  * {@code replica-N.p12} holds a private key, and {@code replica-N} is a replica's own folder.
  *
  * <p>{@code genesis} is written last. If it is missing, no replica has ever started, and the folder is set up again.
@@ -52,6 +53,7 @@ import org.kingcobra.bft.model.Identity;
 public record GroupFolder(Path path, Genesis genesis, List<Identity> identities) {
     private static final String GENESIS = "genesis";
     private static final String RULES = "rules";
+    private static final String AUTHORITY_PREFIX = "authority ";
 
     /** File permissions protect the keys, because the group must start without a prompt for a password. */
     private static final char[] PASSWORD = "kingcobra".toCharArray();
@@ -86,6 +88,15 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             if (!genesis.size().equals(ifNew.size())) {
                 throw new GroupStartException(
                         "expected a group of " + ifNew.size().n() + " replicas in " + folder + ", found " + genesis);
+            }
+            if (!ifNew.authorityKeys().isEmpty() && !ifNew.authorityKeys().equals(genesis.authorityKeys())) {
+                throw new GroupStartException(
+                        "the group in " + folder + " was founded "
+                                + (genesis.authorityKeys().isEmpty()
+                                        ? "without an authority. To give it one, move its state to a new folder with Backups.recover"
+                                        : "with the authority "
+                                                + genesis.authorityKeys().get(0)
+                                                + ". Pass that key to withAuthority, or none. GroupAuthority.transferTo rotates it"));
             }
             return new GroupFolder(folder, genesis, keys(folder, genesis));
         } catch (IOException | KeyFileException e) {
@@ -303,11 +314,12 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     }
 
     /**
-     * One line each for the nonce, every replica's key, and the group id. The id shows whether the file is complete.
+     * One line each for the nonce, every replica's key, the authority's key if there is one, and the group id. The id shows whether the file is complete.
      */
     private static ByteString encode(Genesis genesis) {
         StringBuilder lines = new StringBuilder(hex(genesis.nonce()));
         genesis.replicas().forEach(replica -> lines.append(hex(replica.key())));
+        genesis.authorityKeys().forEach(key -> lines.append(AUTHORITY_PREFIX).append(hex(key.key())));
         return ByteString.copyFromUtf8(
                 lines.append(hex(genesis.groupId().bytes())).toString());
     }
@@ -323,14 +335,20 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
     private static Genesis decode(Path folder, ByteString content) {
         List<String> lines = content.toStringUtf8().lines().toList();
         try {
+            Optional<ClientId> authority = lines.stream()
+                    .filter(line -> line.startsWith(AUTHORITY_PREFIX))
+                    .map(line -> new ClientId(ByteString.fromHex(line.substring(AUTHORITY_PREFIX.length()))))
+                    .findFirst();
             List<ByteString> values = lines.stream()
+                    .filter(line -> !line.startsWith(AUTHORITY_PREFIX))
                     .map(line -> ByteString.copyFrom(HexFormat.of().parseHex(line)))
                     .toList();
             Genesis genesis = new Genesis(
                     values.get(0),
                     values.subList(1, values.size() - 1).stream()
-                            .map(org.kingcobra.bft.model.ClientId::new)
-                            .toList());
+                            .map(ClientId::new)
+                            .toList(),
+                    authority);
             if (genesis.groupId().bytes().equals(values.get(values.size() - 1))) {
                 return genesis;
             }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * they would not agree on the moment. The replica's own thread is blocked then, so another one looks at it once a second.
  */
 public final class HandlerWatchdog implements HandlerObserver {
-    private static final Logger LOG = LoggerFactory.getLogger(HandlerWatchdog.class);
+
     private static final int FIRST_REPORT_SECONDS = 5;
     private static final int REPEAT_SECONDS = 60;
 
@@ -31,13 +31,19 @@ public final class HandlerWatchdog implements HandlerObserver {
     }
 
     private final int replicaId;
+    private final Logger log;
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private @Nullable ScheduledExecutorService timer;
     private @Nullable Running seen;
     private long seconds;
 
     public HandlerWatchdog(int replicaId) {
+        this(replicaId, LoggerFactory.getLogger(HandlerWatchdog.class));
+    }
+
+    HandlerWatchdog(int replicaId, Logger log) {
         this.replicaId = replicaId;
+        this.log = log;
     }
 
     @Override
@@ -70,7 +76,7 @@ public final class HandlerWatchdog implements HandlerObserver {
         seconds = now == seen ? seconds + 1 : 0;
         seen = now;
         if (now != null && seconds % REPEAT_SECONDS == FIRST_REPORT_SECONDS) {
-            LOG.warn(
+            log.warn(
                     "replica {} has been running {} for {} s, and does nothing else until that ends."
                             + " If it never ends, fix the handler and restart the replicas: see docs/how-to/ship-a-change.md",
                     replicaId,

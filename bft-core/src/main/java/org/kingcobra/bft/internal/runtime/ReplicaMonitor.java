@@ -92,6 +92,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             Collections.nCopies(HEADS_KEPT, ChainHead.NONE).toArray(ChainHead[]::new);
     private volatile ChainHead lastHead = ChainHead.NONE;
     private boolean isSplit;
+    private long stableSequence;
     private long differingPeers;
     private volatile Split.Trace trace = Split.Trace.NONE;
     private List<Integer> convictedVoters = List.of();
@@ -115,6 +116,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
         /** Whether its last chain head that could be compared differed. */
         boolean differs;
+
+        /** The digests of its latest CHECKPOINTs, by sequence. */
+        Map<Long, Long> states = Map.of();
 
         /** The voter has executed every batch that the group had executed at this time. */
         long levelMicros = NEVER;
@@ -264,6 +268,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     void received(int from, Message message) {
         if (message instanceof Message.Status status) {
             heard(from, status.executed());
+        } else if (message instanceof Message.Checkpoint checkpoint) {
+            progress(from).states = withState(progress(from).states, checkpoint);
         } else if (from == leader) {
             timeProposal(message);
         }
@@ -280,17 +286,23 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             proposed.stop(sent.vote().slot().sequence(), Phase.WRITE);
             accepted.start(sent.vote().slot().sequence());
         } else if (message instanceof Message.Checkpoint own) {
-            TreeMap<Long, Long> states = new TreeMap<>(trace.states());
-            states.put(
-                    own.vote().slot().sequence(),
-                    Split.Trace.prefixOf(own.vote().digest()));
-            trace = new Split.Trace(
-                    trace.heads(),
-                    ImmutableSortedMap.copyOf(
-                            Iterables.limit(states.descendingMap().entrySet(), STATES_KEPT)));
+            trace = new Split.Trace(trace.heads(), withState(trace.states(), own));
         } else {
             timeProposal(message);
         }
+    }
+
+    private static Map<Long, Long> withState(Map<Long, Long> earlier, Message.Checkpoint checkpoint) {
+        TreeMap<Long, Long> states = new TreeMap<>(earlier);
+        states.put(
+                checkpoint.vote().slot().sequence(),
+                Split.Trace.prefixOf(checkpoint.vote().digest()));
+        return ImmutableSortedMap.copyOf(Iterables.limit(states.descendingMap().entrySet(), STATES_KEPT));
+    }
+
+    /** A quorum has signed this replica's state, so other digests up to that checkpoint show no split. */
+    void stable(long sequence) {
+        stableSequence = sequence;
     }
 
     private void timeProposal(Message message) {
@@ -338,6 +350,38 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         isOutnumbered = outnumbered;
     }
 
+    /** Whether this replica's results or state differ from those of too many of these voters. It logs the start of a split. */
+    private boolean isSplit(List<VoterProgress> voters, GroupSize size) {
+        boolean wasSplit = isSplit;
+        boolean resultsDiffer = compareHeads(voters, size);
+        isSplit = resultsDiffer || compareStates(voters, size);
+        if (isSplit && !wasSplit) {
+            LOG.error(
+                    "replica {} has {}, up to batch {}: a service is not deterministic, or its code differs. Leave it running, and follow "
+                            + Split.PAGE,
+                    replicaId,
+                    resultsDiffer
+                            ? "other results than more than " + size.f() + " of its peers"
+                            : "another state than so many of its peers that no checkpoint can become stable",
+                    lastHead.sequence());
+        }
+        return isSplit;
+    }
+
+    /** Whether other states keep these voters from a quorum for one of this replica's checkpoints. The group then soon stands still. */
+    private boolean compareStates(List<VoterProgress> voters, GroupSize size) {
+        return trace.states().entrySet().stream()
+                .filter(own -> own.getKey() > stableSequence)
+                .anyMatch(own -> {
+                    long differing = voters.stream()
+                            .filter(voter -> !voter.states
+                                    .getOrDefault(own.getKey(), own.getValue())
+                                    .equals(own.getValue()))
+                            .count();
+                    return differing > 0 && voters.size() - differing < size.quorum();
+                });
+    }
+
     /** Whether more than f of these voters have another chain head at the same batch. */
     private boolean compareHeads(List<VoterProgress> voters, GroupSize size) {
         for (VoterProgress voter : voters) {
@@ -347,7 +391,6 @@ public final class ReplicaMonitor implements ReplicaMetrics {
                 voter.differs = !own.equals(claimed);
             }
         }
-        boolean wasSplit = isSplit;
         long differing = voters.stream().filter(voter -> voter.differs).count();
         if (differing > differingPeers) {
             // Later batches would overwrite the heads before an operator asks.
@@ -361,16 +404,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             trace = new Split.Trace(Map.of(), trace.states());
         }
         differingPeers = differing;
-        isSplit = differing > size.f();
-        if (isSplit && !wasSplit) {
-            LOG.error(
-                    "replica {} has other results than more than {} of its peers, up to batch {}: a service is not deterministic, or its code differs. Leave it running, and follow "
-                            + Split.PAGE,
-                    replicaId,
-                    size.f(),
-                    lastHead.sequence());
-        }
-        return isSplit;
+        return differing > size.f();
     }
 
     void executed(long sequence, Digest chainHead) {
@@ -505,7 +539,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         set(Level.LAG_BATCHES, Math.max(groupSequence, executed) - executed);
         set(Level.FAULTS_TOLERATED, size.f() - (size.n() - sound));
         sampledMicros = nowMicros;
-        found = compareHeads(heard, size) ? Health.SPLIT : found;
+        found = isSplit(heard, size) ? Health.SPLIT : found;
         found = own == Health.DIVERGED ? own : found;
         health = isOutnumbered ? Health.OTHER_HISTORY : found;
     }

@@ -983,6 +983,7 @@ public final class RunningReplica implements ReplicaHandle {
 
         @Override
         public void stable(long sequence) {
+            monitor.stable(sequence);
             protocolLog.stable(sequence);
         }
 

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -167,5 +168,30 @@ class RejoinTest {
         assertEquals(CoreStatus.CHANGE_PENDING.code(), rejoin(REPLICAS.get(1), THIRD));
         idleUpTo(20);
         assertEquals(CoreStatus.REJOINED_TOO_SOON.code(), rejoin(REPLICAS.get(2), THIRD));
+    }
+
+    @Test
+    void onlyMoreThanFVotersWithinOneIntervalKeepACheckpointFromBeingDeferred() {
+        requestCheckpoint(REPLICAS.get(0));
+        requestCheckpoint(REPLICAS.get(0));
+        requestCheckpoint(ServiceHarness.identity("client"));
+        idleUpTo(RULES.checkpointInterval());
+        assertNotEquals(executor.sequence(), executor.changedAt());
+
+        requestCheckpoint(REPLICAS.get(1));
+        assertNotEquals(executor.sequence(), executor.changedAt());
+        requestCheckpoint(REPLICAS.get(2));
+        assertEquals(Map.of(), execution.checksums());
+        idleUpTo(2L * RULES.checkpointInterval());
+        assertEquals(executor.sequence(), executor.changedAt());
+    }
+
+    private void requestCheckpoint(Identity signer) {
+        long number = numbers.merge(signer, 1L, Long::sum);
+        order(new EnvelopeSigner(GENESIS.groupId(), signer)
+                .sign(
+                        number,
+                        number,
+                        List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.REQUEST_CHECKPOINT))));
     }
 }

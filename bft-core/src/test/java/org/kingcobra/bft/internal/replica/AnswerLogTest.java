@@ -55,4 +55,16 @@ class AnswerLogTest {
         changed.start(Durability.DURABLE);
         assertEquals(group.replica(0).chainHead(), changed.chainHead());
     }
+
+    @Test
+    void aReplicaThatCrashesJustAfterARepairIsNotBoundByItsWrongWrites() {
+        changed.crash(100);
+        Digest head = Digest.hasher().add(1).digest();
+        WriteBarrier barrier = changed.read(Durability.DURABLE).orElseThrow().barrier();
+        LogRecord wrong = new LogRecord.Executed(5, head, head, 0, List.of(7L));
+        Execution replay = new Execution(5, head, List.of(), new MerkleTree(List.of()));
+
+        assertThrows(UnfitServicesException.class, () -> new AnswerLog(List.of(wrong), 4, barrier).add(head, replay));
+        new AnswerLog(List.of(wrong, LogRecord.Executed.retraction(5)), 4, barrier).add(head, replay);
+    }
 }

@@ -9,6 +9,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -89,6 +90,7 @@ class ReplyRouterTest {
                 Execution.tree(Replies.GENESIS.groupId(), sequence, leaves),
                 work,
                 0,
+                Map.of(),
                 List.of());
         router.onExecuted(
                 new DecidedBatch(sequence, List.of(envelope), List.of(digest)),

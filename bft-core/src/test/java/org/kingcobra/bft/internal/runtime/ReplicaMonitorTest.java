@@ -14,6 +14,10 @@ import org.kingcobra.bft.ReplicaMetrics.Conduct;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.message.SignedKind;
+import org.kingcobra.bft.internal.message.Slot;
+import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 class ReplicaMonitorTest {
@@ -108,5 +112,29 @@ class ReplicaMonitorTest {
         assertEquals(0, monitor.level(Level.IS_VOTER));
         monitor.sample(VOTERS, 0, Health.READY);
         assertEquals(1, monitor.level(Level.IS_VOTER));
+    }
+
+    private static Message.Checkpoint checkpoint(int voter, long state) {
+        return new Message.Checkpoint(new Vote(
+                SignedKind.CHECKPOINT,
+                new Slot(0, 0, 256),
+                Digest.hasher().add(state).digest(),
+                voter,
+                ByteString.EMPTY));
+    }
+
+    @Test
+    void aReplicaIsSplitWhileOtherStatesKeepItsCheckpointFromAQuorum() {
+        monitor.sent(checkpoint(0, 20));
+        monitor.received(1, checkpoint(1, 10));
+        assertEquals("READY 1", after(1, 300, 300, 300, 300));
+        assertEquals("SPLIT 0", after(6, 300, 300, 300, SILENT));
+        assertEquals("READY 1", after(1, 300, 300, 300, 300));
+
+        monitor.received(2, checkpoint(2, 10));
+        assertEquals("SPLIT 1", after(1, 300, 300, 300, 300));
+
+        monitor.stable(256);
+        assertEquals("READY 1", after(1, 300, 300, 300, 300));
     }
 }

@@ -27,6 +27,7 @@ import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
 import org.kingcobra.bft.internal.runtime.FailureLog;
 import org.kingcobra.bft.internal.runtime.GroupClient;
+import org.kingcobra.bft.internal.runtime.HandlerWatchdog;
 import org.kingcobra.bft.internal.runtime.HeapShares;
 import org.kingcobra.bft.internal.runtime.Links;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle;
@@ -55,6 +56,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
     private final Cache<Digest, Envelope> verified;
 
     private final ServiceThread services;
+    private final HandlerWatchdog watchdog;
     private volatile List<ByteString> unfinished = List.of();
     private final AtomicReference<String> stopReason = new AtomicReference<>("");
     private final AtomicBoolean hasServedClient = new AtomicBoolean();
@@ -73,11 +75,14 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         this.check = new EnvelopeCheck(genesis.groupId(), Ed25519.fastest());
         int n = genesis.size().n();
         long heapBytes = Runtime.getRuntime().maxMemory() / n; // All replicas share the heap.
+        this.watchdog = new HandlerWatchdog(replicaId);
         this.executor = new BatchExecutor(
-                genesis,
-                this::checkOrdered,
-                mounts,
-                ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes, /* isOnDisk= */ false));
+                        genesis,
+                        this::checkOrdered,
+                        mounts,
+                        ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes, /* isOnDisk= */ false))
+                .observedBy(watchdog);
+        watchdog.start();
         this.verified = CacheBuilder.newBuilder()
                 .maximumWeight(HeapShares.ofThisMachine(n).verified())
                 .weigher((Digest digest, Envelope envelope) -> envelope.memoryBytes())
@@ -172,6 +177,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
         stopReason.updateAndGet(first -> first.isEmpty() ? reason : first);
         stopListener.run();
         services.close();
+        watchdog.stop();
     }
 
     @Override

@@ -1,0 +1,28 @@
+package org.kingcobra.spring;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import org.kingcobra.bft.HandlerLogs;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+
+/** Lets every logger of an application with Logback write a handler's line once, as those of {@link HandlerLogs} do. */
+final class HandlerLogFilter extends TurboFilter {
+    /** Adds the filter, unless it is there. It lasts until Logback is configured again. */
+    static void install() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback
+                && logback.getTurboFilterList().stream().noneMatch(HandlerLogFilter.class::isInstance)) {
+            logback.addTurboFilter(new HandlerLogFilter());
+        }
+    }
+
+    @Override
+    @SuppressWarnings("ParameterNumber") // Logback's signature.
+    public FilterReply decide(
+            Marker marker, Logger logger, Level level, String format, Object[] arguments, Throwable thrown) {
+        return HandlerLogs.isRepeat() ? FilterReply.DENY : FilterReply.NEUTRAL;
+    }
+}

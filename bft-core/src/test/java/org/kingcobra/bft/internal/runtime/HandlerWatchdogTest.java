@@ -1,0 +1,102 @@
+package org.kingcobra.bft.internal.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+
+import com.google.common.base.Throwables;
+import com.google.common.reflect.Reflection;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.EnvelopeSigner;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
+import org.slf4j.Logger;
+import org.slf4j.helpers.FormattingTuple;
+import org.slf4j.helpers.MessageFormatter;
+
+/** The handlers call the watchdog's timer themselves, so no time passes. */
+class HandlerWatchdogTest {
+    private static final Identity REPLICA = Identities.wellKnown("replica");
+    private static final Identity CLIENT = Identities.wellKnown("client");
+    private static final Genesis GENESIS = new Genesis(Digest.ZERO.bytes(), List.of(REPLICA.id()));
+
+    record PlanLoan(int seconds) implements Command<Answer.Done> {}
+
+    record Forecast(int seconds) implements Query<Integer> {}
+
+    record Remind(int seconds) {}
+
+    private final List<String> lines = new ArrayList<>();
+    private final HandlerWatchdog watchdog =
+            new HandlerWatchdog(2, Reflection.newProxy(Logger.class, (proxy, method, arguments) -> {
+                FormattingTuple line = MessageFormatter.arrayFormat((String) arguments[0], (Object[]) arguments[1]);
+                lines.add(line.getMessage() + Throwables.getStackTraceAsString(line.getThrowable()));
+                return null;
+            }));
+    private final BatchExecutor executor = new BatchExecutor(
+                    GENESIS,
+                    new EnvelopeCheck(GENESIS.groupId(), Ed25519.fastest()),
+                    List.of(Services.mount("loans", service -> {
+                        service.action(
+                                PlanLoan.class,
+                                (plan, call) -> call.at(Instant.EPOCH, new Remind(countMonths(plan.seconds()))));
+                        service.query(Forecast.class, forecast -> countMonths(forecast.seconds()));
+                        service.timer(Remind.class, (remind, call) -> countMonths(remind.seconds()));
+                        return service;
+                    })))
+            .observedBy(watchdog);
+
+    private int countMonths(int seconds) {
+        IntStream.rangeClosed(0, seconds).forEach(second -> watchdog.onSecond());
+        return seconds;
+    }
+
+    private void runCommandTimerAndQuery(int seconds) {
+        RequestedOperation plan =
+                new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new PlanLoan(seconds)));
+        RequestedOperation reading = new RequestedOperation(CoreCommands.TAG, CoreCommands.clockReading(1_000_000));
+        executor.apply(new DecidedBatch(
+                1,
+                List.of(
+                        new EnvelopeSigner(GENESIS.groupId(), CLIENT).sign(1, 1, List.of(plan)),
+                        new EnvelopeSigner(GENESIS.groupId(), REPLICA).sign(1, 1, List.of(reading)))));
+        countMonths(100);
+        executor.read(CLIENT.id(), NamedRequest.TAG, NamedRequest.payloadOf(new Forecast(seconds)));
+        countMonths(100);
+    }
+
+    @Test
+    void aHandlerThatRunsForFiveSecondsIsLoggedWithItsRequestClientAndStack() {
+        runCommandTimerAndQuery(5);
+
+        assertLinesMatch(
+                Stream.of("PlanLoan", "the timer Remind", "Forecast")
+                        .map(request -> "(?s)replica 2 has been running " + request + ".*" + CLIENT.id()
+                                + ".* for 5 s.*countMonths.*"),
+                lines.stream());
+    }
+
+    @Test
+    void shorterHandlersAndIdleTimeAreNotLogged() {
+        runCommandTimerAndQuery(4);
+
+        assertEquals(List.of(), lines);
+    }
+}
