@@ -97,6 +97,7 @@ class ArchitectureTest {
             idempotency: bft schema service state store
             events: bft schema typed
             metrics: bft
+            logging:
             message: crypto membership wire
             pool: message
             order: crypto membership message pool
@@ -110,7 +111,7 @@ class ArchitectureTest {
             verify: backup bft crypto execution idempotency log membership message schema wire
             history: backup bft crypto execution membership message order state transfer verify wire
             net: bft crypto wire
-            runtime: backup bft client crypto execution history log membership message net order pool replica state transfer verify wire
+            runtime: backup bft client crypto execution history log logging membership message net order pool replica state transfer verify wire
             embedded: bft client crypto determinism execution membership net replica runtime state wire
             remote: backup bft client crypto determinism embedded execution history idempotency log membership message net order replica runtime signer state wire
             bftsmart: bft client crypto embedded execution membership replica runtime

@@ -103,7 +103,12 @@ public interface ReplicaGroup extends AutoCloseable {
      */
     void start(int replicaId, Identity identity);
 
-    /** Stops clients, replicas and the engine; returns when no thread, port or timer is left. Idempotent. */
+    /**
+     * Stops clients, replicas and the engine, and returns when no thread, port or timer is left. It is idempotent.
+     *
+     * <p>A group in a folder first takes a checkpoint, which costs up to 256 small batches. The next start then replays no command, so
+     * its handlers may have changed (docs/how-to/ship-a-change.md). If a replica is down, the group logs a warning and stops without it.
+     */
     @Override
     void close();
 

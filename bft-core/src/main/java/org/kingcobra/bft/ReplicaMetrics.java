@@ -61,7 +61,10 @@ public interface ReplicaMetrics {
         OTHER_HISTORY,
         /** Its state differs from that of a quorum. It fetches theirs. */
         DIVERGED,
-        /** More than f voters have executed the same batches with other results. Only replicas on the network compare that. */
+        /**
+         * So many voters have another state that its checkpoint gets no quorum, or more than f have other results for the same batches.
+         * Only replicas on the network compare results between checkpoints.
+         */
         SPLIT,
         /** It has not heard from a quorum for five seconds. */
         NO_QUORUM,

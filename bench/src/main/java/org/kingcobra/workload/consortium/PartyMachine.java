@@ -216,9 +216,6 @@ final class PartyMachine {
         BackupResponse.Builder response = run().node.answerBackup(-1, request, group.queue.nowMicros());
         if (request.hasConfiguration()) {
             record().services().forEach(service -> response.addServices(service.encode()));
-            response.getHeadBuilder()
-                    .setSequence(state().sequence())
-                    .setChainHead(state().chainHead().bytes());
         }
         return response;
     }

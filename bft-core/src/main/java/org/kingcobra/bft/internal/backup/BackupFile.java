@@ -3,9 +3,9 @@ package org.kingcobra.bft.internal.backup;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Range;
-import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
@@ -226,10 +226,10 @@ public final class BackupFile {
         }
 
         StoredHistory result() {
-            SetMultimap<Long, Digest> heads =
-                    MultimapBuilder.treeKeys().treeSetValues().build();
+            ListMultimap<Long, HeadProto> heads =
+                    MultimapBuilder.treeKeys().arrayListValues().build();
 
-            header.getHeadsList().forEach(head -> heads.put(head.getSequence(), new Digest(head.getChainHead())));
+            header.getHeadsList().forEach(head -> heads.put(head.getSequence(), head));
             StoredHistory.Contents contents = new StoredHistory.Contents(
                     checkpoint.map(certificate -> new Recovered.Snapshot(certificate, new StateImage(summary, pages))),
                     decisions,

@@ -40,6 +40,7 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -72,7 +73,7 @@ public final class StoredGroup {
         Witness NOBODY = (previousHead, batch, execution, recordedHeads) -> {};
 
         /** The recorded heads are those that replicas say they had after this batch. Nothing certifies them. */
-        void executed(Digest previousHead, Batch batch, Execution execution, Set<Digest> recordedHeads);
+        void executed(Digest previousHead, Batch batch, Execution execution, List<HeadProto> recordedHeads);
     }
 
     private enum Scope {

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.MultimapBuilder;
-import com.google.common.collect.SetMultimap;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +25,7 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -56,10 +57,12 @@ record StoredHistory(
      * The input of a replay.
      *
      * @param snapshot empty for the genesis, and also if it is lost
-     * @param heads the chain heads that replicas had after some batches. Nothing certifies them
+     * @param heads the chain heads and the checksums of writes that replicas had after some batches. Nothing certifies them
      */
     record Contents(
-            Optional<Recovered.Snapshot> snapshot, List<Message.Decided> decisions, SetMultimap<Long, Digest> heads) {}
+            Optional<Recovered.Snapshot> snapshot,
+            List<Message.Decided> decisions,
+            ListMultimap<Long, HeadProto> heads) {}
 
     /** The candidates that a folder with a log offers: one for each snapshot, and one from the genesis. */
     static List<StoredHistory> inFolder(Path folder, Path replica, Map<Digest, GroupRecord> groups) {
@@ -101,11 +104,17 @@ record StoredHistory(
     }
 
     private static Contents read(LogSalvage log, ByteString owner, Extent extent) {
-        SetMultimap<Long, Digest> heads =
-                MultimapBuilder.treeKeys().treeSetValues().build();
+        ListMultimap<Long, HeadProto> heads =
+                MultimapBuilder.treeKeys().arrayListValues().build();
         log.forEachRecord(owner, entry -> {
             if (entry instanceof LogRecord.Executed executed && !executed.isRetraction()) {
-                heads.put(executed.sequence(), executed.chainHead());
+                heads.put(
+                        executed.sequence(),
+                        HeadProto.newBuilder()
+                                .setChainHead(executed.chainHead().bytes())
+                                .setWritesAfter(executed.sequence() - 1)
+                                .setWrites(LogRecord.Executed.sumOf(executed.checksums()))
+                                .build());
             }
         });
         return new Contents(

@@ -56,7 +56,7 @@ enum Hazard {
             java/lang/(Integer.getInteger|Long.getLong|Boolean.getBoolean|Runtime[.]|Process|management/)
             java/io/(File.(path)?[sS]eparator|BufferedWriter.newLine)
             kotlin/text/StringsKt.appendln
-            org/kingcobra/bft/HandlerLogs.isRepeat
+            org/kingcobra/bft/logging/HandlerLogs.isRepeat
             """),
     LOCALE("uses the locale of the host: pass Locale.ROOT, as in String.format(Locale.ROOT, ...)", """
             java/lang/String.(to(Lower|Upper)Case[(][)]|formatted)

@@ -55,14 +55,11 @@ final class FinalCheckpoint {
 
     /** Blocks until the checkpoint is stable, or logs why it is not. The application's clients and the clocks must have stopped. */
     static void take(List<RunningReplica> replicas, GroupSize size) {
-        List<RunningReplica> running =
-                replicas.stream().filter(RunningReplica::isRunning).toList();
         try {
-            new FinalCheckpoint(running, size).take();
-            checkState(running.size() == replicas.size(), "a replica had stopped before");
+            new FinalCheckpoint(replicas, size).take();
         } catch (ExecutionException | TimeoutException | ClientException | IllegalStateException e) {
             LOG.warn(
-                    "the group stops without a final checkpoint at every replica ({}). Nothing is lost, but the next start replays"
+                    "the group stops without a final checkpoint ({}). Nothing is lost, but the next start replays"
                             + " the log, and refuses a handler that has changed without a new version",
                     e instanceof TimeoutException
                             ? "no progress within " + STEP_TIMEOUT_SECONDS + " s"
@@ -71,7 +68,7 @@ final class FinalCheckpoint {
     }
 
     private void take() throws ExecutionException, TimeoutException {
-        checkQuorum();
+        checkHealth();
         request(voters); // Each voter's last clock reading is ordered before its request.
         long waitedMillis = 0;
         while (true) {
@@ -83,7 +80,7 @@ final class FinalCheckpoint {
             if (progress.stream().allMatch(each -> each.stable() >= needed)) {
                 return;
             }
-            checkQuorum();
+            checkHealth();
             if (progress.stream().allMatch(each -> each.taken() < needed)) {
                 request(voters.subList(0, size.f() + 1));
             } else {
@@ -94,13 +91,12 @@ final class FinalCheckpoint {
         }
     }
 
-    private void checkQuorum() {
-        List<Health> health =
-                voters.stream().map(voter -> voter.monitor().health()).toList();
-        checkState(
-                health.stream().filter(each -> !UNABLE.contains(each)).count() >= size.quorum(),
-                "no quorum: the running replicas are %s",
-                health);
+    /** A replica that misses the checkpoint would replay its commands with the next release, so all must take part. */
+    private void checkHealth() {
+        for (RunningReplica voter : voters) {
+            Health health = voter.monitor().health();
+            checkState(!UNABLE.contains(health), "replica %s is %s", voter.replicaId(), health);
+        }
     }
 
     private static void request(List<RunningReplica> requesters) throws ExecutionException, TimeoutException {

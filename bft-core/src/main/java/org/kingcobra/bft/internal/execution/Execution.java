@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -31,7 +32,7 @@ public record Execution(
         List<ServiceFailure> failures) {
     /** An outcome without pending envelopes or failures. */
     public Execution(long sequence, Digest chainHead, List<Answer> leaves, MerkleTree tree) {
-        this(sequence, chainHead, leaves, tree, List.of(), 0, Map.of(), List.of());
+        this(sequence, chainHead, leaves, tree, List.of(), 0, ImmutableMap.of(), List.of());
     }
 
     /**

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ForkJoinTask;
@@ -35,6 +34,7 @@ import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.BatchRangeIndex.Piece;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -257,7 +257,12 @@ public final class HistoryReplay {
         if (rebuilt.isPresent() && !history.hasSignedAnswers(sequence)) {
             rebuilt.get()
                     .executed(
-                            before, step.batch(), execution, Set.of(step.after().head()));
+                            before,
+                            step.batch(),
+                            execution,
+                            List.of(HeadProto.newBuilder()
+                                    .setChainHead(step.after().head().bytes())
+                                    .build()));
         } else if (!execution.chainHead().equals(step.after().head())) {
             throw new DiffersException(
                     "in batch " + sequence + " the given services answer differently than the history records"

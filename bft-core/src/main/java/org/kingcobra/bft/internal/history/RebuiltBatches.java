@@ -5,13 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
+import java.util.TreeMap;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Batch;
+import org.kingcobra.bft.internal.message.LogRecord;
+import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -24,11 +27,15 @@ public final class RebuiltBatches implements StoredGroup.Witness {
     private static final int FILE_BYTES = 2 << 20;
 
     private final List<BatchRange> files = new ArrayList<>();
+
+    /** The sum of the checksums of all writes up to each batch. */
+    private final Map<Long, Long> writesUpTo = new TreeMap<>();
+
     private long fileBytes;
     private OptionalLong firstDifference = OptionalLong.empty();
 
     @Override
-    public void executed(Digest previousHead, Batch batch, Execution execution, Set<Digest> recordedHeads) {
+    public void executed(Digest previousHead, Batch batch, Execution execution, List<HeadProto> recordedHeads) {
         ChainPoint before = new ChainPoint(execution.sequence() - 1, previousHead);
         if (files.isEmpty()
                 || fileBytes > FILE_BYTES
@@ -38,12 +45,24 @@ public final class RebuiltBatches implements StoredGroup.Witness {
         }
         files.get(files.size() - 1).steps().add(BatchRange.Step.of(batch, execution, Optional.empty()));
         fileBytes += batch.bytes();
-        if (!recordedHeads.isEmpty() && firstDifference.isEmpty() && !recordedHeads.contains(execution.chainHead())) {
+        long writes = writesUpTo.computeIfAbsent(before.sequence(), first -> 0L)
+                + LogRecord.Executed.sumOf(execution.checksums().values());
+        writesUpTo.put(execution.sequence(), writes);
+        if (!recordedHeads.isEmpty()
+                && firstDifference.isEmpty()
+                && recordedHeads.stream().noneMatch(head -> agrees(head, execution, writes))) {
             firstDifference = OptionalLong.of(execution.sequence());
         }
     }
 
-    /** The first batch after which the recovery had a chain head that none of its files names. */
+    /** A history records no writes, and those that began before the recovered checkpoint cannot be compared. */
+    private boolean agrees(HeadProto recorded, Execution execution, long writes) {
+        Long before = writesUpTo.get(recorded.getWritesAfter());
+        return recorded.getChainHead().equals(execution.chainHead().bytes())
+                && (before == null || recorded.getWrites() == 0 || writes - before == recorded.getWrites());
+    }
+
+    /** The first batch after which the recovery had a chain head or writes that none of its files names. */
     public OptionalLong firstDifference() {
         return firstDifference;
     }

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.message;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
@@ -62,6 +63,11 @@ public sealed interface LogRecord {
         /** A record that replaces an earlier one of this sequence, and matches no replay. */
         public static Executed retraction(long sequence) {
             return new Executed(sequence, Digest.ZERO, Digest.ZERO, 0, List.of());
+        }
+
+        /** One number for some checksums. Those of consecutive batches add up. */
+        public static long sumOf(Collection<Long> checksums) {
+            return checksums.stream().mapToLong(Long::longValue).sum();
         }
 
         public boolean isRetraction() {

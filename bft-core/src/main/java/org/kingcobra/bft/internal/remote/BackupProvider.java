@@ -45,6 +45,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
+import org.slf4j.LoggerFactory;
 
 /** Implements {@link Backups}. */
 public final class BackupProvider implements Backups.Provider {
@@ -100,7 +101,10 @@ public final class BackupProvider implements Backups.Provider {
         GroupConfig.Rules rules = lost.rules(Optional.of(ReplicaSetup.rulesForThisHeap(options, n)));
         seed(lost, lost.successor(genesis, rules, new TreeMap<>(), nowMicros()), keys, n, folder);
         GroupFolder.describe(folder, new GroupRecord(genesis, rules), keys);
-        return lost.report(genesis);
+        Backups.Recovery report = lost.report(genesis);
+        report.warnings()
+                .forEach(warning -> LoggerFactory.getLogger(Backups.class).warn("{}", warning));
+        return report;
     }
 
     @Override

@@ -144,7 +144,7 @@ final class LostGroup {
                 .ifPresent(
                         batch -> warnings.add(
                                 "By batch " + batch
-                                        + " the given services have answered differently than the old replicas say they did. After a split, that is expected: see "
+                                        + " the given services have answered differently than the old replicas say they did, or have stored other values. After a split, that is expected: see "
                                         + Split.PAGE
                                         + ". Without one, this release is the wrong one: do not use the new group, and recover again."));
         long newest = stored.group().chain().newest().number();

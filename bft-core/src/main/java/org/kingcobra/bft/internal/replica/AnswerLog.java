@@ -24,6 +24,7 @@ final class AnswerLog {
     private final TreeMap<Long, LogRecord.Executed> earlier = new TreeMap<>();
 
     private long lastCodeDependent;
+    private long writesSinceCheckpoint;
 
     /** @param executed the sequence of the state that the replica starts with */
     AnswerLog(List<LogRecord> records, long executed, WriteBarrier barrier) {
@@ -34,6 +35,15 @@ final class AnswerLog {
             }
         }
         earlier.values().removeIf(LogRecord.Executed::isRetraction);
+    }
+
+    void checkpointed() {
+        writesSinceCheckpoint = 0;
+    }
+
+    /** The sum of the checksums since the last checkpoint. A backup records it, because a recovery replays those batches too. */
+    long writesSinceCheckpoint() {
+        return writesSinceCheckpoint;
     }
 
     boolean hasUnreplayed() {
@@ -56,6 +66,7 @@ final class AnswerLog {
      */
     void restored(long sequence, long lastAnswered) {
         earlier.clear();
+        checkpointed();
         for (long later = sequence + 1; later <= lastAnswered; later++) {
             barrier.append(LogRecord.Executed.retraction(later));
         }
@@ -85,6 +96,7 @@ final class AnswerLog {
                             + " See docs/how-to/ship-a-change.md. If no release repeats the log, follow " + Split.PAGE,
                     /* lacksVersion= */ false);
         }
+        writesSinceCheckpoint += LogRecord.Executed.sumOf(checksums);
         lastCodeDependent = checksums.isEmpty() ? lastCodeDependent : sequence;
     }
 

@@ -350,7 +350,15 @@ public final class ReplicaNode {
      */
     public BackupResponse.Builder answerBackup(int asker, BackupRequest request, long atMicros) {
         nowMicros = clock.at(atMicros);
-        return backups.answer(asker, request, nowMicros);
+        BackupResponse.Builder response = backups.answer(asker, request, nowMicros);
+        if (request.hasConfiguration()) {
+            response.getHeadBuilder()
+                    .setSequence(executor.sequence())
+                    .setChainHead(executor.chainHead().bytes())
+                    .setWritesAfter(schedule.lastSequence())
+                    .setWrites(answers.writesSinceCheckpoint());
+        }
+        return response;
     }
 
     public ResourceUsage holdings() {
@@ -653,6 +661,7 @@ public final class ReplicaNode {
         Optional<Roster> ordered = hasOrdered ? Optional.of(Rosters.newest(executor)) : Optional.empty();
         events.add(new Event.Executed(sequence, ordered, execution.work()));
         if (schedule.lastSequence() == sequence) {
+            answers.checkpointed();
             digestSomePages();
         } else if (config.order().mayCheckpointAt(sequence)) {
             events.add(new Event.Deferred(sequence));

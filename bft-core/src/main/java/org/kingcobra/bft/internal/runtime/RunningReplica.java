@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupStartException;
-import org.kingcobra.bft.HandlerLogs;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.Reply;
@@ -71,7 +70,7 @@ import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
-import org.kingcobra.bft.internal.wire.HeadProto;
+import org.kingcobra.bft.logging.HandlerLogs;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
@@ -367,10 +366,6 @@ public final class RunningReplica implements ReplicaHandle {
             BackupResponse.Builder response = node.answerBackup(requester, request, nowMicros());
             if (request.hasConfiguration()) {
                 GroupRecord.ServiceRecord.of(setup.mounts()).forEach(service -> response.addServices(service.encode()));
-                ReplicaMonitor.ChainHead last = monitor.lastHead();
-                response.setHead(HeadProto.newBuilder()
-                        .setSequence(last.sequence())
-                        .setChainHead(last.head().bytes()));
             }
             answer.complete(response.build());
         });

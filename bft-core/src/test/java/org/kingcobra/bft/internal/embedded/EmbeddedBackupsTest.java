@@ -138,6 +138,7 @@ class EmbeddedBackupsTest {
             client.execute("first");
             client.execute("second");
             Backups.take(group, file);
+            group.crash(0); // A clean stop would leave nothing to replay.
         }
         for (Path from : List.of(file, old)) {
             GroupOptions options = GroupOptions.in(folder.resolve(from.getFileName() + "-new"));

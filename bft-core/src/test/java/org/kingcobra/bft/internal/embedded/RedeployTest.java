@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -108,6 +110,27 @@ class RedeployTest {
         Replicas.embedded(1, in("killed"), release(20, false)).close();
         try (ReplicaGroup group = Replicas.embedded(1, in("killed"), release(10, true))) {
             assertEquals(80, group.client(APPLICATION).call(new Balance()));
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aRecoveryWarnsIfItsReleaseStoresOtherValues() throws Exception {
+        try (ReplicaGroup group = Replicas.embedded(1, in("group"), release(20, true))) {
+            group.client(APPLICATION).call(new ChargeFee(1));
+            Backups.take(group, folder.resolve("backup"));
+            group.crash(0);
+        }
+        for (String source : List.of("backup", "group")) {
+            Path from = folder.resolve(source);
+            assertEquals(
+                    List.of(),
+                    Backups.recover(from, 1, in("equal-" + source), release(20, true))
+                            .warnings());
+            assertLinesMatch(
+                    List.of(".*stored other values.*"),
+                    Backups.recover(from, 1, in("changed-" + source), release(10, true))
+                            .warnings());
         }
     }
 

@@ -52,10 +52,12 @@ class UpgradeIT {
         return GroupOptions.DEFAULT.withFolder(folder, durability);
     }
 
+    /** One replica stops early, so the group takes no final checkpoint, and the next start replays the log. */
     private void run(Consumer<Client> work, Mount... mounts) {
         try (ReplicaGroup group = Replicas.embedded(4, options(), mounts);
                 Client client = group.client(Identities.generate())) {
             work.accept(client);
+            ((EmbeddedGroup) group).replicas().get(0).close();
         }
     }
 
@@ -136,7 +138,9 @@ class UpgradeIT {
     @Test
     void codeThatSavesWritesWithoutAVersionDoesNotStart() {
         run(client -> add(client, 3), till(true, false));
-        assertRefused("other writes or range reads need a new version", () -> run(client -> {}, till(true, true)));
+        assertRefused(
+                "store other values than before for a request to the service till",
+                () -> run(client -> {}, till(true, true)));
         run(client -> add(client, 1), till(true, false));
     }
 
@@ -210,7 +214,7 @@ class UpgradeIT {
             };
         }));
         Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
-        assertRefused("answer batch " + batch[0] + " differently", () -> run(client -> {}, changed));
+        assertRefused("batch " + batch[0] + ", its services give other answers", () -> run(client -> {}, changed));
         run(client -> assertEquals("2", client.execute("add").text()), OLD);
     }
 
@@ -231,7 +235,7 @@ class UpgradeIT {
         });
         run(client -> add(client, 1), failingAtFirst);
         Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
-        assertRefused("differently", () -> run(client -> {}, changed));
+        assertRefused("other answers", () -> run(client -> {}, changed));
         run(client -> assertEquals("2", client.execute("add").text()), OLD);
     }
 }

@@ -70,6 +70,7 @@ public class StoredGroupIT {
             Client alice = group.client(ALICE);
             IntStream.range(0, fees)
                     .forEach(i -> alice.submit(FEES, ByteString.EMPTY).join());
+            group.crash(0); // The group then stops without a final checkpoint.
         }
         Files.move(folder.resolve("replica-0"), folder.resolve("lost"));
         FlowCommandTest.assertHas(

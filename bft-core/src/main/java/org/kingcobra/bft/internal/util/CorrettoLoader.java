@@ -1,10 +1,11 @@
-package org.kingcobra.bft.crypto;
+package org.kingcobra.bft.internal.util;
 
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.security.CodeSource;
 import java.security.Provider;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Loads Amazon Corretto's provider once in a JVM.
@@ -13,14 +14,18 @@ import java.util.Optional;
  * that thread behind, and with it all classes of the application. So such a jar gets a class loader of its own. The thread inherits
  * that loader as its context, and later deployments find the provider there.
  */
-final class CorrettoLoader {
+public final class CorrettoLoader {
     private static final String PROVIDER = "com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider";
     private static final String LOADER_NAME = "kingcobra-corretto";
 
     private CorrettoLoader() {}
 
-    /** The provider; empty if its jar is missing or does not link. */
-    static Optional<SignatureProvider> load() {
+    /**
+     * Loads the provider, and returns the result of its first use; empty if its jar is missing or does not link.
+     *
+     * @param firstUse makes a signature, which starts the thread at the latest
+     */
+    public static <T> Optional<T> load(Function<Provider, Optional<T>> firstUse) {
         Thread thread = Thread.currentThread();
         ClassLoader context = thread.getContextClassLoader();
         try {
@@ -29,7 +34,7 @@ final class CorrettoLoader {
             thread.setContextClassLoader(loader);
             Provider provider =
                     (Provider) loader.loadClass(PROVIDER).getField("INSTANCE").get(null);
-            return JcaProvider.of("Amazon Corretto", provider); // Its first signature starts the thread at the latest.
+            return firstUse.apply(provider);
         } catch (ReflectiveOperationException | LinkageError e) {
             return Optional.empty();
         } finally {

@@ -1,4 +1,4 @@
-package org.kingcobra.bft;
+package org.kingcobra.bft.logging;
 
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
