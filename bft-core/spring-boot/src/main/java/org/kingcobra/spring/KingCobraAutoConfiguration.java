@@ -42,8 +42,8 @@ public final class KingCobraAutoConfiguration {
 
     /** It has no condition, so it also finds the projections of later auto-configurations. */
     @Bean
-    Projections kingcobraProjections(List<SqlProjection<?>> projections, Client client, BeanFactory beans) {
-        return new Projections(projections, client, beans);
+    Projections kingcobraProjections(List<SqlProjection<?>> projections, BeanFactory beans) {
+        return new Projections(projections, beans);
     }
 
     @Bean

@@ -32,13 +32,12 @@ final class Projections implements SmartLifecycle {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final List<SqlProjection<?>> projections;
-    private final Client client;
     private final BeanFactory beans;
     private final List<Thread> threads = new ArrayList<>();
     private volatile List<Projector<?>> projectors = List.of();
     private volatile CountDownLatch stopped = new CountDownLatch(0);
 
-    Projections(List<SqlProjection<?>> projections, Client client, BeanFactory beans) {
+    Projections(List<SqlProjection<?>> projections, BeanFactory beans) {
         Set<String> names = new HashSet<>();
         for (SqlProjection<?> projection : projections) {
             if (!names.add(projection.name())) {
@@ -48,7 +47,6 @@ final class Projections implements SmartLifecycle {
             }
         }
         this.projections = projections;
-        this.client = client instanceof TrackedClient tracked ? tracked.untracked() : client;
         this.beans = beans;
     }
 
@@ -59,7 +57,7 @@ final class Projections implements SmartLifecycle {
         }
         projectors = projections.stream()
                 .<Projector<?>>map(
-                        each -> new Projector<>(each, client, each.database().orElseGet(this::primaryDatabase)))
+                        each -> new Projector<>(each, client(), each.database().orElseGet(this::primaryDatabase)))
                 .toList();
         CountDownLatch stop = new CountDownLatch(1);
         stopped = stop;
@@ -69,6 +67,11 @@ final class Projections implements SmartLifecycle {
             threads.add(thread);
             thread.start();
         }
+    }
+
+    private Client client() {
+        Client client = beans.getBean(Client.class);
+        return client instanceof TrackedClient tracked ? tracked.untracked() : client;
     }
 
     private SqlProjection.Database primaryDatabase() {

@@ -168,6 +168,6 @@ class ProjectorTest {
 
         assertThrows(
                 SetupException.class,
-                () -> new Projections(List.of(projection, projection), client, new StaticListableBeanFactory()));
+                () -> new Projections(List.of(projection, projection), new StaticListableBeanFactory()));
     }
 }
