@@ -53,8 +53,7 @@ final class ControllerConfiguration {
 
         @ExceptionHandler
         ResponseEntity<byte[]> pending(MoreApprovalsNeededException pending) {
-            return entity(
-                    HttpProblem.pending(String.valueOf(pending.getMessage())).response());
+            return entity(HttpProblem.pending(pending).response());
         }
 
         @ExceptionHandler

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientNotPermittedException;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.NoReceiptException;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.Reply;
@@ -24,6 +25,9 @@ public final class HttpProblem extends Exception {
 
     /** The field that says whether the group has recorded a refusal under the request's id. */
     static final String FINAL = "isFinal";
+
+    /** The field with the number of the proposal, if a command waits for more approvals. */
+    static final String PROPOSAL = "proposal";
 
     private final int status;
     private final String reason;
@@ -54,12 +58,19 @@ public final class HttpProblem extends Exception {
         String detail = reply.is(IdempotencyStatus.ID_USED_FOR_ANOTHER_REQUEST)
                 ? "this Idempotency-Key was used for another request, so nothing was done: send a new key"
                 : reply.toString();
-        return new HttpProblem(statusOf(reply), reply.statusName(), detail, extensions);
+        ImmutableMap.Builder<String, Object> fields =
+                ImmutableMap.<String, Object>builder().putAll(extensions);
+        reply.proposal().ifPresent(number -> fields.put(PROPOSAL, Long.toString(number)));
+        return new HttpProblem(statusOf(reply), reply.statusName(), detail, fields.buildOrThrow());
     }
 
     /** The problem of a governed command that waits for further approvals. */
-    public static HttpProblem pending(String explanation) {
-        return new HttpProblem(HttpResponseStatus.ACCEPTED, CoreStatus.APPROVAL_RECORDED.name(), explanation);
+    public static HttpProblem pending(MoreApprovalsNeededException pending) {
+        return new HttpProblem(
+                HttpResponseStatus.ACCEPTED,
+                CoreStatus.APPROVAL_RECORDED.name(),
+                String.valueOf(pending.getMessage()),
+                ImmutableMap.of(PROPOSAL, Long.toString(pending.proposal())));
     }
 
     /** The problem of a request that does not fit its type. */
@@ -112,7 +123,7 @@ public final class HttpProblem extends Exception {
             return HttpResponseStatus.UNPROCESSABLE_ENTITY;
         } else if (reply.is(IdempotencyStatus.NO_ROOM_FOR_IDS) || reply.is(CoreStatus.INDEX_NOT_READY)) {
             return HttpResponseStatus.SERVICE_UNAVAILABLE;
-        } else if (reply.is(CoreStatus.APPROVAL_RECORDED)) {
+        } else if (reply.proposal().isPresent()) {
             return HttpResponseStatus.ACCEPTED;
         } else if (reply.is(CoreStatus.CLIENT_NOT_PERMITTED)
                 || reply.is(CoreStatus.NOT_A_READER)

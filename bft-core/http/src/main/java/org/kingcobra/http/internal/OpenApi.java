@@ -114,6 +114,8 @@ public final class OpenApi {
                                         TEXT,
                                         "reason",
                                         TEXT,
+                                        HttpProblem.PROPOSAL,
+                                        TEXT,
                                         HttpProblem.FINAL,
                                         ImmutableMap.of("type", "boolean"),
                                         RetainedEventStream.OLDEST,

@@ -173,7 +173,9 @@ class RelayIT {
         RequestedOperation once =
                 command(new ExecuteOnce("id", NamedRequest.TAG, NamedRequest.payloadOf(new Notes.Censor("acme", "y"))));
 
-        assertResponse(202, "APPROVAL_RECORDED", censor.apply(group.gateway(group.party("bank"), false)));
+        HttpResponse<byte[]> pending = censor.apply(group.gateway(group.party("bank"), false));
+        assertResponse(202, "APPROVAL_RECORDED", pending);
+        assertTrue(ByteString.copyFrom(pending.body()).toStringUtf8().matches("(?s).*\"proposal\":\"\\d+\".*"));
         assertResponse(403, "NOT_THE_AUTHORITY", censor.apply(group.gateway(carrier, false)));
         assertEquals(
                 "APPROVAL_RECORDED",
