@@ -5,11 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import com.google.common.reflect.Reflection;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.RefusedWork;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.model.Digest;
 import org.slf4j.Logger;
@@ -26,8 +30,11 @@ class FailureLogTest {
 
     private FailureLog log(int replica) {
         Logger logger = Reflection.newProxy(Logger.class, (proxy, method, arguments) -> {
-            assertEquals("error", method.getName());
-            lines.add(MessageFormatter.arrayFormat((String) arguments[0], (Object[]) arguments[1]));
+            Object[] values =
+                    arguments[1] instanceof Object[] many ? many : Arrays.copyOfRange(arguments, 1, arguments.length);
+            FormattingTuple line = MessageFormatter.arrayFormat((String) arguments[0], values);
+            assertEquals(line.getThrowable() == null ? "warn" : "error", method.getName());
+            lines.add(line);
             return null;
         });
         return new FailureLog(group, replica, logger);
@@ -66,5 +73,20 @@ class FailureLogTest {
         assertEquals(0, write(1_000, 54));
         assertEquals(1, write(1_000, 55));
         assertEquals(10, write(1_000, 10_000));
+    }
+
+    @Test
+    void refusedTimersAreLoggedOrCountedAndHideNoBug() {
+        RefusedWork refused =
+                new RefusedWork("counter", "a timer", Reply.refused(CoreStatus.KEY_TOO_LONG), "it has ended");
+        log.warn(Collections.nCopies(25, refused), 0);
+        assertEquals(1, write(1, 0));
+        log.warn(List.of(), TimeUnit.SECONDS.toNanos(10));
+        assertEquals(
+                "replica 0: service counter refused a timer (KEY_TOO_LONG), so its changes are undone: it has ended",
+                lines.get(0).getMessage());
+        assertEquals(
+                "replica 0: at least 15 more timers or expiries were refused, and are not logged",
+                lines.get(11).getMessage());
     }
 }
