@@ -114,7 +114,10 @@ public final class GroupOptions {
         return changed(draft -> draft.settings = newSettings);
     }
 
-    /** Sets the clock of all replicas, in microseconds since the epoch. The default is the system clock. */
+    /**
+     * Sets the clock of all replicas, in microseconds since the epoch. The default is the system clock.
+     * Delays assume that it runs, and can end up to 5 s late. Use {@link #withManualClock} for a clock that a test moves in steps.
+     */
     public GroupOptions withClock(LongSupplier epochMicros) {
         return changed(draft -> draft.clock = epochMicros);
     }
