@@ -126,6 +126,9 @@ final class ServiceTimers {
                 zones.containsValue(schedule.zone()),
                 "the zone %s belongs to another service: declare it here with service.zone(...)",
                 schedule.zone().name());
+        if (!service.hasTimerInForce(RecordCodec.ofValue(value).name())) {
+            return new TimerId(0, 0); // The search for the first run is metered, and an older release makes none.
+        }
         return set(runOf(schedule.firstAfter(call.now())), /* isDelay= */ false, value, call);
     }
 

@@ -116,7 +116,9 @@ public final class ServiceZone {
 
     private PosixZoneRules rules() {
         PosixZoneRules rules = setting.get();
-        service.state().space().work().spend(CONVERSION_STEPS);
+        if (since <= service.state().version()) { // A release without this zone must count the same work.
+            service.state().space().work().spend(CONVERSION_STEPS);
+        }
         return rules;
     }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Command;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.state.Leases;
@@ -116,6 +117,37 @@ class TimersTest {
         runsAt(1_900);
         group = group.restoredCopy();
         assertEquals(List.of(0, 0, 1), List.of(runsAt(3_000), runsAt(4_899), runsAt(4_900)));
+    }
+
+    @Test
+    void aZoneOrATimerOfALaterVersionCostsNoWorkBeforeThatVersion() {
+        List<Long> stepsLeft = new ArrayList<>();
+        Mount first = Services.mount("billing", service -> {
+            service.zone("old", ZURICH);
+            service.action(
+                    Act.class,
+                    (act, call) -> stepsLeft.add(service.space().work().stepsLeft()));
+            return service;
+        });
+        ServiceHarness old = ServiceHarness.with(first);
+        old.switchTo(first.tag(), 1);
+        ServiceHarness upgraded = old.restoredCopy(Services.mount("billing", service -> {
+            ServiceZone oldZone = service.zone("old", ZURICH);
+            ServiceZone newZone = service.since(2).zone("new", ZURICH);
+            service.since(2).timer(Due.class, (due, call) -> {});
+            service.action(Act.class, (act, call) -> {
+                call.every(
+                        oldZone.daily(LocalTime.NOON),
+                        new Due(newZone.dateAt(START).toString()));
+                stepsLeft.add(service.space().work().stepsLeft());
+            });
+            return service;
+        }));
+
+        old.client("acme").call(new Act());
+        upgraded.client("acme").call(new Act());
+
+        assertEquals(stepsLeft.get(0), Iterables.getLast(stepsLeft));
     }
 
     @Test
