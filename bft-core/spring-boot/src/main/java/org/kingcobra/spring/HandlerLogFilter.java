@@ -23,6 +23,7 @@ final class HandlerLogFilter extends TurboFilter {
     @SuppressWarnings("ParameterNumber") // Logback's signature.
     public FilterReply decide(
             Marker marker, Logger logger, Level level, String format, Object[] arguments, Throwable thrown) {
-        return HandlerLogs.isRepeat() ? FilterReply.DENY : FilterReply.NEUTRAL;
+        // A question such as isInfoEnabled() has no format. A handler must get the same answer in each run.
+        return format != null && HandlerLogs.isRepeat() ? FilterReply.DENY : FilterReply.NEUTRAL;
     }
 }

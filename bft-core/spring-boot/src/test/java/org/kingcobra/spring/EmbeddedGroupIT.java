@@ -45,7 +45,11 @@ class EmbeddedGroupIT {
                 service.governed().command(Refund.class, (refund, call) -> {
                     LOG.warn("plain {}", refund.amount());
                     ONCE.warn("once {}", refund.amount());
-                    return balance.update(old -> old + refund.amount());
+                    // Reads are metered, so each run must take the same branches. A write shows whether it does.
+                    if (LOG.isWarnEnabled() && ONCE.isWarnEnabled()) {
+                        ONCE.atWarn().log(() -> "lazy " + balance.update(old -> old + refund.amount()));
+                    }
+                    return balance.get();
                 });
                 return service;
             });
@@ -91,7 +95,7 @@ class EmbeddedGroupIT {
             authority.call(new Refund(3));
         }
         assertEquals(
-                List.of("once 2", "once 3", "plain 2", "plain 3", "plain 3", "plain 3", "plain 3"),
+                List.of("lazy 3", "lazy 6", "once 2", "once 3", "plain 2", "plain 3", "plain 3", "plain 3", "plain 3"),
                 log.list.stream()
                         .map(ILoggingEvent::getFormattedMessage)
                         .sorted()

@@ -1,12 +1,12 @@
 package org.kingcobra.bft.logging;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.function.Supplier;
 import org.apiguardian.api.API;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.helpers.NOPLogger;
 
 /**
  * Logs a handler's line once in each process. Every replica of an embedded group executes each command, and executes it again when
@@ -26,7 +26,8 @@ public final class HandlerLogs {
     private HandlerLogs() {}
 
     /**
-     * Returns the SLF4J logger of a class, which is disabled while {@link #isRepeat()} holds.
+     * Returns the SLF4J logger of a class, which writes nothing while {@link #isRepeat()} holds.
+     * Its levels stay enabled then, because a handler that asks for them must do the same work in each run.
      *
      * @param type gives the logger its name
      */
@@ -34,8 +35,14 @@ public final class HandlerLogs {
         Logger logger = LoggerFactory.getLogger(type);
         return (Logger) Proxy.newProxyInstance(
                 Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, (proxy, method, arguments) -> {
+                    if (isRepeat() && method.getReturnType() == void.class) {
+                        return null;
+                    } else if (isRepeat() && method.isDefault()) {
+                        return InvocationHandler.invokeDefault(
+                                proxy, method, arguments); // The fluent API ends here again.
+                    }
                     try {
-                        return method.invoke(isRepeat() ? NOPLogger.NOP_LOGGER : logger, arguments);
+                        return method.invoke(logger, arguments);
                     } catch (InvocationTargetException e) {
                         throw e.getTargetException();
                     }
@@ -45,6 +52,7 @@ public final class HandlerLogs {
     /**
      * Whether this thread executes a batch that this process, or an earlier run on the same folder, has executed before.
      * It is for the filter of a logging framework. It differs between replicas, so a handler must never call it.
+     * For the same reason, the filter must not change the result of {@code isInfoEnabled()} and its like.
      */
     public static boolean isRepeat() {
         return IS_REPEAT.get();
