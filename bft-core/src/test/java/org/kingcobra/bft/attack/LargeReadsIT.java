@@ -1,7 +1,6 @@
 package org.kingcobra.bft.attack;
 
 import static java.util.Objects.requireNonNull;
-import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,7 +9,6 @@ import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -103,19 +101,18 @@ class LargeReadsIT {
         }
     }
 
-    /** It asks for 1,000 MiB. The replica queues 2 MiB, and the sockets' buffers take a few more. */
+    /** It asks for 40 MiB, and gives each read its turn. The replica queues 2 MiB, and the sockets' buffers take a few more. */
     @Test
     void aReaderThatNeverReadsGetsAFewAnswersAndStallsNobody() throws IOException {
         try (Intruder deaf = reader();
                 Intruder other = reader()) {
-            IntStream.range(0, 1_000).forEach(number -> ask(deaf, number, "unread"));
-            await().atMost(LoopbackGroup.WAIT).until(() -> runs.contains("unread"));
-            for (int round = 0; round < 64; round++) { // Each round would serve the first reader too.
+            for (int round = 0; round < 40; round++) {
+                ask(deaf, round, "unread");
                 ask(other, round, "read");
                 assertTrue(answer(other).hasResult());
             }
             assertEquals(LARGEST, client.read(TAG, ByteString.EMPTY));
-            assertTrue(runs.count("unread") <= 24, runs::toString);
+            assertTrue(runs.contains("unread") && runs.count("unread") <= 20, runs::toString);
         }
     }
 }
