@@ -446,9 +446,15 @@ class StarterIT {
             var unused = Backups.take(lost.getBean(ReplicaGroup.class), folder.resolve("backup"));
         }
 
+        Identity authority = ApplicationKey.find(folder.resolve("old"), ApplicationKey.AUTHORITY_FILE)
+                .orElseThrow();
         Backups.Recovery recovery = Backups.recover(
-                folder.resolve("backup"), 1, GroupOptions.in(folder.resolve("new")), Services.mount(Tally::new));
+                folder.resolve("backup"),
+                1,
+                GroupOptions.in(folder.resolve("new")).withAuthority(authority.id()),
+                Services.mount(Tally::new));
         Files.copy(folder.resolve("old/application.p12"), folder.resolve("new/application.p12"));
+        Files.copy(folder.resolve("old/authority.p12"), folder.resolve("new/authority.p12"));
 
         assertEquals(List.of(), recovery.warnings());
         Client client = start(in + "new", OneService.class).getBean(Client.class);
