@@ -1,8 +1,8 @@
 # A KingCobra group (docs/network.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 6c8ba82062fdded623af10eb663b092b71d3ee2b79885fabbb119edc41338a33
+group: 677e79fa266fe638ef53e11e8d55e85ca8f311cc0bbeacec9ff7fbcbcfe34725
 replicas:
-  0: localhost:11501
+  0: localhost:21501
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 4f97ebcbd82ba7813cbe9af2d0dcb5547a43aae3ce2306d36880d104de203e9d
-  authority: b86d4e44d87212106efdcdab95cd4394fa6b6b96553e5252a615808558b8b2af
+  nonce: baa85d4e7c1abe9e0b17107631eef9637a43aae3ce2306d36880d104de203e9d
+  authority: 181635fa6ba85171b331eba3d7920c42a180fc180002c74456927e49069399e6
   keys:
-    0: 2afe988db26edacdbb31c1bd1b9cdd4d6148a99092f0850be8301ae55c6bf615
+    0: 76592b0c0ddbf660c0332d1ce62a1e9406abd5126acc09edca82cfe5ef463279
   parties: acme
   operators: acme
 rules:
