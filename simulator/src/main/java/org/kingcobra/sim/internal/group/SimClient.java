@@ -6,7 +6,9 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -122,6 +124,9 @@ final class SimClient {
     private final RandomStream audits;
     private final RandomStream withdrawals;
     private final NotSentCheck notSent;
+
+    /** The callers that wait in a retry, with their instances. A retry keeps its envelope, so it can end as too late. */
+    private final Map<Caller, ClientCore<Caller>> retrying = new LinkedHashMap<>();
 
     /** The replicas whose links it has seen close. */
     private final Set<Integer> unlinked = new TreeSet<>();
@@ -410,15 +415,20 @@ final class SimClient {
             Caller caller = call.caller();
             if (call.sent().isPresent()) {
                 group.reach(Mark.CALL_INDETERMINATE);
+                retrying.put(caller, core);
                 var unused = core.retry(call.sent().get(), ClientCore.NO_DEADLINE, group.nowMicros());
             } else {
                 group.reach(Mark.CALL_NOT_SENT);
                 notSent.reportedNotSent(caller.operation());
-                Caller next = Caller.of(caller.question(), caller.index(), caller.operation());
-                core.add(next.operation(), next, ClientCore.NO_DEADLINE);
+                sendAsNew(core, caller);
             }
         }
         core.flush(group.nowMicros());
+    }
+
+    private static void sendAsNew(ClientCore<Caller> core, Caller caller) {
+        Caller next = Caller.of(caller.question(), caller.index(), caller.operation());
+        core.add(next.operation(), next, ClientCore.NO_DEADLINE);
     }
 
     private void performEffectsOf(ClientCore<Caller> core) {
@@ -588,7 +598,12 @@ final class SimClient {
         for (int i = 0; i < answered.callers().size(); i++) {
             Caller caller = answered.callers().get(i);
             Reply reply = answered.replies().get(i);
-            if (caller.equals(READER)) {
+            ClientCore<Caller> retried = retrying.remove(caller);
+            if (retried != null && reply.is(CoreStatus.DEADLINE_EXCEEDED)) {
+                sendAsNew(retried, caller); // It has not run.
+                retried.flush(group.nowMicros());
+                group.after(0, this::perform);
+            } else if (caller.equals(READER)) {
                 group.reach(Mark.READ_IN_ORDER);
                 // A dishonest client may have signed another operation under this number, and get its reply.
                 reading = reading.filter(read -> honest);
