@@ -49,7 +49,8 @@ class FieldChangesTest {
             service.retainEvents(100, 1 << 20);
             service.timer(
                     Due.class,
-                    (due, call) -> entries.remove(new Key(due.entry().amount())).orElseThrow());
+                    (due, call) -> assertTrue(
+                            entries.remove(new Key(due.entry().amount())).isPresent()));
             service.command(Add.class, (add, call) -> {
                 entries.put(new Key(add.entry().amount()), add.entry());
                 call.publish(add.entry());
@@ -87,7 +88,8 @@ class FieldChangesTest {
             service.retainEvents(100, 1 << 20);
             service.timer(
                     Due.class,
-                    (due, call) -> entries.remove(new Key(due.entry().cents())).orElseThrow());
+                    (due, call) -> assertTrue(
+                            entries.remove(new Key(due.entry().cents())).isPresent()));
             service.command(Add.class, (add, call) -> {
                 entries.put(new Key(add.entry().cents()), add.entry());
                 call.publish(add.entry());

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.service;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -192,7 +193,8 @@ class TimersTest {
         handler = call -> call.require(false, Refusal.NO, "no money");
         act(call -> call.after(Duration.ofSeconds(1), new Due("")));
         group.advance(Duration.ofDays(1));
-        String message = Iterables.getOnlyElement(group.refusedTimers()).message();
+        String message =
+                requireNonNull(Iterables.getOnlyElement(group.refusedTimers())).message();
         assertTrue(
                 message.matches("service billing refused the timer Due .*NO.*no money.*the timer has ended"), message);
     }

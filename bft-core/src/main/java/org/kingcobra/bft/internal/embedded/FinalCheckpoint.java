@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.embedded;
 
 import static com.google.common.base.Preconditions.checkState;
+import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -122,6 +123,6 @@ final class FinalCheckpoint {
     }
 
     private static <T> T await(CompletableFuture<T> future) throws ExecutionException, TimeoutException {
-        return Uninterruptibles.getUninterruptibly(future, STEP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        return requireNonNull(Uninterruptibles.getUninterruptibly(future, STEP_TIMEOUT_SECONDS, TimeUnit.SECONDS));
     }
 }

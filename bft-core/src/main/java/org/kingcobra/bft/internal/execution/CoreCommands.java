@@ -92,7 +92,7 @@ public final class CoreCommands {
         return clockReading(epochMicros, /* isRunning= */ false);
     }
 
-    /** @param isRunning whether the clock runs between its readings, unlike a manual one */
+    /** As {@link #clockReading(long)}. A running clock advances between its readings, unlike a manual one. */
     public static ByteString clockReading(long epochMicros, boolean isRunning) {
         return CoreCommandProto.newBuilder()
                 .setClockReading(

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.runtime;
 
+import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.internal.runtime.Workers.nowMicros;
 
 import com.google.common.collect.ImmutableList;
@@ -599,8 +600,8 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
                     .ifPresent(operation.reply()::completeExceptionally);
         }
         try {
-            return Uninterruptibles.getUninterruptibly(
-                    operation.reply()); // It is done, or another thread is completing it.
+            // It is done, or another thread is completing it.
+            return requireNonNull(Uninterruptibles.getUninterruptibly(operation.reply()));
         } catch (ExecutionException e) {
             throw unwrap(e);
         }

@@ -4,7 +4,6 @@ import com.google.common.collect.Sets;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RequestedOperation;
@@ -15,7 +14,7 @@ import org.kingcobra.bft.internal.execution.Envelope;
  * so no envelope may hold that command, before or after the report. Equal commands are told apart by object identity.
  */
 final class NotSentCheck {
-    private final Map<RequestedOperation, OperationId> signed = new IdentityHashMap<>(); // never iterated
+    private final IdentityHashMap<RequestedOperation, OperationId> signed = new IdentityHashMap<>(); // never iterated
     private final Set<OperationId> late = new HashSet<>(); // never iterated
     private final Set<RequestedOperation> reported = Sets.newIdentityHashSet(); // never iterated
     private final Runnable violation;
