@@ -77,11 +77,11 @@ public final class FastRead {
                         || answer.mark().executed() == earlier.mark().executed());
     }
 
-    /** Equal results take their memory once. */
+    /** Equal results take their memory once, and their digests then compare by identity. */
     private ReadResponse withSharedBytes(ReadResponse answer) {
         for (ReadResponse other : newest.values()) {
             if (other.result().isPresent() && other.digest().equals(answer.digest())) {
-                return new ReadResponse(answer.mark(), answer.digest(), other.result());
+                return new ReadResponse(answer.mark(), other.digest(), other.result());
             }
         }
         return answer;

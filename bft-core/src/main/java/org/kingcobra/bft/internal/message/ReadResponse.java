@@ -32,12 +32,12 @@ public record ReadResponse(ReadMark mark, Digest digest, Optional<ByteString> re
     }
 
     public boolean isDeferred() {
-        return digest.equals(DEFERRED);
+        return result.isEmpty() && digest.equals(DEFERRED);
     }
 
     /** Whether the digest stands for a result. */
     public boolean hasRun() {
-        return !isDeferred() && !digest.equals(DECLINED);
+        return result.isPresent() || (!isDeferred() && !digest.equals(DECLINED));
     }
 
     public boolean isSound() {

@@ -17,9 +17,9 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.replica.AnsweredReads.SentResult;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
-import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.TileException;
 
@@ -40,9 +40,6 @@ public final class PendingReads {
      * between.
      */
     static final long ROUND_STEPS = 1 << 18;
-
-    /** The number of answered reads whose repeats are recognized. Each takes about 300 bytes. */
-    static final int REMEMBERED_MAX = 4_096;
 
     /** How soon a full link is checked again. */
     static final long LINK_POLL_MICROS = 2_000;
@@ -87,8 +84,6 @@ public final class PendingReads {
         }
     }
 
-    private record SentResult(ReadMark mark, Digest digest) {}
-
     private final Supplier<BatchExecutor> executor;
     private final Supplier<Optional<ReadMark>> mark;
     private final long holdMicros;
@@ -97,8 +92,7 @@ public final class PendingReads {
 
     private final Map<ReadId, Held> byId = new LinkedHashMap<>();
 
-    /** Oldest first. */
-    private final Map<ReadId, SentResult> sent = new LinkedHashMap<>();
+    private final AnsweredReads sent = new AnsweredReads();
 
     private long stepsLeft = ROUND_STEPS;
     private boolean awaitsLink;
@@ -115,7 +109,7 @@ public final class PendingReads {
         if (request.query().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX) {
             return;
         }
-        Held read = byId.get(request.id());
+        Held read = byId.isEmpty() ? null : byId.get(request.id());
         if (read == null) {
             read = new Held(request, nowMicros + holdMicros);
             if (!tryAnswer(read)) {
@@ -212,7 +206,8 @@ public final class PendingReads {
 
     /** Returns whether the read is done. If this replica has accepted more than it has executed, the client needs that later state. */
     private boolean answer(Held read, ReadMark at) {
-        SentResult earlier = sent.get(read.request.id());
+        SentResult earlier =
+                sent.find(read.request.id().reader(), read.request.id().number());
         ReadResponse response;
         if (earlier != null
                 && earlier.mark().membership() == at.membership()
@@ -243,10 +238,7 @@ public final class PendingReads {
                 : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
         stepsLeft -= (isPermitted ? state.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
         ReadResponse response = ReadResponse.of(at, ReadResults.encode(reply));
-        sent.put(request.id(), new SentResult(at, response.digest()));
-        if (sent.size() > REMEMBERED_MAX) {
-            sent.remove(sent.keySet().iterator().next());
-        }
+        sent.add(request.id().number(), new SentResult(request.id().reader(), at, response.digest()));
         return response;
     }
 }

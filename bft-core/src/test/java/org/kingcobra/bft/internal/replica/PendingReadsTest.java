@@ -161,7 +161,7 @@ class PendingReadsTest {
 
     @Test
     void onlyTheLastReadsAreRemembered() {
-        for (int number = 0; number <= PendingReads.REMEMBERED_MAX; number++) {
+        for (int number = 0; number <= AnsweredReads.CAPACITY; number++) {
             ask(1, number, 0);
             reads.settle(0);
         }
