@@ -27,7 +27,9 @@ final class SetupException extends RuntimeException {
         try {
             return step.get();
         } catch (IllegalArgumentException | GroupStartException | NoSuchSslBundleException e) {
-            throw new SetupException("KingCobra cannot start: " + e.getMessage() + ".", "Check " + properties + ".", e);
+            String action =
+                    e instanceof GroupStartException ? "Follow the advice above. If there is none, check " : "Check ";
+            throw new SetupException("KingCobra cannot start: " + e.getMessage() + ".", action + properties + ".", e);
         }
     }
 

@@ -54,10 +54,12 @@ final class FinalCheckpoint {
         this.size = size;
     }
 
-    /** Blocks until the checkpoint is stable, or logs why it is not. The application's clients and the clocks must have stopped. */
+    /** Closes the replicas once the checkpoint is stable, or logs why it is not. The application's clients and the clocks must have stopped. */
     static void take(List<RunningReplica> replicas, GroupSize size) {
         try {
             new FinalCheckpoint(replicas, size).take();
+            replicas.forEach(RunningReplica::close); // This completes their snapshots.
+            LOG.info("the group has stopped on a checkpoint, so its next start replays no command");
         } catch (ExecutionException | TimeoutException | ClientException | IllegalStateException e) {
             LOG.warn(
                     "the group stops without a final checkpoint ({}). Nothing is lost, but the next start replays"

@@ -4,6 +4,8 @@ import com.google.common.collect.Maps;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
@@ -78,7 +80,7 @@ final class AnswerLog {
      *
      * @throws UnfitServicesException if an earlier run answered the same batch differently, or with other writes or work
      */
-    void add(Digest previousHead, Execution execution) {
+    void add(Digest previousHead, Execution execution, Supplier<List<ServiceStatus>> services) {
         long sequence = execution.sequence();
         List<Long> checksums = List.copyOf(execution.checksums().values());
         LogRecord.Executed now =
@@ -91,9 +93,11 @@ final class AnswerLog {
                     "this release would change the past: in the replay of batch " + sequence + ", its services "
                             + difference(before, execution)
                             + ". They have changed without a new version, or are not deterministic. Its files are kept."
-                            + " Keep the previous handler, and declare the new one under the next version, such as service.since(2)."
-                            + " For an embedded group you can instead start the previous release, stop it cleanly, and then start this one."
-                            + " See docs/how-to/ship-a-change.md. If no release repeats the log, follow " + Split.PAGE,
+                            + " Keep the old handler, and declare the new one under the next version, with "
+                            + nextVersions(services.get())
+                            + ". For an embedded group you can instead start the release that ran last, stop it cleanly, and then start this one."
+                            + " See docs/how-to/ship-a-change.md. If the release that ran last fails in the same way, see "
+                            + Split.PAGE,
                     /* lacksVersion= */ false);
         }
         writesSinceCheckpoint += LogRecord.Executed.sumOf(checksums);
@@ -112,5 +116,15 @@ final class AnswerLog {
         return differing.isEmpty() && before.steps() != now.steps()
                 ? "do " + now.steps() + " steps of work instead of " + before.steps() + " for " + requests
                 : "store other values than before for " + requests;
+    }
+
+    private static String nextVersions(List<ServiceStatus> services) {
+        List<String> upgraded = services.stream()
+                .filter(service -> service.versionInForce() > 1)
+                .map(service -> "service.since(" + (service.versionInForce() + 1) + ") in " + service.name())
+                .toList();
+        return upgraded.isEmpty()
+                ? "service.since(2)"
+                : String.join(", ", upgraded) + ", or since(2) in any other service";
     }
 }

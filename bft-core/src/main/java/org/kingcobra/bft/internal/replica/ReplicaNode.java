@@ -652,7 +652,7 @@ public final class ReplicaNode {
         schedule.logged(effect.batch().bytes());
         Digest previousHead = executor.chainHead();
         Execution execution = io.execute(batch, () -> apply(batch));
-        answers.add(previousHead, execution);
+        answers.add(previousHead, execution, executor::services);
         io.chained(new Message.Decided(effect.decision(), effect.batch()), previousHead, execution);
         io.executed(batch, execution);
         log.ifPresent(ReplicaLog::writeSlice);

@@ -39,8 +39,9 @@ class AnswerLogTest {
         List<LogRecord> records = List.of(new LogRecord.Executed(5, diverged, diverged, 0, List.of()));
         WriteBarrier barrier = changed.read(Durability.DURABLE).orElseThrow().barrier();
         Execution replay = new Execution(5, Digest.ZERO, List.of(), new MerkleTree(List.of()));
-        new AnswerLog(records, 4, barrier).add(Digest.ZERO, replay);
-        assertThrows(UnfitServicesException.class, () -> new AnswerLog(records, 4, barrier).add(diverged, replay));
+        new AnswerLog(records, 4, barrier).add(Digest.ZERO, replay, List::of);
+        assertThrows(
+                UnfitServicesException.class, () -> new AnswerLog(records, 4, barrier).add(diverged, replay, List::of));
     }
 
     @Test
@@ -64,7 +65,9 @@ class AnswerLogTest {
         LogRecord wrong = new LogRecord.Executed(5, head, head, 0, List.of(7L));
         Execution replay = new Execution(5, head, List.of(), new MerkleTree(List.of()));
 
-        assertThrows(UnfitServicesException.class, () -> new AnswerLog(List.of(wrong), 4, barrier).add(head, replay));
-        new AnswerLog(List.of(wrong, LogRecord.Executed.retraction(5)), 4, barrier).add(head, replay);
+        assertThrows(
+                UnfitServicesException.class,
+                () -> new AnswerLog(List.of(wrong), 4, barrier).add(head, replay, List::of));
+        new AnswerLog(List.of(wrong, LogRecord.Executed.retraction(5)), 4, barrier).add(head, replay, List::of);
     }
 }

@@ -21,6 +21,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -126,7 +127,7 @@ class ChangedReleaseTest {
     private static void assertRefused(String expected, Handler handler) {
         String message = String.valueOf(assertThrows(UnfitServicesException.class, () -> replay(handler, 2))
                 .getMessage());
-        assertTrue(message.contains(expected) && message.contains("since(2)"), message);
+        assertTrue(message.contains(expected) && message.contains("service.since(4) in shop"), message);
     }
 
     private static void replay(Handler handler, int release) {
@@ -142,7 +143,11 @@ class ChangedReleaseTest {
                 .read(Durability.MEMORY)
                 .orElseThrow()
                 .barrier();
-        new AnswerLog(List.of(logged), 0, barrier).add(GENESIS.groupId(), execute(handler, release));
+        new AnswerLog(List.of(logged), 0, barrier)
+                .add(
+                        GENESIS.groupId(),
+                        execute(handler, release),
+                        () -> List.of(new ServiceStatus(1, "shop", 1, 3, 3, 1, List.of())));
     }
 
     private static Execution execute(Handler handler, int release) {
