@@ -9,6 +9,9 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 
 /** The application's properties or beans do not let KingCobra start. {@link SetupFailureAnalyzer} prints it without a stack trace. */
 final class SetupException extends RuntimeException {
+    /** An error that points to this page is about the release, so no property would fix it. */
+    private static final String RELEASE_GUIDE = "docs/how-to/ship-a-change.md";
+
     private final String problem;
     private final String action;
 
@@ -27,9 +30,10 @@ final class SetupException extends RuntimeException {
         try {
             return step.get();
         } catch (IllegalArgumentException | GroupStartException | NoSuchSslBundleException e) {
-            String action =
-                    e instanceof GroupStartException ? "Follow the advice above. If there is none, check " : "Check ";
-            throw new SetupException("KingCobra cannot start: " + e.getMessage() + ".", action + properties + ".", e);
+            String action = String.valueOf(e.getMessage()).contains(RELEASE_GUIDE)
+                    ? "Follow " + RELEASE_GUIDE
+                    : "Check " + properties;
+            throw new SetupException("KingCobra cannot start: " + e.getMessage() + ".", action + ".", e);
         }
     }
 
