@@ -49,7 +49,7 @@ class SchedulesTest {
 
     @Test
     void theStatisticsNameTheRefusalsThatNeverFired() {
-        SimReport report = Simulation.run(Simulation.generate(1, 4, "core"));
+        SimReport report = Simulation.run(Simulation.generate(3, 4, "core"));
         RunStatistics statistics = new RunStatistics();
         statistics.add(0, report);
         String never = statistics

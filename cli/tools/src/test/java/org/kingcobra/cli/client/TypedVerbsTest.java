@@ -11,10 +11,10 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Command;
@@ -215,10 +215,11 @@ class TypedVerbsTest {
         assertRefused("name its jars or folders with --class-path", "--service", "shop.Inventory", "--class-path", ".");
         assertRefused("nowhere.jar cannot be read", "--service", "shop.Inventory", "--class-path", "nowhere.jar");
         assertRefused("constructor takes a Definition", "--service", "java.lang.String");
-        assertRefused("Tagged.tags has the type java.util.Set", "--service", Unordered.class.getName());
+        assertRefused("Tagged.tags has the type java.util.HashSet", "--service", Unordered.class.getName());
     }
 
-    record Tagged(Set<String> tags) {}
+    @SuppressWarnings("NonApiType") // It is to be refused.
+    record Tagged(HashSet<String> tags) {}
 
     static final class Unordered {
         Unordered(Definition service) {
