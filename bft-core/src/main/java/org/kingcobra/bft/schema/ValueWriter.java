@@ -32,6 +32,7 @@ import org.kingcobra.bft.schema.Shape.Union;
  */
 final class ValueWriter {
     private static final int INITIAL_BYTES = 96;
+    private static final int LONG_TEXT_BYTES = 32;
 
     /** An element as it follows its tag. */
     private record Encoded(ByteString bytes) {}
@@ -156,10 +157,7 @@ final class ValueWriter {
             case INT64 -> varint((Long) value);
             case FLOAT -> fixed(Float.floatToIntBits((Float) value), Float.BYTES); // All NaNs have one encoding.
             case DOUBLE -> fixed(Double.doubleToLongBits((Double) value), Double.BYTES);
-            case STRING -> {
-                varint(Utf8.encodedLength((String) value)); // It throws for half of a surrogate pair.
-                raw(((String) value).getBytes(StandardCharsets.UTF_8));
-            }
+            case STRING -> text((String) value);
             case BYTES -> {
                 ByteString content = (ByteString) value;
                 varint(content.size());
@@ -168,6 +166,16 @@ final class ValueWriter {
                 size += content.size();
             }
         }
+    }
+
+    /** The JDK encodes half of a surrogate pair as a question mark, and Guava throws for it. Long ASCII text skips Guava's slower loop. */
+    private void text(String text) {
+        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+        boolean isLongAscii = utf8.length >= LONG_TEXT_BYTES
+                && utf8.length == text.length()
+                && text.equals(new String(utf8, StandardCharsets.ISO_8859_1));
+        varint(isLongAscii ? utf8.length : Utf8.encodedLength(text));
+        raw(utf8);
     }
 
     private void checkSince(int since, Object what) {

@@ -149,4 +149,13 @@ class EverydayTypesTest {
                 .toString();
         assertTrue(message.contains("lacks [ZWG]"), message);
     }
+
+    @Test
+    void longTextKeepsItsQuestionMarksAndHalfOfASurrogatePairIsRefused() {
+        RecordCodec<String> codec = RecordCodec.of(String.class);
+        String text = "why? ".repeat(20);
+
+        assertEquals(text, codec.readBack(codec.encode(text)));
+        assertThrows(IllegalArgumentException.class, () -> codec.encode(text + Character.MIN_HIGH_SURROGATE));
+    }
 }
