@@ -62,7 +62,7 @@ public interface ReplicaMetrics {
         /** Its state differs from that of a quorum. It fetches theirs. */
         DIVERGED,
         /**
-         * So many voters have another state that its checkpoint gets no quorum, or more than f have other results for the same batches.
+         * Its checkpoint gets no quorum because the states differ, or more than f voters have other results for the same batches.
          * Only replicas on the network compare results between checkpoints.
          */
         SPLIT,

@@ -22,7 +22,7 @@ import org.kingcobra.bft.service.ServiceCell;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** What replicas sign, and what callers see, when a command is not done. */
+/** The signed reply and the explanation of a command that is not done. */
 class ExplanationsTest {
     private static final String SIGNED = "kingcobra.NO_HANDLER(\"Unknown\")";
 

@@ -12,7 +12,7 @@ import org.kingcobra.bft.state.Leases.Admission;
 
 /**
  * A map whose entries clients hold on lease, by the rules of {@link Leases}: each has an owner, their number is bounded,
- * and an unused one lapses. {@link Definition#leasedMap} makes it. The idle time counts as a delay of {@link Invocation#after} does.
+ * and an unused one expires. {@link Definition#leasedMap} makes it. The idle time counts as a delay of {@link Invocation#after} does.
  */
 public final class LeasedMap<K, V> {
     /**

@@ -182,7 +182,7 @@ final class ServiceTimers {
         WorkMeter work = service.state().space().work();
         work.chargeTo(timer.client, /* hasQuota= */ false);
         put(new TimerId(dueMicros, id.number()), timer);
-        work.start(work.stepsLeft()); // What follows is the group's own work again.
+        work.start(work.stepsLeft()); // The rest is the group's own work again.
     }
 
     void cancel(TimerId id) {

@@ -26,7 +26,7 @@ import org.kingcobra.bft.model.Digest;
  * </ul>
  */
 public final class EventBudget {
-    /** What an event takes in memory beside its payload, rounded up. */
+    /** The memory of an event beside its payload, rounded up. */
     private static final long EVENT_OVERHEAD_BYTES = 256;
 
     private record Pool(Digest group, int replica) {}
@@ -51,7 +51,7 @@ public final class EventBudget {
         return new Account(group, topic, listener, executor);
     }
 
-    /** What one subscription holds. It calls the listener, on one thread at a time. */
+    /** The events of one subscription. It calls the listener, on one thread at a time. */
     final class Account {
         private final Digest group;
         private final String topic;

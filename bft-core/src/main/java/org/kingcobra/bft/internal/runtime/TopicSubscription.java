@@ -42,7 +42,7 @@ final class TopicSubscription implements Subscription {
     /** The pool for the copies of delivered events. No replica has this id. */
     private static final int LATE_POOL = -1;
 
-    /** What a signed copy takes in memory beside its encoding, rounded up. */
+    /** The memory of a signed copy beside its encoding, rounded up. */
     private static final long COPY_OVERHEAD_BYTES = 1_536;
 
     /** Late copies are compared for this many of the newest events, because they may convict those that were believed. */
