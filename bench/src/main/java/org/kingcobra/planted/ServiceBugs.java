@@ -117,10 +117,7 @@ final class ServiceBugs {
                 bug(
                         "spare-approval-stays",
                         "a command uses up its own approvals only, so a spare one can later undo it",
-                        in(
-                                "Approvals",
-                                "other.command().request().isPresent()",
-                                "other.number() != proposal.number()")),
+                        in("Approvals", "!command.hasRequest() && isChange(other)", "false")),
                 bug(
                         "turn-for-each-key",
                         "each key of a party has its own turn in the queues",

@@ -83,7 +83,7 @@ class CliReferenceTest {
 
     private static String table(CommandSpec command) {
         String rows = Stream.<ArgSpec>concat(command.positionalParameters().stream(), command.options().stream())
-                .filter(argument -> !argument.hidden() && !isHelp(argument))
+                .filter(argument -> !argument.hidden() && !argument.inherited() && !isHelp(argument))
                 .map(argument -> "| `" + label(argument).replace("|", "\\|") + "` | "
                         + (argument.isOption() && argument.required() && argument.group() == null ? "required: " : "")
                         + inOneLine(argument.description()).replace("|", "\\|") + " |\n")

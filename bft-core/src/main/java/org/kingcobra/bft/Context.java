@@ -51,6 +51,11 @@ public interface Context {
      * @return {@link CoreStatus#UNKNOWN_SERVICE} or {@link CoreStatus#UNKNOWN_REQUEST} if there is no such service
      */
     default Reply forward(int service, ByteString payload) {
+        return forward(service, payload, "");
+    }
+
+    /** As {@link #forward(int, ByteString)}. If the command is governed by several keys, the request id names its proposal. */
+    default Reply forward(int service, ByteString payload, String requestId) {
         return Reply.refused(CoreStatus.UNKNOWN_SERVICE);
     }
 

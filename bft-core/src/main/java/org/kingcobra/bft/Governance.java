@@ -11,6 +11,7 @@ public interface Governance {
     /**
      * The group has recorded the caller's approval, but the command has not run yet. This is not a refusal: the command runs as
      * soon as enough other keys approve its {@link Proposal}. {@code GroupAuthority.retract} takes the approval back.
+     * They name it by its number, or by an id that all have chosen: see {@code GroupAuthority.withId} and {@code RequestIds}.
      *
      * <pre>{@code
      * try {
@@ -24,7 +25,8 @@ public interface Governance {
         private final long proposal;
 
         MoreApprovalsNeededException(long proposal, String message) {
-            super(message);
+            super(message + ". The others use kingcobra govern approve " + proposal
+                    + ", unless all send it under one id");
             this.proposal = proposal;
         }
 

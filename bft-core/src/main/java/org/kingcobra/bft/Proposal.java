@@ -11,7 +11,7 @@ import org.kingcobra.bft.model.ClientId;
  * A command of the group's authority that waits for more approvals (docs/explanation/reconfiguration.md).
  *
  * @param number counts the group's proposals, from 1
- * @param configuration the proposal ends when the group gets a newer one
+ * @param configuration the one in which it was opened. A proposed change of the group ends with it
  * @param encoded see {@link #command}
  * @param approvals oldest first
  */

@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.text.CoreReason;
 /**
  * The result of a command.
  *
- * @param effective whether its changes remain; a refused command has none
+ * @param effective whether its changes remain; a refused command has none, and neither has a late approval of a proposal
  * @param status a {@link Status#code()}; 0 is done
  * @param result the bytes for the client to decode
  */

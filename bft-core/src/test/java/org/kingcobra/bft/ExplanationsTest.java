@@ -128,11 +128,12 @@ class ExplanationsTest {
                             .proposal());
         }
 
-        Answer<String> second = group.client("b").submit(pay).join().map(Object::toString);
+        Answer<String> second =
+                RequestIds.submit(group.client("b"), "id", pay).join().map(Object::toString);
         assertTrue(second.isPending());
         assertFalse(second.isDone() || second.isRefused());
         assertEquals(OptionalLong.of(2), second.proposal());
-        assertEquals(100, group.client("c").call(pay));
+        assertEquals(100, RequestIds.call(group.client("c"), "id", pay));
     }
 
     @Test

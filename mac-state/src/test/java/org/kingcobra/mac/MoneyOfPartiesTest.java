@@ -57,6 +57,7 @@ class MoneyOfPartiesTest {
 
     private Reply decide(Command<?> command) {
         ByteString approval = AuthorityCommands.request(NamedRequest.payloadOf(command))
+                .withId("decision-" + group.sequence())
                 .in(new GroupAuthority(bolt).configuration().number());
         group.client("acme").execute(AuthorityCommands.TAG, approval);
         return bolt.execute(AuthorityCommands.TAG, approval);

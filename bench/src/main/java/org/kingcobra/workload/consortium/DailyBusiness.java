@@ -139,7 +139,10 @@ final class DailyBusiness {
                 .limit(2)
                 .toList();
         return switch (random.below(open.isEmpty() ? 8 : 16)) {
-            case 0, 1 -> RequestDraws.named(draws.decree());
+            case 0 -> RequestDraws.named(draws.decree());
+            case 1 ->
+                ofAuthority(AuthorityCommands.request(NamedRequest.payloadOf(draws.decree()))
+                        .withId("decree-" + random.below(6)));
             case 2 -> permit(group, key, isHostile && everybody.size() < 24 ? newKey(group) : random.pick(everybody));
             case 3 ->
                 ofAuthority(AuthorityCommands.permit(random.pick(List.of(

@@ -20,6 +20,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
@@ -44,10 +45,14 @@ final class PartyModel {
         }
     }
 
+    private record Executed(AuthorityCommandProto decision, Reply reply) {}
+
     private final ModelJournal journal;
     private final int keysPerPartyMax;
     private final Map<ClientId, Permit> permits = new TreeMap<>();
     private final Map<Long, Proposal> proposals = new TreeMap<>();
+    private final Map<Long, Executed> executed = new TreeMap<>();
+    private final Map<String, Long> executedIds = new TreeMap<>();
     private final ModelJournal.Cell<Long> lastProposal;
     private final ModelJournal.Cell<Long> proposedConfiguration;
     private ConfigurationChain chain;
@@ -64,7 +69,7 @@ final class PartyModel {
         chain = ordered;
     }
 
-    /** On a recovery: keep the permits, and forget the proposals. */
+    /** On a recovery: keep the permits, and forget the open proposals. */
     void recovered(ConfigurationChain first) {
         chain.newestFirst()
                 .forEach(each -> each.parties().forEach((key, party) -> {
@@ -74,7 +79,7 @@ final class PartyModel {
                 }));
         chain = first;
         List.copyOf(proposals.keySet()).forEach(number -> journal.remove(proposals, number));
-        lastProposal.set(0L);
+
         proposedConfiguration.set(0L);
     }
 
@@ -93,10 +98,12 @@ final class PartyModel {
     List<Proposal> open(long nowMicros) {
         Instant oldest = instant(nowMicros).minus(Duration.ofDays(7));
         return proposals.values().stream()
-                .filter(each -> each.configuration() == chain.newest().number())
+                .filter(each -> each.configuration() == chain.newest().number()
+                        || each.command().request().isPresent())
                 .map(each -> with(
                         each,
                         each.approvals().stream()
+                                .filter(approval -> chain.newest().isAuthorityKey(approval.key()))
                                 .filter(approval -> approval.time().isAfter(oldest))))
                 .filter(each -> !each.approvals().isEmpty())
                 .toList();
@@ -135,6 +142,14 @@ final class PartyModel {
     /** @param request runs the command's request, if it has one */
     Reply govern(AuthorityCommandProto command, ModelCall call, Supplier<Reply> request) {
         requireAuthority(call);
+        Executed earlier = executed.get(executedIds.getOrDefault(command.getId(), command.getProposal()));
+        if (earlier != null && earlier.decision().equals(decisionOf(command))) {
+            return new Reply(
+                    /* effective= */ false,
+                    earlier.reply().status(),
+                    earlier.reply().result());
+        }
+        RefusedException.unless(!executedIds.containsKey(command.getId()), CoreStatus.PROPOSAL_REFUSED);
         RefusedException.unless(
                 command.getConfiguration() == chain.newest().number(), CoreStatus.CONFIGURATION_CHANGED);
         if (command.hasPermit()) {
@@ -179,12 +194,17 @@ final class PartyModel {
         journal.put(permits, key, new Permit(party, Standing.PERMITTED, consents || (old != null && old.isBound())));
     }
 
-    /** A request joins another party's proposal only by its number. A change of the group joins any equal one. */
+    /** A request joins another party's proposal only by its number or id. A change of the group joins any equal one. */
     private Reply approve(AuthorityCommandProto command, ModelCall call, Supplier<Reply> request) {
         ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
+        boolean hasId = !command.getId().isEmpty();
         Optional<Proposal> joined = open(call.nowMicros()).stream()
-                .filter(each -> each.encoded().equals(encoded))
-                .filter(each -> command.getProposal() == 0 || each.number() == command.getProposal())
+                .filter(each -> each.command()
+                        .in(0)
+                        .equals(AuthorityCommands.Command.decode(encoded).in(0)))
+                .filter(each -> command.getProposal() == 0
+                        ? !command.hasRequest() || hasId
+                        : each.number() == command.getProposal())
                 .findFirst();
         RefusedException.unless(joined.isPresent() || command.getProposal() == 0, CoreStatus.PROPOSAL_REFUSED);
         Supplier<Reply> effect = command.hasRequest() ? request : changeOf(command);
@@ -202,11 +222,26 @@ final class PartyModel {
             return Reply.ended(CoreStatus.APPROVAL_RECORDED, ByteString.EMPTY);
         }
         open(call.nowMicros()).stream()
-                .filter(each -> command.hasRequest()
-                        ? each.number() == after.number()
-                        : each.command().request().isEmpty())
+                .filter(each -> each.number() == after.number()
+                        || (hasId && each.command().id().equals(command.getId()))
+                        || (!command.hasRequest() && each.command().request().isEmpty()))
                 .forEach(each -> journal.remove(proposals, each.number()));
-        return effect.get();
+        Reply reply = effect.get();
+        if (command.hasErase()) {
+            List.copyOf(executed.keySet()).forEach(number -> journal.remove(executed, number));
+        }
+        if (hasId) {
+            lastProposal.set(Math.max(lastProposal.get(), after.number()));
+            journal.put(executedIds, command.getId(), after.number());
+        }
+        if (hasId || joined.isPresent()) {
+            journal.put(executed, after.number(), new Executed(decisionOf(command), reply));
+        }
+        return reply;
+    }
+
+    private static AuthorityCommandProto decisionOf(AuthorityCommandProto command) {
+        return command.toBuilder().clearProposal().clearConfiguration().build();
     }
 
     /** Refuses a change that does not fit, or returns its effect. The workload draws only well-formed configurations. */

@@ -108,7 +108,9 @@ final class Siege {
     private void decide(AuthorityCommands.Command command) {
         Reply last = Reply.DONE;
         for (String party : clerks.keySet()) {
-            last = group.call(keyOf(party), business.ofAuthority(command));
+            last = group.call(
+                    keyOf(party),
+                    business.ofAuthority(command.approving(last.proposal().orElse(0))));
         }
         Breach.unless(last.isDone(), "I31", "three parties cannot %s: %s", command, last);
     }

@@ -103,7 +103,7 @@ public final class IdempotencyService {
     /**
      * The outcome of a command under an id.
      *
-     * @param isFinal whether every repeat gets this reply. It is false for a refusal that only means "not yet"
+     * @param isFinal whether every repeat gets this reply. It is false for a pending approval, and for a refusal that means "not yet"
      * @param sequence the batch that gave the reply first
      * @param agreedTimeMicros the agreed time in that batch, in microseconds since the epoch
      */
@@ -237,7 +237,7 @@ public final class IdempotencyService {
     private Reply forward(ExecuteOnce command, Invocation call) {
         isForwarding = true;
         try {
-            return call.context().forward(command.service(), command.payload());
+            return call.context().forward(command.service(), command.payload(), command.id());
         } finally {
             isForwarding = false;
         }
@@ -251,6 +251,8 @@ public final class IdempotencyService {
         boolean isJudged = reply.status() >= Status.FIRST_SERVICE_CODE
                 || reply.is(CoreStatus.REFUSED)
                 || reply.is(CoreStatus.SERVICE_FAILED);
-        return reply.effective() || (isJudged && !call.context().isTemporary(reply));
+        boolean hasRun =
+                reply.isDone() || (reply.effective() && reply.proposal().isEmpty());
+        return hasRun || (isJudged && !call.context().isTemporary(reply));
     }
 }

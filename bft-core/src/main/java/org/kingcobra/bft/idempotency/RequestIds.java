@@ -41,8 +41,8 @@ public final class RequestIds {
      *
      * @param id 1 to 128 printable ASCII characters without spaces
      * @throws org.kingcobra.bft.RefusedException with the service's reason, or with an {@link IdempotencyStatus}
-     * @throws org.kingcobra.bft.Governance.MoreApprovalsNeededException if a governed command waits for other keys. A repeat
-     *     under the id gets this outcome again, also after the command has run
+     * @throws org.kingcobra.bft.Governance.MoreApprovalsNeededException if a governed command waits for other keys. They send it
+     *     under the same id, which names the proposal. A repeat gets the answer once the command has run
      */
     public static <R> R call(Client client, String id, Command<R> command) {
         return NamedRequest.answer(command, execute(client, id, NamedRequest.TAG, NamedRequest.payloadOf(command)))

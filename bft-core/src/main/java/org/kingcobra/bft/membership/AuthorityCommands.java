@@ -85,6 +85,16 @@ public final class AuthorityCommands {
                     .setReconfigure(encoded.getReconfigure().toBuilder().setParty(party)));
         }
 
+        /** The same command under an id that the key holders have chosen. At most one command ever runs under an id. */
+        public Command withId(String id) {
+            return new Command(encoded.toBuilder().setId(id));
+        }
+
+        /** The id of the decision; empty if it has none. */
+        public String id() {
+            return encoded.getId();
+        }
+
         /** The {@code NamedRequest} for a service, if this command holds one. */
         public Optional<ByteString> request() {
             return encoded.hasRequest() ? Optional.of(encoded.getRequest()) : Optional.empty();

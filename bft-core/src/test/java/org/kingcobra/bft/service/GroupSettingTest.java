@@ -56,7 +56,8 @@ class GroupSettingTest {
         assertTrue(change(group, "clerk", "shop.max", "9").is(CoreStatus.NOT_THE_AUTHORITY));
         assertTrue(change(group, "a", "shop.max", "9").is(CoreStatus.APPROVAL_RECORDED));
         assertEquals(5, group.client("c").call(new Show()));
-        assertTrue(change(group, "b", "shop.max", "9").isDone());
+        GroupAuthority second = new GroupAuthority(group.client("b"));
+        assertTrue(second.approve(second.proposals().get(0)).isDone());
         Client restored = group.restoredCopy().client("c");
         assertEquals(9, restored.call(new Show()));
         assertEquals(List.of(new ChangeSetting.InForce("shop", "shop.max", "9")), ChangeSetting.inForce(restored));
@@ -91,7 +92,8 @@ class GroupSettingTest {
         assertEquals(ChangeSetting.inForce(old.client("a")), ChangeSetting.inForce(next.client("a")));
         next.switchTo(release.tag(), 2);
         change(next, "a", "shop.fee", "3");
-        assertTrue(change(next, "b", "shop.fee", "3").isDone());
+        assertTrue(next.govern(new ChangeSetting("shop.fee", "3").requestTo("shop"))
+                .isDone());
     }
 
     @Test

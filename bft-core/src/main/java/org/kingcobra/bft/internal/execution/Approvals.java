@@ -5,18 +5,24 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.store.RunMap;
+import org.kingcobra.bft.internal.store.SortKey;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands.Command;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
@@ -26,7 +32,7 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * The open proposals of the authority, as replicated state.
+ * The proposals of the authority, as replicated state.
  *
  * <p><b>Problem.</b> To change the group, or to act for it, a threshold of the authority's keys must agree. They
  * answer at different times, and an old approval must not be usable for something that its sender no longer wants.
@@ -34,15 +40,17 @@ import org.kingcobra.bft.state.StateSpace;
  * <p><b>Steps.</b> For each approval by one of those keys:
  *
  * <ol>
- *   <li>It drops the approvals that have expired, or belong to an earlier configuration.
- *   <li>It finds the proposal with exactly this command, or opens one under the next number, and adds the sender's approval.
+ *   <li>If the proposal with this number or id has run, it answers with that outcome.
+ *   <li>It drops expired approvals, those of former keys, and the proposed changes of an earlier configuration.
+ *   <li>It adds the approval to the proposal with this command and this number or id, or opens a proposal under the next number.
+ *       Different commands under one id are separate proposals, so no key can occupy an id.
  *   <li>Below the threshold, it stores the proposal. A change of the group is first tried and undone, so a wrong one is refused early.
- *   <li>At the threshold, it executes the command and ends the proposal. A change of the group also ends all other proposed changes.
+ *   <li>At the threshold, it executes the command and ends all proposals with its id. A change of the group also ends all other changes.
  *       If the command is refused, the proposal stays open without the last approval.
  * </ol>
  *
  * <p><b>Invariants.</b> A stored proposal has at least one approval, and at most one of each key. A key has at most
- * {@value #OPEN_PER_KEY_MAX} open approvals, so it cannot crowd out another key. A proposal takes effect at most once.
+ * {@value #OPEN_PER_KEY_MAX} open approvals, so it cannot crowd out another key. A number or an id takes effect at most once.
  *
  * <p><b>Threads.</b> Only the thread that executes commands calls it. A refused command undoes its changes.
  */
@@ -53,12 +61,22 @@ final class Approvals {
     /** With 16 keys, all open proposals then take 8 MiB. */
     static final int COMMAND_BYTES_MAX = 8 << 10;
 
+    /** The outcomes that are kept for late approvals. They take at most 4 MiB. */
+    static final int OUTCOMES_MAX = 1024;
+
+    private static final int RESULT_BYTES_MAX = 4 << 10;
     private static final int LISTED_MAX = 16;
     private static final int PROPOSAL_STEPS = 256;
+
+    private record Outcome(Digest decision, Reply reply) {}
+
+    /** The number of each executed proposal, by the digest of its id. It never shrinks, so it lies on disk. */
+    final RunMap executedIds;
 
     private final Configurations configurations;
     private final Journal journal;
     private final ReplicatedMap<Long, Proposal> open;
+    private final ReplicatedMap<Long, Outcome> outcomes;
     private final ReplicatedCell<Long> lastNumber;
 
     Approvals(StateSpace space, Configurations configurations) {
@@ -66,27 +84,52 @@ final class Approvals {
         this.journal = space.journal();
         this.open = space.map("proposals", Codec.LONG, RecordCodec.of(Proposal.class));
         this.lastNumber = space.cell("last-proposal", Codec.LONG, 0L);
+        this.outcomes = space.map("proposal-outcomes", Codec.LONG, RecordCodec.of(Outcome.class));
+        this.executedIds = RunMap.in(space, "proposal-ids");
     }
 
-    /** The refusal, unless the sender is a key of the authority and names the newest configuration. */
-    Optional<Reply> refusal(ClientId sender, AuthorityCommandProto command) {
+    /** On a recovery: keep what has run, and leave the open proposals behind. */
+    void inherit(Approvals old) {
+        lastNumber.set(old.lastNumber.get());
+        old.outcomes.view().forEach(outcomes::put);
+        executedIds.takeOver(old.executedIds);
+    }
+
+    /** The reply to a command that cannot count as an approval: a refusal, or the outcome of its executed proposal. */
+    Optional<Reply> refusalOrOutcome(ClientId sender, AuthorityCommandProto command) {
         Configuration newest = configurations.chain().newest();
         if (!newest.isAuthorityKey(sender)) {
             return Optional.of(Reply.refused(CoreStatus.NOT_THE_AUTHORITY));
+        } else if (!command.getId().matches("[!-~]{0,128}")) {
+            return Optional.of(Reply.malformed(CoreReason.INVALID_PROPOSAL_ID.with()));
         }
-        return command.getConfiguration() == newest.number()
-                ? Optional.empty()
-                : Optional.of(Reply.refused(
-                        CoreStatus.CONFIGURATION_CHANGED,
-                        CoreReason.OTHER_CONFIGURATION.with(command.getConfiguration(), newest.number())));
+        return outcome(command)
+                .or(() -> command.getConfiguration() == newest.number()
+                        ? Optional.empty()
+                        : Optional.of(Reply.refused(
+                                CoreStatus.CONFIGURATION_CHANGED,
+                                CoreReason.OTHER_CONFIGURATION.with(command.getConfiguration(), newest.number()))));
+    }
+
+    /** A repeated success is not effective, so receipts and histories distinguish it from the execution. */
+    private Optional<Reply> outcome(AuthorityCommandProto command) {
+        Optional<Long> numberOfId = Optional.ofNullable(executedIds.get(idOf(command)))
+                .map(bytes -> bytes.asReadOnlyByteBuffer().getLong());
+        boolean isNumberOnly = command.getCommandCase() == AuthorityCommandProto.CommandCase.COMMAND_NOT_SET;
+        return outcomes.get(numberOfId.orElse(command.getProposal()))
+                .filter(kept -> isNumberOnly || kept.decision().equals(decisionOf(command)))
+                .map(Outcome::reply)
+                .map(first -> new Reply(!first.isDone(), first.status(), first.result()))
+                .or(() -> numberOfId.map(
+                        number -> Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.ID_HAS_RUN.with(number))));
     }
 
     /**
-     * On a command without a {@link #refusal}: count it for the proposal that holds it, or open one. On the last approval that
+     * On a command without a {@link #refusalOrOutcome}: count it for the proposal that it names, or open one. On the last approval that
      * is needed: execute the command.
      *
-     * <p>A service's command may be wanted twice, such as minting. So an equal command after the last approval opens a new proposal.
-     * An approval that names its proposal's number never does.
+     * <p>A service's command, such as minting, takes effect each time it runs. So it joins a proposal only by number or id.
+     * A change of the group is idempotent, and also joins an equal change.
      */
     Reply approve(Ordered ordered, AuthorityCommandProto command, Supplier<Reply> effect) {
         journal.work().spend((long) PROPOSAL_STEPS * open.size());
@@ -98,44 +141,74 @@ final class Approvals {
         }
 
         ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
+        Digest decision = decisionOf(command);
+        boolean mayJoin = !command.hasRequest() || !command.getId().isEmpty();
         Proposal found = open.view().values().stream()
-                .filter(each -> each.encoded().equals(encoded)
-                        && (command.getProposal() == 0 || each.number() == command.getProposal()))
+                .filter(each -> command.getProposal() == 0 ? mayJoin : each.number() == command.getProposal())
+                .filter(each -> isChange(each)
+                        ? each.encoded().equals(encoded)
+                        : each.command().id().equals(command.getId())
+                                && decisionOf(each.command()).equals(decision))
                 .findFirst()
                 .orElseGet(() -> new Proposal(lastNumber.get() + 1, command.getConfiguration(), encoded, List.of()));
         if (command.getProposal() != 0 && !open.contains(found.number())) {
             return Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.NO_SUCH_PROPOSAL.with());
         }
         Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
-        return command.hasRequest()
-                ? approveRequest(approved, own.key(), effect)
-                : approveChange(approved, own.key(), effect);
-    }
-
-    /** If the service refuses the command, its proposal stays open without the last approval. */
-    private Reply approveRequest(Proposal proposal, ClientId sender, Supplier<Reply> effect) {
-        if (!authority().isMetBy(proposal.approvers())) {
-            return keep(proposal, sender);
+        if (authority().isMetBy(approved.approvers())) {
+            Reply reply = effect.get();
+            if (reply.effective()) {
+                finish(approved.number(), command, reply);
+            }
+            return reply;
         }
-        store(with(proposal, Stream.empty()));
-        return effect.get();
-    }
-
-    /**
-     * A change of the group is tried and undone for each early approval, so its proposer learns whether it fits. Once it takes
-     * effect, all other changes end. Otherwise a spare approval of an earlier one would let fewer keys undo it.
-     */
-    private Reply approveChange(Proposal proposal, ClientId sender, Supplier<Reply> effect) {
         int mark = journal.mark();
-        Reply reply = effect.get();
-        if (!reply.effective()) {
-            return reply;
-        } else if (authority().isMetBy(proposal.approvers())) {
-            update(other -> other.command().request().isPresent() ? other : with(other, Stream.empty()));
-            return reply;
-        }
+        Reply trial = command.hasRequest() ? Reply.DONE : effect.get();
         journal.undoTo(mark);
-        return keep(proposal, sender);
+        return trial.effective() ? keep(approved, own.key()) : trial;
+    }
+
+    /** A change ends all other changes. Otherwise a spare approval of an earlier one would let fewer keys undo it. */
+    private void finish(long number, AuthorityCommandProto command, Reply reply) {
+        boolean hasId = !command.getId().isEmpty();
+        if (hasId) {
+            lastNumber.set(Math.max(lastNumber.get(), number));
+            executedIds.write(idOf(command), null, Codec.LONG.encode(number));
+        }
+        // An outcome may repeat data that an erasure must remove.
+        while (outcomes.size() > (command.hasErase() ? 0 : OUTCOMES_MAX - 1)) {
+            outcomes.remove(outcomes.view().firstKey());
+        }
+        if ((hasId || open.contains(number)) && reply.result().size() <= RESULT_BYTES_MAX) {
+            outcomes.put(number, new Outcome(decisionOf(command), reply));
+        }
+        Predicate<Proposal> ends = other -> other.number() == number
+                || (hasId && other.command().id().equals(command.getId()))
+                || (!command.hasRequest() && isChange(other));
+        update(other -> ends.test(other) ? with(other, Stream.empty()) : other);
+    }
+
+    private static boolean isChange(Proposal proposal) {
+        return proposal.command().request().isEmpty();
+    }
+
+    private static SortKey idOf(AuthorityCommandProto command) {
+        return SortKey.of(Digest.of(command.getIdBytes()).bytes());
+    }
+
+    /** Covers the id and the command. A request is its name and its body, however a client frames it. */
+    private static Digest decisionOf(AuthorityCommandProto command) {
+        return decisionOf(Command.decode(command.toByteString()));
+    }
+
+    private static Digest decisionOf(Command command) {
+        Optional<NamedRequest> request = command.request().flatMap(NamedRequest::decode);
+        return Digest.hasher()
+                .addSized(ByteString.copyFromUtf8(
+                        command.id() + " " + request.map(NamedRequest::name).orElse("")))
+                .add(request.map(NamedRequest::body)
+                        .orElseGet(() -> command.approving(0).in(0)))
+                .digest();
     }
 
     private Reply keep(Proposal proposal, ClientId sender) {
@@ -177,12 +250,13 @@ final class Approvals {
     }
 
     private Proposal current(Proposal proposal, Instant now) {
-        boolean isCurrent =
-                proposal.configuration() == configurations.chain().newest().number();
+        Configuration newest = configurations.chain().newest();
+        boolean isCurrent = proposal.configuration() == newest.number() || !isChange(proposal);
         return with(
                 proposal,
                 proposal.approvals().stream()
-                        .filter(each -> isCurrent && now.isBefore(each.time().plus(Proposal.APPROVAL_LIFETIME))));
+                        .filter(each -> isCurrent && newest.isAuthorityKey(each.key()))
+                        .filter(each -> now.isBefore(each.time().plus(Proposal.APPROVAL_LIFETIME))));
     }
 
     private static Proposal without(Proposal proposal, ClientId key) {

@@ -26,6 +26,7 @@ import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
@@ -79,6 +80,9 @@ final class CommandContext {
     private long publishedBytes;
     private int callDepth;
     private boolean isUndoable = true;
+    private String requestId = "";
+    /** Whether a request id has named a proposal. Another key's approval may still run that after a refusal. */
+    private boolean hasNamedProposal;
 
     CommandContext(BatchExecutor.Environment env, Ordered command) {
         this.env = env;
@@ -119,16 +123,20 @@ final class CommandContext {
     Reply approve(AuthorityCommandProto approval) {
         Approvals approvals = env.state().approvals;
         Route route = services.route(NamedRequest.TAG, approval.getRequest());
-        return approvals.refusal(command.client(), approval).or(route::refusal).orElseGet(() -> {
-            env.requests().begin(services.requestName(route), command);
-            ((Dispatcher) services.at(route.position())).check(route.request().orElseThrow());
-            return approvals.approve(command, approval, () -> {
-                work.chargeTo(ClientId.AUTHORITY, /* hasQuota= */ true);
-                Reply reply = forward(route, with(approval.getRequest()).as(ClientId.AUTHORITY));
-                work.chargeTo(command.client(), /* hasQuota= */ true);
-                return reply;
-            });
-        });
+        return approvals
+                .refusalOrOutcome(command.client(), approval)
+                .or(route::refusal)
+                .orElseGet(() -> {
+                    env.requests().begin(services.requestName(route), command);
+                    ((Dispatcher) services.at(route.position()))
+                            .check(route.request().orElseThrow());
+                    return approvals.approve(command, approval, () -> {
+                        work.chargeTo(ClientId.AUTHORITY, /* hasQuota= */ true);
+                        Reply reply = forward(route, with(approval.getRequest()).as(ClientId.AUTHORITY), "");
+                        work.chargeTo(command.client(), /* hasQuota= */ true);
+                        return reply;
+                    });
+                });
     }
 
     private Ordered with(ByteString payload) {
@@ -141,10 +149,12 @@ final class CommandContext {
                 command.origin());
     }
 
-    private Reply forward(Route route, Ordered inner) {
+    private Reply forward(Route route, Ordered inner, String id) {
         CommandContext own = new CommandContext(env, inner);
         own.callDepth = callDepth;
+        own.requestId = id;
         Reply reply = own.applyForwarded(route);
+        hasNamedProposal |= own.hasNamedProposal;
         isUndoable &= own.isUndoable;
         entered.or(own.entered);
         publications.addAll(own.publications);
@@ -328,16 +338,20 @@ final class CommandContext {
         }
 
         @Override
-        public Reply forward(int service, ByteString payload) {
-            return nested(service, payload, CommandContext.this::forward);
+        public Reply forward(int service, ByteString payload, String id) {
+            return nested(service, payload, (route, inner) -> CommandContext.this.forward(route, inner, id));
         }
 
         @Override
         public Reply propose(ByteString request) {
+            Configuration newest = configurations.chain().newest();
+            hasNamedProposal = !requestId.isEmpty()
+                    && newest.authority().filter(all -> all.keys().size() > 1).isPresent();
             return caller.isPresent()
                     ? Reply.refused(CoreStatus.NOT_THE_AUTHORITY)
                     : approve(AuthorityCommandProto.newBuilder()
-                            .setConfiguration(configurations.chain().newest().number())
+                            .setConfiguration(newest.number())
+                            .setId(hasNamedProposal ? requestId : "")
                             .setRequest(request)
                             .build());
         }
@@ -359,8 +373,9 @@ final class CommandContext {
 
         @Override
         public boolean isTemporary(Reply refusal) {
-            return entered.stream()
-                    .anyMatch(at -> services.at(at) instanceof Dispatcher typed && typed.isTemporary(refusal));
+            return hasNamedProposal
+                    || entered.stream()
+                            .anyMatch(at -> services.at(at) instanceof Dispatcher typed && typed.isTemporary(refusal));
         }
 
         @Override

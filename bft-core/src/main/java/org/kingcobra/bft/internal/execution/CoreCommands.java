@@ -381,7 +381,7 @@ public final class CoreCommands {
 
     private Reply govern(Ordered ordered, AuthorityCommandProto command, MountedServices services) {
         return state.approvals
-                .refusal(ordered.client(), command)
+                .refusalOrOutcome(ordered.client(), command)
                 .or(() -> state.permitted.editOwn(ordered, command, signatures))
                 .orElseGet(() ->
                         state.approvals.approve(ordered, command, () -> applyApproved(ordered, command, services)));

@@ -118,6 +118,7 @@ final class CoreState {
         permitted.inherit(old.permitted);
         orderedBytes.inherit(old.orderedBytes);
         sweeps.inherit(old.sweeps);
+        approvals.inherit(old.approvals);
         versions.inherit(old.versions);
         convictions.inherit(old.convictions, old.sanctions.sanctioned());
         clients.expireUpTo(lastOperation);

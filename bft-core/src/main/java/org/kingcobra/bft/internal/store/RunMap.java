@@ -185,6 +185,11 @@ public final class RunMap implements ReplicatedCollection, Journal.Undoable {
         }
     }
 
+    /** Takes the entries of a map with the same journal. Neither map may change while the other is in use. */
+    public void takeOver(RunMap old) {
+        replace(List.copyOf(ranges.values()), List.copyOf(old.ranges.values()));
+    }
+
     /** Lets each erasure pass over all entries. */
     public void redactWith(Redactor own) {
         redactor = Optional.of(own);

@@ -10,7 +10,10 @@ public enum CoreReason implements Reason {
     // Approvals
     APPROVALS_SO_FAR("proposal {0} has {1} of {2} approvals"),
     OTHER_CONFIGURATION("the command is for configuration {0}, and the newest is {1}"),
-    NO_SUCH_PROPOSAL("no open proposal has this number and this command"),
+    NO_SUCH_PROPOSAL("no open proposal has this number and this command: see kingcobra govern pending"),
+    ID_HAS_RUN(
+            "proposal {0} has run under this id, with another command or an answer that is not kept: a new decision needs a new id"),
+    INVALID_PROPOSAL_ID("expected an id of at most 128 printable ASCII characters without spaces"),
     TOO_MANY_APPROVALS("this key has {0} open approvals: have them completed, or retract them"),
     PROPOSAL_TOO_LARGE("expected a command of at most {0} bytes: propose it in parts"),
 

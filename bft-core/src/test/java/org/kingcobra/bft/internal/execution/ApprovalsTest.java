@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
@@ -72,6 +73,29 @@ class ApprovalsTest {
         expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.revoke(AUTHORITY.id())));
         expect(DONE, group.order(BEN, AuthorityCommands.revoke(AUTHORITY.id())));
         assertFalse(group.executor.permits(AUTHORITY.id()));
+    }
+
+    @Test
+    void aWithheldApprovalGetsTheOutcomeInALaterConfiguration() {
+        Command move = AuthorityCommands.move(0, "a:1");
+        expect(APPROVAL_RECORDED, group.order(ANN, move));
+        ByteString withheld =
+                group.envelope(BEN, CoreCommands.TAG, move.approving(1).in(1));
+        Reply first = group.order(CAT, move);
+        group.endorseAll();
+        assertEquals(new Reply(/* effective= */ false, DONE.code(), first.result()), group.order(withheld));
+    }
+
+    @Test
+    void anExecutedIdSurvivesARecovery() throws MalformedStateException {
+        expect(APPROVAL_RECORDED, group.order(ANN, CLOSE.withId("x")));
+        expect(DONE, group.order(BEN, CLOSE.withId("x")));
+        GovernedExecutor next = new GovernedExecutor();
+        next.recoverFrom(group);
+        assertEquals(
+                new Reply(/* effective= */ false, DONE.code(), ByteString.EMPTY),
+                next.order(AUTHORITY, CLOSE.withId("x")));
+        expect(CoreStatus.PROPOSAL_REFUSED, next.order(AUTHORITY, OPEN.withId("x")));
     }
 
     @Test

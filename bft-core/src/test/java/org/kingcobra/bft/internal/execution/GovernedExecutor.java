@@ -21,6 +21,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedMap;
@@ -79,6 +80,11 @@ final class GovernedExecutor {
         StateImage image = executor.snapshot();
         executor = fresh();
         executor.restore(image);
+    }
+
+    void recoverFrom(GovernedExecutor old) throws MalformedStateException {
+        executor.restore(old.executor.handOver(genesis, new ExecutionLimits(WINDOW, 10), 1_000, 0));
+        operation = Limits.operationMax(old.executor.sequence());
     }
 
     ByteString envelope(Identity sender, int tag, ByteString payload) {

@@ -68,8 +68,6 @@ class HostilePartyTest {
 
     record Whose() implements Command<String> {}
 
-    record Decree() implements Command<Long> {}
-
     record Announce() implements Command<Answer.Done> {}
 
     private enum Reason {
@@ -106,7 +104,6 @@ class HostilePartyTest {
                         places.open(call.nextId(), call.party().orElseThrow(), call, Reason.FULL, Reason.FULL));
         service.action(Compute.class, (compute, call) -> service.spend(compute.steps()));
         service.command(Whose.class, (whose, call) -> call.party().orElseThrow());
-        service.governed().command(Decree.class, (decree, call) -> call.nextId());
         service.event(Announce.class);
         service.retainEvents(20, 1 << 20, Duration.ofHours(1));
         service.action(Announce.class, (event, call) -> call.publish(event));
@@ -347,17 +344,6 @@ class HostilePartyTest {
         decide(authority -> authority.expel("echo", OptionalInt.empty(), /* mayLowerF= */ false));
         assertEquals(Set.of(0), executor.configuration().members().keySet());
         assertFalse(executor.permits(card.key()));
-    }
-
-    @Test
-    void equalGovernedCommandsJoinOneProposal() {
-        assertEquals(
-                List.of("APPROVAL_RECORDED", "APPROVAL_RECORDED", "DONE"),
-                HONEST.stream()
-                        .map(party -> group.execute(ServiceHarness.identity(party), new Decree())
-                                .statusName())
-                        .toList());
-        assertEquals(List.of(), as("delta").proposals());
     }
 
     @Test

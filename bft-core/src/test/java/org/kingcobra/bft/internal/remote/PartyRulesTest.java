@@ -1,11 +1,9 @@
 package org.kingcobra.bft.internal.remote;
 
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -73,14 +71,7 @@ class PartyRulesTest {
     void aGovernedCommandRunsOnceAtTheThirdApproval() {
         group.client("a").call(new Note("17"));
         Proposal proposal = proposeErasure();
-        assertEquals(proposal, proposeErasure());
-        assertWaits(() -> group.client("c").call(new Erase("a")));
-        assertEquals(
-                2,
-                requireNonNull(Iterables.getOnlyElement(party("c").proposals()))
-                        .approvals()
-                        .size());
-        party("c").retract();
+
         List.of("b", "c", "c").forEach(name -> assertWaits(() -> party(name).approve(proposal)));
         assertEquals("17", group.client("a").call(new Show("a")));
 
@@ -88,8 +79,8 @@ class PartyRulesTest {
                 ClientId.AUTHORITY,
                 NamedRequest.answer(new Erase("a"), party("d").approve(proposal))
                         .orThrow());
+        assertTrue(party("a").approve(proposal).isDone());
         assertEquals(2, group.events().size());
-        assertEnds(CoreStatus.PROPOSAL_REFUSED, () -> party("a").approve(proposal));
         assertEquals(List.of(), party("a").proposals());
     }
 

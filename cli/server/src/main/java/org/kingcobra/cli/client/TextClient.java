@@ -191,7 +191,7 @@ final class TextClient {
     private TextReply describe(Verb verb, String planned, Attempted ran) {
         Outcome outcome = ran.outcome();
         Reply reply = outcome.reply();
-        if (outcome.isFinal()) {
+        if (outcome.isFinal() || reply.proposal().isPresent()) {
             return reply.is(IdempotencyStatus.ID_WITHDRAWN)
                     ? new TextReply(Kind.REFUSED, planned)
                     : describe(verb, planned, reply);

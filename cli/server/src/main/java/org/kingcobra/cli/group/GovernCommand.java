@@ -54,6 +54,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
 
 @Command(
@@ -97,6 +98,13 @@ public final class GovernCommand implements Callable<Integer> {
     @Option(names = "--party", paramLabel = "NAME", description = "the party that runs an added or replaced replica")
     private String operator = "";
 
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            scope = ScopeType.INHERIT,
+            description = "names the decision: all who send it under this id approve one proposal, which runs once")
+    private String decision = "";
+
     /** Without a subcommand it shows the configuration in force. */
     @Override
     public Integer call() throws UsageException {
@@ -126,8 +134,11 @@ public final class GovernCommand implements Callable<Integer> {
             Proposal proposal = authority.proposals().stream()
                     .filter(each -> each.number() == number)
                     .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("proposal " + number
-                            + " is not open: it may have run or ended. See kingcobra govern pending"));
+                    .orElse(null);
+            if (proposal == null) {
+                return "proposal " + number + " has already run: "
+                        + authority.outcomeOf(number).statusName();
+            }
             spec.commandLine()
                     .getOut()
                     .append(describe(proposal, client) + "\n")
@@ -502,14 +513,16 @@ public final class GovernCommand implements Callable<Integer> {
         config.keys().passwordWarning(signer).ifPresent(this::warn);
         try (Client client = Clients.connect(config, identity)) {
             client.awaitConnected();
-            GroupAuthority authority = new GroupAuthority(client, Duration.ofSeconds(timeoutSeconds)).runBy(operator);
+            GroupAuthority authority = new GroupAuthority(client, Duration.ofSeconds(timeoutSeconds))
+                    .runBy(operator)
+                    .withId(decision);
             spec.commandLine()
                     .getOut()
                     .print(action.apply(
                                     client, expected.map(authority::expecting).orElse(authority)) + "\n");
             return ExitCode.OK;
         } catch (MoreApprovalsNeededException e) {
-            warn("nothing has changed yet: " + e.getMessage() + ". The others use kingcobra govern approve NUMBER");
+            warn("nothing has changed yet: " + e.getMessage());
             return ExitCode.APPROVALS_NEEDED;
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));

@@ -28,7 +28,9 @@ public final class RequestText {
 
     /** All that a proposal would do. */
     public String describe(Proposal proposal) {
-        return proposal.command().request().flatMap(this::request).orElseGet(proposal.command()::toString);
+        String id = proposal.command().id();
+        return (id.isEmpty() ? "" : "under the id " + id + ", ")
+                + proposal.command().request().flatMap(this::request).orElseGet(proposal.command()::toString);
     }
 
     ByteString encode(String name, String json, Map<String, ClientId> names) {

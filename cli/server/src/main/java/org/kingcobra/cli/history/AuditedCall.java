@@ -27,7 +27,7 @@ import org.kingcobra.cli.group.OrderedRequest;
 /**
  * One executed request, without the request id, ordered read or approval around it.
  *
- * @param isRepeat whether the reply is the remembered one of its request id
+ * @param isRepeat whether the reply is the remembered one of its request id or proposal
  * @param proposal the number of the proposal that it approves; 0 for none
  */
 public record AuditedCall(
@@ -78,8 +78,8 @@ public record AuditedCall(
                     reply.is(CoreStatus.APPROVAL_RECORDED) ? Kind.AUTHORITY : outer.kind(),
                     request,
                     reply,
-                    once.map(ExecuteOnce::id),
-                    isRepeat,
+                    once.map(ExecuteOnce::id).or(outer::requestId),
+                    isRepeat || (reply.isDone() && !reply.effective()),
                     outer.proposal()));
         }
         return all;
@@ -126,7 +126,10 @@ public record AuditedCall(
     }
 
     private AuditedCall as(Kind other, RequestedOperation inner, long approved) {
-        return new AuditedCall(batch, signed, other, inner, reply, requestId, isRepeat, approved);
+        Optional<String> id = Optional.of(core().getAuthority().getId())
+                .filter(ExecuteOnce::isId)
+                .or(this::requestId);
+        return new AuditedCall(batch, signed, other, inner, reply, id, isRepeat, approved);
     }
 
     /** The request as a command of the core; one without a case for any other request. */

@@ -55,7 +55,9 @@ public final class CallDecoder {
                     + call.requestId()
                             .map(id -> (call.isRepeat() ? " (repeats id " : " (id ") + quoted(id) + ")")
                             .orElse("")
-                    + (call.proposal() == 0 ? "" : " (approves proposal " + call.proposal() + ")");
+                    + (call.proposal() == 0
+                            ? ""
+                            : (call.isRepeat() ? " (repeats" : " (approves") + " proposal " + call.proposal() + ")");
         }
 
         String json() {

@@ -263,16 +263,22 @@ public final class CoreModel {
     }
 
     private Prediction govern(Step step, AuthorityCommandProto command) {
+        Optional<ByteString> outcome = authority.outcome(step.sender(), command);
+        if (outcome.isPresent()) {
+            fired.add(CoreRefusal.LATE_APPROVAL);
+            return new Prediction(CoreStatus.DONE, outcome, Optional.of(CoreRefusal.LATE_APPROVAL));
+        }
+        boolean proposes = command.hasAuthority()
+                || (command.hasReconfigure() && command.getReconfigure().getKind() != ReconfigureProto.Kind.WITHDRAW);
+        Prediction done = proposes ? proposed() : Prediction.DONE;
         long dropped = authority.droppedBy(step.sender(), command).size();
-        if (!authority.approve(step, command, () -> effectOf(step, command))) {
+        if (!authority.approve(step, command, done.result().orElseThrow(), () -> effectOf(step, command))) {
             return new Prediction(CoreStatus.APPROVAL_RECORDED, Optional.empty(), Optional.empty());
         }
         if (command.hasDropPermitsSince()) {
             return Prediction.done(Codec.LONG.encode(dropped));
         }
-        boolean proposes = command.hasAuthority()
-                || (command.hasReconfigure() && command.getReconfigure().getKind() != ReconfigureProto.Kind.WITHDRAW);
-        return proposes ? proposed() : Prediction.DONE;
+        return done;
     }
 
     private Runnable effectOf(Step step, AuthorityCommandProto command) {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -42,6 +43,10 @@ final class ModelAuthority {
     private final Set<ClientId> dropped = new TreeSet<>();
 
     private long lastProposal;
+
+    private record Executed(AuthorityCommandProto decision, ByteString result) {}
+
+    private final Map<Long, Executed> executed = new TreeMap<>();
 
     ModelAuthority(ModelMembers members, int keysPerPartyMax) {
         this.keysPerPartyMax = keysPerPartyMax;
@@ -129,12 +134,25 @@ final class ModelAuthority {
                         && deposits.applyAsLong(policy.getDepositService(), key) >= policy.getDepositMin());
     }
 
+    /** The result of the executed proposal that a late approval names. */
+    Optional<ByteString> outcome(ClientId sender, AuthorityCommandProto sent) {
+        return Optional.ofNullable(executed.get(sent.getProposal()))
+                .filter(first -> holdsAuthority(sender))
+                .filter(first -> sent.getCommandCase() == AuthorityCommandProto.CommandCase.COMMAND_NOT_SET
+                        || first.decision().equals(decisionOf(sent)))
+                .map(Executed::result);
+    }
+
+    private static AuthorityCommandProto decisionOf(AuthorityCommandProto sent) {
+        return sent.toBuilder().clearProposal().clearConfiguration().build();
+    }
+
     /**
      * Counts an approval, and returns whether it was the last that the command needed.
      *
      * @param check refuses the command, or returns its effect
      */
-    boolean approve(CoreModel.Step step, AuthorityCommandProto sent, Supplier<Runnable> check) {
+    boolean approve(CoreModel.Step step, AuthorityCommandProto sent, ByteString result, Supplier<Runnable> check) {
         ClientId key = step.sender();
         AuthorityCommandProto command = sent.toBuilder().clearProposal().build();
         long number = members.newest().number();
@@ -162,6 +180,12 @@ final class ModelAuthority {
         if (others + 1 >= members.newest().authority().orElseThrow().threshold()) {
             effect.run();
             open.clear();
+            if (command.hasErase()) {
+                executed.clear();
+            }
+            if (proposal != 0) {
+                executed.put(proposal, new Executed(decisionOf(sent), result));
+            }
             return true;
         }
         long own = open.stream()
