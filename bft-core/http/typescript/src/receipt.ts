@@ -31,7 +31,8 @@ export const REPLY = record({ effective: "BOOL", status: "INT32", result: "RAW" 
 const LEAF = record({
   reply: record({ client: "RAW", firstOperation: "UINT64", "results*": REPLY, instance: "FIXED64", party: "STRING" }),
 });
-const MEMBER = record({ id: "UINT32", key: "RAW", address: "STRING", votes: "BOOL", isStandby: "BOOL", party: "STRING" });
+const REPLICA = { id: "UINT32", key: "RAW", address: "STRING" } as const;
+const MEMBER = record({ ...REPLICA, votes: "BOOL", isStandby: "BOOL", party: "STRING", predecessor: "UINT32" });
 const AUTHORITY = record({ "keys*": "RAW", threshold: "UINT32", "parties*": "STRING" });
 const CONFIGURATION = record({ number: "UINT64", "members*": MEMBER, authority: AUTHORITY });
 const PAGE = record({ "links*": record({ next: CONFIGURATION, "signers*": "UINT32", "signatures*": "RAW" }) });
@@ -164,8 +165,9 @@ export class ReceiptCheck {
     const parts = [sized("kingcobra configuration 3"), fromHex(this.#trust.group), long(number)];
     parts.push(long(authority.threshold), long(authority.keys.length));
     authority.keys.forEach((key: Bytes, index: number) => parts.push(key, sized(authority.parties[index] ?? "")));
-    for (const { id, key, address, party, isStandby, votes } of members) {
-      parts.push(long(id), key, sized(address), sized(party), long(isStandby ? 2 : votes ? 1 : 0));
+    for (const { id, key, address, party, isStandby, votes, predecessor } of members) {
+      const role = isStandby ? 2 : votes ? 1 : predecessor ? 2 + predecessor : 0;
+      parts.push(long(id), key, sized(address), sized(party), long(role));
     }
     return sha256(concat(parts));
   }

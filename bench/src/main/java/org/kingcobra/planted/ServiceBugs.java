@@ -138,6 +138,11 @@ final class ServiceBugs {
                                 "holder.isStandby() && !sanctioned().contains(holder.key())",
                                 "holder.isStandby()")),
                 bug(
+                        "standby-of-another-party-takes-over",
+                        "a standby may replace the convicted voter of another party, and so gives its own a second vote",
+                        in("Sanctions", "partyOf(voter).equals(partyOf(newest().replicaIdOf(member)))", "true"),
+                        new Edit("org.kingcobra.bft.membership.Configuration", "voting.add(party)", "true")),
+                bug(
                         "old-announcement-returns",
                         "a leader can bring back an announcement that its replica has replaced",
                         in("CoreCommands", "return isLatest && announcedThisBatch", "return announcedThisBatch")));

@@ -40,8 +40,8 @@ class SeveralMachinesIT {
                     .contains("the group refused"));
             changeTheGroup(folder);
             assertTrue(expect(2, folder, "init --dir group").contains("choose another folder"));
-            assertTrue(expect(2, folder, "replica --config group/group.yaml --id 4")
-                    .contains("[0, 1, 2, 3]"));
+            assertTrue(expect(2, folder, "replica --config group/group.yaml --id 5")
+                    .contains("[0, 1, 2, 3, 4]"));
             assertTrue(expect(2, folder, "replica --config group/group.yaml --id 0 --service java.lang.String")
                     .contains("StateMachine"));
         } finally {
@@ -63,7 +63,6 @@ class SeveralMachinesIT {
         expect(0, folder, govern + "revoke alice");
         String refusal = expect(1, folder, balance);
         assertTrue(refusal.contains("CLIENT_NOT_PERMITTED"), refusal);
-        assertTrue(expect(1, folder, govern + "withdraw").contains("no replacement waits"));
         expect(0, folder, govern + "await 3");
         expect(0, folder, "client --config group/group.yaml key next");
         assertTrue(expect(2, folder, govern + "authority 3 alice bob").contains("a threshold from 1 to 2"));
@@ -72,8 +71,8 @@ class SeveralMachinesIT {
         assertTrue(expect(1, folder, govern + "--as bob --if-configuration 0 replace 3 next")
                 .contains("CONFIGURATION_CHANGED"));
         assertTrue(expect(4, folder, govern + "--as alice replace 3 next").contains("proposal 1 has 1 of 2 approvals"));
-        expect(0, folder, govern + "--as bob --if-configuration 1 replace 3 next");
-        assertTrue(expect(3, folder, "replica --config group/group.yaml --id 3").contains("with its new key"));
+        assertTrue(expect(0, folder, govern + "--as bob --if-configuration 1 replace 3 next")
+                .contains("Replica 4 takes the vote of replica 3"));
         assertTrue(expect(2, folder, "status --config group").contains("got a folder"));
     }
 

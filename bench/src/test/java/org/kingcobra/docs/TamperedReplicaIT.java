@@ -120,7 +120,7 @@ class TamperedReplicaIT {
                 assertEquals(++operations, alice.call(new Restock("tea", 1)).free());
 
             } while (!namedNanos.isDone()
-                    || !new GroupAuthority(alice).membershipStatus().isVoting(4));
+                    || !new GroupAuthority(alice).configuration().votes(4));
             System.out.printf(
                     "after the first false reply: named by 'convictions' in %.1f s, replaced in %.1f s; %d operations, none failed%n",
                     (namedNanos.join() - startNanos) / 1e9, (System.nanoTime() - startNanos) / 1e9, operations);

@@ -40,8 +40,8 @@ import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
 
 class DrawnSchedulesTest {
-    private static final Set<Mark> BY_AUTHORITY =
-            EnumSet.of(Mark.GREW_AND_SHRANK, Mark.CONVICTED_REPLICA_REPLACED, Mark.REPLACEMENT_WITHDRAWN);
+    private static final Set<Mark> BY_AUTHORITY = EnumSet.of(
+            Mark.GREW_AND_SHRANK, Mark.CONVICTED_REPLICA_REPLACED, Mark.KEY_ROTATED, Mark.ROTATION_CANCELLED);
     private static final Set<Mark> BY_UPGRADE = EnumSet.of(
             Mark.VERSION_SWITCHED, Mark.VERSION_ORDERED, Mark.RELEASE_ROLLED_BACK, Mark.STOPPED_WITHOUT_VERSION);
     private static final int RARE_WITHIN = 5_000;

@@ -4,8 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,8 +142,16 @@ public record GroupConfig(
                 "expected replica ids from 0 to %s, got %s",
                 GroupSize.MAX_REPLICAS - 1,
                 addresses.keySet());
+        // An address that the group has ordered may repeat another: a successor can take that of its predecessor.
+        Collection<Address> unordered = Maps.filterKeys(
+                        addresses,
+                        id -> chain.newest()
+                                .holder(id)
+                                .filter(member -> member.address().isEmpty())
+                                .isPresent())
+                .values();
         checkArgument(
-                ImmutableSet.copyOf(addresses.values()).size() == addresses.size(),
+                ImmutableSet.copyOf(unordered).size() == unordered.size(),
                 "expected a different address for each replica, got %s",
                 addresses);
         services = ImmutableSortedMap.copyOf(services);

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 
@@ -37,5 +39,18 @@ public record Proposal(long number, long configuration, ByteString encoded, List
     /** The keys that have approved, oldest first. */
     public List<ClientId> approvers() {
         return approvals.stream().map(Approval::key).toList();
+    }
+
+    /**
+     * The parties that must still approve, whatever the threshold is. Only a party itself knows that a new replica is its
+     * own. It need not approve a command that also replaces its key, because that key may be lost or stolen.
+     */
+    public List<String> missingParties(Authority authority) {
+        AuthorityCommands.Command command = command();
+        return authority.parties().entrySet().stream()
+                .filter(party -> command.addsReplicaOf(party.getValue()) && !command.dismisses(party.getKey()))
+                .filter(party -> !approvers().contains(party.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 }

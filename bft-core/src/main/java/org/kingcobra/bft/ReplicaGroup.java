@@ -95,8 +95,7 @@ public interface ReplicaGroup extends AutoCloseable {
     void restart(int replica, Mount... mounts);
 
     /**
-     * Starts a replica under the id that the authority has given to its key, and stops that id's previous holder. The
-     * replica catches up by itself.
+     * Starts a replica under the id that the authority has given to its key. The replica catches up by itself.
      *
      * @throws IllegalArgumentException if the key does not hold the id, the key was started before, or a lower id was
      *     never started

@@ -404,13 +404,13 @@ final class ConsortiumLife implements AutoCloseable {
         SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
         next.remove(hostile);
         next.put(NEWCOMER, keys.identity("party"));
-        handOver(next);
-        permitClients(requireNonNull(next.get(NEWCOMER)));
-        trade();
         group.awaitRest();
         old.crash();
+        decide(AuthorityCommands.remove(old.replicaId, /* mayLowerF= */ true).runBy(hostile));
+        handOver(next);
+        permitClients(requireNonNull(next.get(NEWCOMER)));
         PartyMachine newcomer = new PartyMachine(group, old.replicaId, NEWCOMER, keys.identity(NEWCOMER), release);
-        decide(AuthorityCommands.replace(old.replicaId, newcomer.key.id(), "").runBy(NEWCOMER));
+        decide(AuthorityCommands.add(old.replicaId, newcomer.key.id(), "").runBy(NEWCOMER));
         group.machines.set(old.replicaId, newcomer);
         group.forger.keepKeyOf(old);
         newcomer.start();

@@ -1,20 +1,18 @@
 package org.kingcobra.bft.membership;
 
-import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.FreeStorageProto;
 import org.kingcobra.bft.internal.wire.LiftProto;
-import org.kingcobra.bft.internal.wire.MembershipStatusProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.internal.wire.UpgradeProto;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.state.Codec;
 
 /** The payloads of a group's authority, for service {@link #TAG}. {@code GroupAuthority} submits and explains them. */
 public final class AuthorityCommands {
@@ -25,33 +23,6 @@ public final class AuthorityCommands {
     public static final int REASON_BYTES_MAX = 512;
 
     private AuthorityCommands() {}
-
-    /**
-     * The answer to {@link #membershipStatus()}.
-     *
-     * @param configuration the one in force
-     * @param vacant the ids of the replicas that have not joined yet, ascending
-     */
-    public record MembershipStatus(Configuration configuration, List<Integer> vacant) {
-        /** Decodes the result of the reply. */
-        public static final Codec<MembershipStatus> CODEC = Codec.message(
-                MembershipStatusProto.parser(),
-                membershipStatus -> MembershipStatusProto.newBuilder()
-                        .setConfiguration(membershipStatus.configuration.encode())
-                        .addAllVacant(membershipStatus.vacant)
-                        .build(),
-                encoded -> new MembershipStatus(
-                        Configuration.decode(encoded.getConfiguration()), encoded.getVacantList()));
-
-        public MembershipStatus {
-            vacant = ImmutableList.copyOf(vacant);
-        }
-
-        /** Whether the replica has joined, and its votes count. */
-        public boolean isVoting(int replicaId) {
-            return configuration.votes(replicaId) && !vacant.contains(replicaId);
-        }
-    }
 
     /** A command that takes effect when enough keys of the authority have sent it for the same configuration. */
     public static final class Command {
@@ -79,7 +50,7 @@ public final class AuthorityCommands {
             return new Command(encoded.toBuilder().setProposal(proposal));
         }
 
-        /** The same addition or replacement, of a replica that this party runs. */
+        /** The same change, of a replica that this party runs. */
         public Command runBy(String party) {
             return new Command(encoded.toBuilder()
                     .setReconfigure(encoded.getReconfigure().toBuilder().setParty(party)));
@@ -104,6 +75,13 @@ public final class AuthorityCommands {
         public boolean dismisses(ClientId key) {
             return encoded.hasAuthority()
                     && !encoded.getAuthority().getKeysList().contains(key.key());
+        }
+
+        /** Whether the command adds a replica in this party's name. */
+        public boolean addsReplicaOf(String party) {
+            return Stream.concat(Stream.of(encoded.getReconfigure()), encoded.getReplicasList().stream())
+                    .anyMatch(change ->
+                            !change.getKey().isEmpty() && change.getParty().equals(party));
         }
 
         /** The command in words, with all that it would change. */
@@ -154,10 +132,12 @@ public final class AuthorityCommands {
         return new Command(AuthorityCommandProto.newBuilder().setResume(true));
     }
 
-    /** Gives a replica id to a new key. An empty address keeps the old one. */
-    public static Command replace(int replicaId, ClientId key, String address) {
-        return encode(
-                of(ReconfigureProto.Kind.REPLACE, replicaId).setKey(key.key()).setAddress(address));
+    /** Adds a learner under a free id. It takes a voter's vote when it has caught up, and that voter leaves. */
+    public static Command addSuccessor(int replicaId, int voter, ClientId key, String address) {
+        return encode(of(ReconfigureProto.Kind.ADD_SUCCESSOR, replicaId)
+                .setPredecessor(voter)
+                .setKey(key.key())
+                .setAddress(address));
     }
 
     /** Changes a replica's {@code host:port}. */
@@ -170,15 +150,10 @@ public final class AuthorityCommands {
         return encode(of(ReconfigureProto.Kind.REMOVE, replicaId).setMayLowerF(mayLowerF));
     }
 
-    /** Withdraws a replacement to which too few voters have consented. */
-    public static Command withdraw() {
-        return encode(of(ReconfigureProto.Kind.WITHDRAW, 0));
-    }
-
     /**
      * Changes the parties, and with them some replicas. The group refuses it unless its authority is the present one.
      *
-     * @param replicas from {@link #add}, {@link #addStandby}, {@link #replace} and {@link #remove}; at most one concerns a voter
+     * @param replicas from {@link #add}, {@link #addStandby}, {@link #addSuccessor} and {@link #remove}; at most one concerns a voter
      */
     public static Command changeParties(Authority present, Authority next, List<Command> replicas) {
         return new Command(AuthorityCommandProto.newBuilder()
@@ -277,7 +252,7 @@ public final class AuthorityCommands {
         return CoreCommandProto.newBuilder().setProposalsAfter(number).build().toByteString();
     }
 
-    /** Asks for the {@link MembershipStatus}. Any client may. */
+    /** Asks for the active {@link Configuration}. Any client may. */
     public static ByteString membershipStatus() {
         return CoreCommandProto.newBuilder().setMembershipStatus(true).build().toByteString();
     }

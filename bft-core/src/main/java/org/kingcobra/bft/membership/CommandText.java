@@ -54,12 +54,12 @@ final class CommandText {
         return switch (change.getKind()) {
             case ADD -> "add replica " + change.getReplica() + " with" + key;
             case ADD_STANDBY -> "add standby " + change.getReplica() + " with" + key;
-            case REPLACE -> "give replica " + change.getReplica() + key;
+            case ADD_SUCCESSOR ->
+                "replace replica " + change.getPredecessor() + " by replica " + change.getReplica() + " with" + key;
             case MOVE -> "reach replica " + change.getReplica() + at + party;
             case REMOVE ->
                 "remove replica " + change.getReplica() + party
                         + (change.getMayLowerF() ? ", even if the group then tolerates fewer faults" : "");
-            case WITHDRAW -> "withdraw the replacement that waits";
             default -> "do nothing";
         };
     }
@@ -79,9 +79,6 @@ final class CommandText {
                         ? List.of(of(next))
                         : difference(Authority.decode(command.getReplaced()), next));
         command.getReplicasList().forEach(change -> changes.add(of(change)));
-        if (command.getReplicasCount() == 0 && changes.stream().anyMatch(change -> change.startsWith("expel "))) {
-            changes.add("keep all replicas, also those of a party that leaves");
-        }
         return String.join("; ", changes);
     }
 

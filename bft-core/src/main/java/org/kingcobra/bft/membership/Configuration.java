@@ -6,12 +6,16 @@ import com.google.common.base.CharMatcher;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.ConfigurationProto;
@@ -20,14 +24,21 @@ import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.state.Codec;
 
 /**
  * The key and address of each replica of a group, and its authority. Replica ids are stable, so they may have gaps.
  * Immutable.
+ *
+ * <p>A party has at most one vote. Each genesis, change and decoded link passes the constructor, which checks that.
  */
 public final class Configuration {
     /** The longest address: a host name of 253 characters, a port, and a margin. */
     public static final int ADDRESS_CHARACTERS_MAX = 300;
+
+    /** The encoding in the answer to {@link AuthorityCommands#membershipStatus()}. */
+    public static final Codec<Configuration> CODEC =
+            Codec.message(ConfigurationProto.parser(), Configuration::encode, Configuration::decode);
 
     private static final CharMatcher ADDRESS_CHARACTERS = CharMatcher.inRange('!', '~');
 
@@ -38,11 +49,18 @@ public final class Configuration {
      * @param votes false for a learner or a standby, which follows the group and counts towards no quorum
      * @param isStandby whether it waits to replace a convicted voter. A learner votes as soon as it has caught up
      * @param party the party that runs it; empty in a group of one owner
+     * @param predecessor for a successor: the id of the voter whose vote this learner takes
      */
-    public record Member(ClientId key, String address, boolean votes, boolean isStandby, String party) {
-        /** The same replica as a voter. */
-        public Member asVoter() {
-            return new Member(key, address, /* votes= */ true, /* isStandby= */ false, party);
+    public record Member(
+            ClientId key,
+            String address,
+            boolean votes,
+            boolean isStandby,
+            String party,
+            Optional<Integer> predecessor) {
+        /** A replica that is no successor. */
+        public Member(ClientId key, String address, boolean votes, boolean isStandby, String party) {
+            this(key, address, votes, isStandby, party, Optional.empty());
         }
 
         /** A voter or a learner. */
@@ -58,9 +76,30 @@ public final class Configuration {
         public Member {
             CoreReason.INVALID_PARTY_NAME.check(party.isEmpty() || Charter.isName(party));
             checkArgument(!votes || !isStandby, "expected a standby that does not vote");
+            checkArgument(predecessor.isEmpty() || !(votes || isStandby), "expected a successor that is a learner");
             CoreReason.INVALID_ADDRESS.check(
                     address.length() <= ADDRESS_CHARACTERS_MAX && ADDRESS_CHARACTERS.matchesAllOf(address),
                     ADDRESS_CHARACTERS_MAX);
+        }
+
+        /** The same replica as a voter. */
+        public Member asVoter() {
+            return new Member(key, address, /* votes= */ true, /* isStandby= */ false, party);
+        }
+
+        /** Whether this is the successor of a voter. */
+        public boolean succeeds(int voter) {
+            return predecessor.equals(Optional.of(voter));
+        }
+
+        /** The same learner as the successor of another voter, or of none. */
+        public Member succeeding(Optional<Integer> voter) {
+            return new Member(key, address, votes, isStandby, party, voter);
+        }
+
+        /** The role as endorsements cover it. */
+        int role() {
+            return predecessor.map(voter -> 3 + voter).orElse(isStandby ? 2 : votes ? 1 : 0);
         }
     }
 
@@ -77,7 +116,8 @@ public final class Configuration {
     /**
      * Checks and copies the members.
      *
-     * @throws IllegalArgumentException if a replica id is out of range, two members share a key, or none votes
+     * @throws IllegalArgumentException if a replica id is out of range, two members share a key, none votes, or a
+     *     party could get a second vote
      */
     public Configuration(long number, Map<Integer, Member> members, Optional<Authority> authority) {
         this.authority = authority;
@@ -93,9 +133,29 @@ public final class Configuration {
         this.idsByKey = byKey.buildOrThrow();
         this.voters = ImmutableList.copyOf(
                 Maps.filterValues(this.members, Member::votes).keySet());
+        CoreReason.LAST_VOTER.check(!voters.isEmpty());
         this.size = new GroupSize(voters.size());
         this.byReplica = new Member[this.members.lastKey() + 1];
         this.members.forEach((replicaId, holder) -> byReplica[replicaId] = holder);
+        checkParties();
+    }
+
+    /** A learner counts like a voter unless it is a successor, so no promotion can break the rule. */
+    private void checkParties() {
+        boolean hasOneOperator = members.values().stream().map(Member::party).allMatch(String::isEmpty);
+        Set<String> voting = new TreeSet<>();
+        members.forEach((replicaId, member) -> {
+            String party = member.party();
+            CoreReason.REPLICA_WITHOUT_PARTY.check(hasOneOperator || parties().containsValue(party), replicaId);
+            if (member.predecessor().isPresent()) {
+                int voter = member.predecessor().get();
+                CoreReason.NO_VOTE_TO_HAND_OVER.check(votes(voter), voter);
+                String owner = holder(voter).orElseThrow().party();
+                CoreReason.REPLICA_OF_OTHER_PARTY.check(owner.equals(party), voter, owner);
+            } else if (!hasOneOperator && !member.isStandby()) {
+                CoreReason.SECOND_VOTE.check(voting.add(party), party);
+            }
+        });
     }
 
     /** Configuration 0 of a group without an authority: these keys vote as replicas 0 to n-1. */
@@ -107,23 +167,12 @@ public final class Configuration {
 
     static Configuration of(Genesis genesis) {
         TreeMap<Integer, Member> members = new TreeMap<>();
-        for (ClientId key : genesis.replicas()) {
-            List<String> operators = genesis.charter().operators();
-            String party = operators.isEmpty() ? "" : operators.get(members.size());
-            members.put(members.size(), new Member(key, "", /* votes= */ true, /* isStandby= */ false, party));
+        Iterator<String> operators = genesis.charter().operators().iterator();
+        for (ClientId key : Iterables.concat(genesis.replicas(), genesis.standbys())) {
+            boolean votes = members.size() < genesis.replicas().size();
+            members.put(
+                    members.size(), new Member(key, "", votes, !votes, operators.hasNext() ? operators.next() : ""));
         }
-        genesis.standbys()
-                .forEach(key -> members.put(
-                        members.size(),
-                        new Member(
-                                key,
-                                "",
-                                /* votes= */ false,
-                                /* isStandby= */ true,
-                                genesis.charter().operators().stream()
-                                        .skip(members.size())
-                                        .findFirst()
-                                        .orElse(""))));
         return new Configuration(
                 0,
                 members,
@@ -202,12 +251,15 @@ public final class Configuration {
         return holder != null && holder.isStandby();
     }
 
-    /** The next configuration, in which a standby votes under its own id, and a voter has left. */
-    public Configuration withTakeOver(int voter, int standby) {
-        Member holder = holder(standby).orElseThrow();
+    /**
+     * The next configuration, in which a successor or a standby votes under its own id, and a voter has left. If a standby
+     * overtakes a successor, that successor takes the vote from the standby later.
+     */
+    public Configuration withHandOver(int voter, int receiver) {
         TreeMap<Integer, Member> changed = new TreeMap<>(members);
         changed.remove(voter);
-        changed.put(standby, holder.asVoter());
+        changed.put(receiver, holder(receiver).orElseThrow().asVoter());
+        changed.replaceAll((id, member) -> member.succeeds(voter) ? member.succeeding(Optional.of(receiver)) : member);
         return new Configuration(number + 1, changed, authority);
     }
 
@@ -233,11 +285,6 @@ public final class Configuration {
         return new Configuration(number + 1, Maps.filterKeys(members, other -> other != replicaId), authority);
     }
 
-    /** The next configuration, with the same members under another authority. */
-    public Configuration with(Authority next) {
-        return new Configuration(number + 1, members, Optional.of(next));
-    }
-
     ConfigurationProto encode() {
         ConfigurationProto.Builder encoded = ConfigurationProto.newBuilder().setNumber(number);
         members.forEach((replicaId, holder) -> encoded.addMembers(MemberProto.newBuilder()
@@ -246,6 +293,7 @@ public final class Configuration {
                 .setAddress(holder.address())
                 .setVotes(holder.votes())
                 .setParty(holder.party())
+                .setPredecessor(holder.predecessor().orElse(-1) + 1)
                 .setIsStandby(holder.isStandby())));
         authority.ifPresent(present -> encoded.setAuthority(present.encode()));
         return encoded.build();
@@ -261,7 +309,8 @@ public final class Configuration {
                             member.getAddress(),
                             member.getVotes(),
                             member.getIsStandby(),
-                            member.getParty()));
+                            member.getParty(),
+                            Optional.of(member.getPredecessor() - 1).filter(voter -> voter != -1)));
         }
         return new Configuration(
                 encoded.getNumber(),

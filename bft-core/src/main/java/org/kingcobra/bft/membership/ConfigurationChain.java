@@ -145,7 +145,7 @@ public final class ConfigurationChain {
                         .add(holder.key().key())
                         .addSized(ByteString.copyFromUtf8(holder.address()))
                         .addSized(ByteString.copyFromUtf8(holder.party()))
-                        .add(holder.isStandby() ? 2 : holder.votes() ? 1 : 0));
+                        .add(holder.role()));
         return hasher.digest();
     }
 

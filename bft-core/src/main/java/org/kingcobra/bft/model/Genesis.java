@@ -55,10 +55,8 @@ public final class Genesis {
             List<ClientId> standbys,
             Charter charter) {
         checkArgument(
-                charter.parties().isEmpty()
-                        || (charter.parties().keySet().equals(ImmutableSet.copyOf(authorityKeys))
-                                && charter.operators().size() >= replicas.size()),
-                "expected a party for each key of the authority, and for each replica");
+                charter.parties().isEmpty() || charter.parties().keySet().equals(ImmutableSet.copyOf(authorityKeys)),
+                "expected a party for each key of the authority");
         this.charter = charter;
         checkArgument(
                 standbys.isEmpty() || !authorityKeys.isEmpty(), "expected an authority for a group with standbys");

@@ -338,7 +338,7 @@ class SocketAttacksIT {
                 ByteString.EMPTY,
                 ByteString.copyFromUtf8("junk"),
                 AuthorityCommands.remove(0, true).in(0),
-                AuthorityCommands.withdraw().in(0),
+                AuthorityCommands.resume().in(0),
                 CoreCommands.endorse(Digest.ZERO.bytes()),
                 CoreCommands.clockReading(Long.MAX_VALUE))) {
             assertFalse(group.client.execute(CoreCommands.TAG, junk).effective());

@@ -69,7 +69,10 @@ public enum Mark {
     REPLICA_CONVICTED,
     LEADER_SKIPPED,
     STANDBY_TOOK_OVER,
-    REPLACEMENT_WITHDRAWN,
+    /** A successor has taken the vote of its predecessor. */
+    KEY_ROTATED,
+    /** The authority has removed a successor that never started. */
+    ROTATION_CANCELLED,
     /** Agreed time has advanced, because f+1 replicas had sent clock readings. */
     TIME_AGREED,
     EVIDENCE_OF_EQUIVOCATION,

@@ -95,13 +95,28 @@ class ReconfigurationIT {
         assertThrows(IllegalArgumentException.class, () -> group.start(0, successor));
         underLoad(() -> {
             authority.replace(fault.replica(), successor.id(), "");
-            group.start(fault.replica(), successor);
-            authority.awaitVoting(fault.replica());
+            group.start(4, successor);
+            authority.awaitVoting(4);
         });
         group.crash(1); // Each quorum needs the successor now.
         count();
         OfflineVerifier offline = new OfflineVerifier(authority.chain(group.genesis()), Ed25519.fastest());
         assertEquals(Optional.of(group.genesis().replicas().get(0)), offline.convicted(fault.evidence()));
+    }
+
+    @Test
+    void aGroupRotatesKeysAndReusesAnIdWhileAnotherVoterIsDown() {
+        group.crash(3);
+        underLoad(() -> {
+            for (int voter : List.of(0, 1)) {
+                Identity successor = Identities.generate();
+                int replicaId = authority.replace(voter, successor.id(), "").replicaIdOf(successor.id());
+                group.start(replicaId, successor);
+                authority.awaitVoting(replicaId);
+            }
+        });
+        assertEquals(List.of(0, 2, 3, 4), authority.configuration().voters());
+        assertEquals(List.of(), client.faults());
     }
 
     @Test

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Splitter;
-import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Option;
@@ -331,15 +330,20 @@ class RelayVectorsTest {
                 .sign(NUMBER, NUMBER, List.of(new RequestedOperation(service, payload)));
     }
 
-    /** Key 4 replaces key 0, key 5 stands by, and the authority gets a name. */
+    /** Key 4 replaces key 0, key 5 stands by, key 6 succeeds key 1, and each replica gets a party. */
     private static ConfigurationChain changed(Map<Integer, Integer> endorsingKeys) {
         Map<Integer, Configuration.Member> members =
                 new TreeMap<>(FIRST.newest().members());
         members.put(0, new Configuration.Member(replica(4).id(), "acme.example:7000", true, false, "acme"));
-        members.put(4, new Configuration.Member(replica(5).id(), "", /* votes= */ false, /* isStandby= */ true, ""));
-        ClientId party = replica(9).id();
-        Configuration next = new Configuration(
-                1, members, Optional.of(new Authority(List.of(party), 1, ImmutableSortedMap.of(party, "acme"))));
+        members.put(
+                4, new Configuration.Member(replica(5).id(), "", /* votes= */ false, /* isStandby= */ true, "acme"));
+        Map<String, ClientId> parties = new TreeMap<>(Map.of("acme", replica(9).id()));
+        for (int id = 1; id < 4; id++) {
+            members.put(id, new Configuration.Member(replica(id).id(), "", true, false, "party-" + id));
+            parties.put("party-" + id, replica(9 + id).id());
+        }
+        members.put(5, new Configuration.Member(replica(6).id(), "", false, false, "party-1", Optional.of(1)));
+        Configuration next = new Configuration(1, members, Optional.of(Authority.ofParties(parties, 3)));
         SortedMap<Integer, ByteString> signatures = new TreeMap<>();
         endorsingKeys.forEach((id, key) -> signatures.put(id, replica(key).sign(FIRST.statement(next))));
         return FIRST.trusting(List.of(new ChainLink(next, signatures)));

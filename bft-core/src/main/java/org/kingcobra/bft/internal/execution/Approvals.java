@@ -155,7 +155,7 @@ final class Approvals {
             return Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.NO_SUCH_PROPOSAL.with());
         }
         Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
-        if (authority().isMetBy(approved.approvers())) {
+        if (authority().isMetBy(approved.approvers()) && approved.missingParties(authority()).isEmpty()) {
             Reply reply = effect.get();
             if (reply.effective()) {
                 finish(approved.number(), command, reply);
@@ -228,7 +228,7 @@ final class Approvals {
                 ByteString.copyFromUtf8(CoreReason.APPROVALS_SO_FAR.with(
                         proposal.number(),
                         proposal.approvals().size(),
-                        authority().threshold())));
+                        Math.max(authority().threshold(), proposal.approvals().size() + 1))));
     }
 
     /** The next open proposals. They may hold confidential commands, so only the authority reads them. */

@@ -2,20 +2,18 @@ package org.kingcobra.bft.internal.execution;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Collections2;
-import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -25,9 +23,7 @@ import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
-import org.kingcobra.bft.internal.wire.StoredLinkProto;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.membership.AuthorityCommands.MembershipStatus;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -43,14 +39,17 @@ import org.kingcobra.bft.state.StateSpace;
 /**
  * The chain of configurations as replicated state (rule 17). The authority proposes, Q voters endorse, and the change
  * begins W sequences later. So a configuration's proof is in the state before anybody votes under it.
+ *
+ * <p>A key rotation takes two configurations. The first adds a successor as a learner. The successor proposes the second when
+ * it has caught up, and takes its predecessor's vote there. So the rotation uses up none of the f tolerated faults.
  */
 final class Configurations {
     private final Genesis genesis;
     private final ExecutionLimits rules;
     private final ReplicatedCell<Memberships> memberships;
 
-    /** By number, from 1. The last may be a proposal, which no membership names yet, and which may hold consents. */
-    private final ReplicatedMap<Long, StoredLink> links;
+    /** By number, from 1. The last may be a proposal, which no membership names yet. */
+    private final ReplicatedMap<Long, ChainLink> links;
 
     /** A cache of the complete links. */
     private ConfigurationChain chain;
@@ -59,7 +58,7 @@ final class Configurations {
         this.genesis = genesis;
         this.rules = rules;
         this.memberships = memberships;
-        this.links = space.map("configurations", Codec.LONG, StoredLink.CODEC);
+        this.links = space.map("configurations", Codec.LONG, ChainLink.CODEC);
         this.chain = ConfigurationChain.of(genesis);
     }
 
@@ -68,8 +67,7 @@ final class Configurations {
         long newest = Membership.configurationOf(memberships.get().last().id());
         try {
             chain = ConfigurationChain.of(genesis)
-                    .trusting(Collections2.transform(
-                            links.view().headMap(newest, true).values(), StoredLink::link));
+                    .trusting(links.view().headMap(newest, true).values());
             checkArgument(chain.newest().number() == newest, "expected %s configurations", newest);
         } catch (IllegalArgumentException e) {
             throw new MalformedStateException(String.valueOf(e.getMessage()));
@@ -92,48 +90,12 @@ final class Configurations {
     }
 
     private ChainLink proposal() {
-        return links.view().lastEntry().getValue().link();
-    }
-
-    private Set<Integer> consents() {
-        return links.view().lastEntry().getValue().consents();
-    }
-
-    /**
-     * A replacement cuts a voter off, so Q others first consent to it. That shows that they are a quorum. Nobody signs
-     * before, so the authority may still withdraw it.
-     */
-    boolean lacksConsent() {
-        Configuration now = chain.newest();
-        return isProposed()
-                && (isTakeOver() || now.voters().stream().anyMatch(this::isReplaced))
-                && consents().size() < now.size().quorum();
-    }
-
-    /** Whether a standby, and not the authority, has made the proposal. */
-    private boolean isTakeOver() {
-        return chain.newest().standbyThatVotesIn(proposal().configuration()).isPresent();
-    }
-
-    /** Whether a standby has made the proposal, and it still lacks consent. */
-    boolean isOpenTakeOver() {
-        return lacksConsent() && isTakeOver();
+        return links.view().lastEntry().getValue();
     }
 
     /** On a standby's command, while nothing is proposed. */
     Reply proposeTakeOver(int voter, int standby) {
-        return propose(now -> now.withTakeOver(voter, standby), /* mayLowerF= */ false);
-    }
-
-    /** Drops a standby's proposal that lacks consent, unless the voter that it removes is still convicted. */
-    void withdrawTakeOverUnless(Predicate<ClientId> isConvicted) {
-        if (isOpenTakeOver()
-                && chain.newest().members().values().stream()
-                        .map(Member::key)
-                        .filter(key -> proposal().configuration().replicaIdOf(key) < 0)
-                        .noneMatch(isConvicted)) {
-            links.remove(proposal().configuration().number());
-        }
+        return propose(now -> now.withHandOver(voter, standby), /* mayLowerF= */ false);
     }
 
     /** The id of the standby that has replaced a key. */
@@ -153,44 +115,28 @@ final class Configurations {
         return chain.numbered(before.number() + 1).flatMap(before::standbyThatVotesIn);
     }
 
-    private boolean isReplaced(int replicaId) {
-        Optional<ClientId> next = proposal().configuration().key(replicaId);
-        return next.isPresent() && !next.equals(chain.newest().key(replicaId));
-    }
-
-    /** The proposal, if it lacks the consent or the signature of this voter. */
+    /** The proposal, if it lacks the signature of this voter. */
     Optional<Configuration> toEndorse(ClientId voter) {
         int replicaId = isProposed() ? chain.newest().replicaIdOf(voter) : -1;
-        if (!chain.newest().votes(replicaId)) {
-            return Optional.empty();
-        }
-        boolean isDone = lacksConsent()
-                ? isReplaced(replicaId) || consents().contains(replicaId)
-                : proposal().signatures().containsKey(replicaId);
-        return isDone ? Optional.empty() : Optional.of(proposal().configuration());
+        return chain.newest().votes(replicaId) && !proposal().signatures().containsKey(replicaId)
+                ? Optional.of(proposal().configuration())
+                : Optional.empty();
     }
 
-    ByteString membershipStatus(long sequence) {
-        Configuration current = at(sequence);
-        List<Integer> vacant = current.members().keySet().stream()
-                .filter(memberships.get().at(sequence)::isVacant)
-                .toList();
-        return MembershipStatus.CODEC.encode(new MembershipStatus(current, vacant));
-    }
-
-    /** On the authority's command about a replica. */
+    /** On the authority's command about a replica. It names the replica's party, so that an approver reads whose it is. */
     Reply reconfigure(ReconfigureProto change) {
-        return change.getKind() == ReconfigureProto.Kind.WITHDRAW
-                ? withdraw()
-                : propose(now -> changed(now, namingItsParty(now, change)), change.getMayLowerF());
+        return propose(
+                now -> {
+                    String party = partyOf(change);
+                    CoreReason.REPLICA_OF_OTHER_PARTY.check(
+                            party.equals(change.getParty()), change.getReplica(), party);
+                    return changed(now.authority().orElseThrow(), List.of(change));
+                },
+                change.getMayLowerF());
     }
 
-    /** An approver must read whose replica changes. Only that of a former party can pass to another. */
-    private static ReconfigureProto namingItsParty(Configuration now, ReconfigureProto change) {
-        String party = now.holder(change.getReplica()).map(Member::party).orElse("");
-        CoreReason.REPLICA_OF_OTHER_PARTY.check(
-                !now.parties().containsValue(party) || party.equals(change.getParty()), change.getReplica(), party);
-        return change;
+    private String partyOf(ReconfigureProto change) {
+        return chain.newest().holder(change.getReplica()).map(Member::party).orElse(change.getParty());
     }
 
     /** On the authority's command that names its successor. The old keys govern until the link is complete. */
@@ -213,44 +159,33 @@ final class Configurations {
                                                             .orElse(party)
                                                             .equals(party)),
                                     party));
-                    return withReplicas(now.with(next), command.getReplicasList());
+                    checkReplicas(now, next, command.getReplicasList());
+                    return changed(next, command.getReplicasList());
                 },
                 command.getReplicasList().stream().anyMatch(ReconfigureProto::getMayLowerF));
     }
 
     /** A party comes and goes with its replicas. As in any other change, one voter leaves at most. */
-    private Configuration withReplicas(Configuration handedOver, List<ReconfigureProto> changes) {
-        CoreReason.TOO_MANY_REPLICA_CHANGES.check(
-                changes.stream().map(ReconfigureProto::getReplica).distinct().count() == changes.size()
-                        && changes.stream()
-                                        .map(ReconfigureProto::getReplica)
-                                        .filter(handedOver::votes)
-                                        .count()
-                                <= 1);
+    private void checkReplicas(Configuration now, Authority next, List<ReconfigureProto> changes) {
+        List<Integer> ids = Lists.transform(changes, ReconfigureProto::getReplica);
+        CoreReason.TOO_MANY_REPLICA_CHANGES.check(ids.stream().distinct().count() == ids.size()
+                && ids.stream().filter(now::votes).count() <= 1);
         // An approver reads which parties change, and need not know whose replica has which id.
-        Set<String> concerned =
-                Sets.symmetricDifference(
-                                chain.newest().parties().entrySet(),
-                                handedOver.parties().entrySet())
-                        .stream()
-                        .map(Map.Entry::getValue)
-                        .collect(ImmutableSet.toImmutableSet());
-        Configuration next = handedOver;
+        Set<String> concerned = new TreeSet<>();
+        Sets.symmetricDifference(now.parties().entrySet(), next.parties().entrySet())
+                .forEach(entry -> concerned.add(entry.getValue()));
+        if (concerned.isEmpty() && !changes.isEmpty()) { // A card may keep its party's key.
+            concerned.add(changes.get(0).getParty());
+        }
+        Set<ByteString> keys = new LinkedHashSet<>(Lists.transform(next.keys(), ClientId::key));
         for (ReconfigureProto change : changes) {
-            String party =
-                    handedOver.holder(change.getReplica()).map(Member::party).orElse(change.getParty());
+            String party = partyOf(change);
             CoreReason.UNRELATED_REPLICA_CHANGE.check(concerned.contains(party)
                     && (change.getParty().isEmpty() || change.getParty().equals(party)));
             CoreReason.LOWER_F_WITHOUT_REMOVAL.check(
                     !change.getMayLowerF() || change.getKind() == ReconfigureProto.Kind.REMOVE);
-            CoreReason.DUPLICATE_REPLICA_KEY.check(Stream.concat(
-                            next.authority().orElseThrow().keys().stream(),
-                            next.members().values().stream().map(Member::key))
-                    .map(ClientId::key)
-                    .noneMatch(change.getKey()::equals));
-            next = changed(next, change);
+            CoreReason.DUPLICATE_REPLICA_KEY.check(change.getKey().isEmpty() || keys.add(change.getKey()));
         }
-        return new Configuration(handedOver.number(), next.members(), next.authority());
     }
 
     /** A replica's key signs the replica's own commands only, so it could approve nothing. */
@@ -269,68 +204,70 @@ final class Configurations {
         return next;
     }
 
-    /**
-     * If nothing else is proposed and the change fits: propose it, and answer its number. It replaces a standby's
-     * proposal that lacks consent, so the authority goes first.
-     */
+    /** If nothing else is proposed and the change fits: propose it, and answer its number. */
     private Reply propose(UnaryOperator<Configuration> change, boolean mayLowerF) {
-        if (isProposed() && !isOpenTakeOver()) {
+        if (isProposed()) {
             return Reply.refused(CoreStatus.RECONFIGURATION_UNDER_WAY);
         }
         Configuration next;
         try {
             next = change.apply(chain.newest());
-            checkQuorum(chain.newest(), next, mayLowerF);
+            int f = chain.newest().size().f();
+            CoreReason.LOWER_F_NOT_ALLOWED.check(
+                    mayLowerF || next.size().f() >= f, next.size().f(), f);
         } catch (IllegalArgumentException e) {
             return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.INVALID_CHANGE.orCauseOf(e));
         }
-        links.put(next.number(), StoredLink.proposing(next));
+        links.put(next.number(), ChainLink.unsigned(next));
         return Reply.done(Codec.LONG.encode(next.number()));
     }
 
-    private Reply withdraw() {
-        if (!lacksConsent()) {
-            return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.NOTHING_TO_WITHDRAW.with());
+    /** Each change is checked against the newest configuration, so no id passes from one key to another in one step. */
+    private Configuration changed(Authority authority, List<ReconfigureProto> changes) {
+        Map<Integer, Member> members = new TreeMap<>(chain.newest().members());
+        for (ReconfigureProto change : changes) {
+            switch (change.getKind()) {
+                case ADD, ADD_STANDBY, ADD_SUCCESSOR -> add(members, change, authority);
+                case REMOVE -> remove(members, existingId(change));
+                case MOVE -> members.computeIfPresent(existingId(change), (id, old) -> moved(old, change.getAddress()));
+                default -> throw new IllegalArgumentException("expected add, remove or move");
+            }
         }
-        links.remove(proposal().configuration().number());
-        return Reply.DONE;
+        return new Configuration(chain.newest().number() + 1, members, Optional.of(authority));
     }
 
-    private Configuration changed(Configuration now, ReconfigureProto change) {
+    /** A successor supersedes an earlier one of the same voter. */
+    private void add(Map<Integer, Member> members, ReconfigureProto change, Authority authority) {
         int replicaId = change.getReplica();
-        String address = change.getAddress();
+        CoreReason.REPLICA_ID_TAKEN.check(chain.newest().holder(replicaId).isEmpty(), replicaId);
+        Set<String> parties = authority.keysByParty().keySet();
         CoreReason.NO_SUCH_PARTY.check(
-                change.getParty().isEmpty() || now.parties().containsValue(change.getParty()),
-                String.join(", ", new TreeSet<>(now.parties().values())));
+                change.getParty().isEmpty() || parties.contains(change.getParty()), String.join(", ", parties));
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
-        if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
-            CoreReason.REPLICA_ID_TAKEN.check(now.holder(replicaId).isEmpty(), replicaId);
-            return now.with(
-                    replicaId,
-                    new Member(unusedKey(change), address, /* votes= */ false, isStandby, change.getParty()));
+        Member added =
+                new Member(unusedKey(change), change.getAddress(), /* votes= */ false, isStandby, change.getParty());
+        if (change.getKind() == ReconfigureProto.Kind.ADD_SUCCESSOR) {
+            members.values().removeIf(member -> member.succeeds(change.getPredecessor()));
+            added = added.succeeding(Optional.of(change.getPredecessor()));
         }
-        CoreReason.NO_SUCH_REPLICA.check(now.holder(replicaId).isPresent(), replicaId);
-        Member old = now.holder(replicaId).orElseThrow();
-        return switch (change.getKind()) {
-            case REMOVE -> {
-                CoreReason.LAST_VOTER.check(!now.voters().equals(List.of(replicaId)));
-                yield now.without(replicaId);
-            }
-            case REPLACE ->
-                now.with(
-                        replicaId,
-                        new Member(
-                                unusedKey(change),
-                                address.isEmpty() ? old.address() : address,
-                                old.votes(),
-                                old.isStandby(),
-                                change.getParty().isEmpty() ? old.party() : change.getParty()));
-            case MOVE -> {
-                CoreReason.ADDRESS_MISSING.check(!address.isEmpty());
-                yield now.with(replicaId, new Member(old.key(), address, old.votes(), old.isStandby(), old.party()));
-            }
-            default -> throw new IllegalArgumentException("expected add, remove, replace or move");
-        };
+        members.put(replicaId, added);
+    }
+
+    /** The successor of a removed voter continues as a plain learner. */
+    private static void remove(Map<Integer, Member> members, int replicaId) {
+        members.remove(replicaId);
+        members.replaceAll((id, member) -> member.succeeds(replicaId) ? member.succeeding(Optional.empty()) : member);
+    }
+
+    private static Member moved(Member old, String address) {
+        CoreReason.ADDRESS_MISSING.check(!address.isEmpty());
+        return new Member(old.key(), address, old.votes(), old.isStandby(), old.party(), old.predecessor());
+    }
+
+    private int existingId(ReconfigureProto change) {
+        CoreReason.NO_SUCH_REPLICA.check(
+                chain.newest().holder(change.getReplica()).isPresent(), change.getReplica());
+        return change.getReplica();
     }
 
     /** Whether the key is or was that of a replica, or of the authority. */
@@ -347,85 +284,37 @@ final class Configurations {
         return key;
     }
 
-    /** A new replica joins by an ordered command, so the others must be a quorum. */
-    private void checkQuorum(Configuration now, Configuration next, boolean mayLowerF) {
-        CoreReason.LOWER_F_NOT_ALLOWED.check(
-                mayLowerF || next.size().f() >= now.size().f(),
-                next.size().f(),
-                now.size().f());
-        long joined = next.voters().stream()
-                .filter(replicaId -> next.sharesVoter(now, replicaId)
-                        && !memberships.get().last().isVacant(replicaId))
-                .count();
-        CoreReason.TOO_FEW_VOTERS.check(
-                joined >= next.size().quorum(), joined, next.size().quorum());
-    }
-
-    /** On an accepted REJOIN, if the replica is a learner: propose that it votes. */
+    /** On an accepted REJOIN, if the replica is a learner: propose that it votes, in place of its predecessor if it has one. */
     void promote(int replicaId) {
         Member holder = chain.newest().holder(replicaId).orElseThrow();
         if (!holder.votes() && !holder.isStandby()) {
-            Configuration next = chain.newest().with(replicaId, holder.asVoter());
-            links.put(next.number(), StoredLink.proposing(next));
+            Configuration next = holder.predecessor()
+                    .map(voter -> chain.newest().withHandOver(voter, replicaId))
+                    .orElseGet(() -> chain.newest().with(replicaId, holder.asVoter()));
+            links.put(next.number(), ChainLink.unsigned(next));
         }
     }
 
-    /** On a voter's consent or valid signature: keep it. On the Q-th signature, at s: the configuration begins at s+W. */
+    /** On a voter's valid signature: keep it. On the Q-th signature, at s: the configuration begins at s+W. */
     Reply endorse(Ordered command, ByteString signature, SignatureCheck signatures) {
         Configuration now = at(command.sequence());
         if (now.number() != chain.newest().number()
                 || toEndorse(command.client())
                         .map(chain::statement)
-                        .filter(statement -> lacksConsent()
-                                ? signature.equals(statement.bytes())
-                                : signatures.verify(command.client(), statement, signature))
+                        .filter(statement -> signatures.verify(command.client(), statement, signature))
                         .isEmpty()) {
             return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.ENDORSEMENT_NOT_NEEDED.with());
         }
-        int voter = now.replicaIdOf(command.client());
-        long number = proposal().configuration().number();
-        if (lacksConsent()) {
-            links.put(number, new StoredLink(proposal(), Sets.union(consents(), ImmutableSet.of(voter))));
-            return Reply.DONE;
-        }
-        ChainLink signed = proposal().endorsedBy(voter, signature);
+        ChainLink signed = proposal().endorsedBy(now.replicaIdOf(command.client()), signature);
         boolean isComplete = signed.signatures().size() == now.size().quorum();
         if (isComplete && command.sequence() < memberships.get().last().firstSequence()) {
             return Reply.refused(CoreStatus.CHANGE_PENDING);
         }
-        links.put(number, new StoredLink(signed, isComplete ? ImmutableSet.of() : consents()));
+        links.put(signed.configuration().number(), signed);
         if (isComplete) { // An endorsement is not metered, so nothing takes it back after this point.
             memberships.set(memberships.get().reconfigured(now, signed.configuration(), command.sequence(), rules));
             chain = chain.trusting(List.of(signed));
         }
         return Reply.DONE;
-    }
-
-    /** A link, and while it is a proposal, the voters that have consented to it. */
-    private record StoredLink(ChainLink link, Set<Integer> consents) {
-        static final Codec<StoredLink> CODEC = Codec.message(
-                StoredLinkProto.parser(),
-                stored -> StoredLinkProto.newBuilder()
-                        .setLink(ChainLink.CODEC.encode(stored.link))
-                        .addAllConsents(stored.consents)
-                        .build(),
-                StoredLink::decoded);
-
-        StoredLink {
-            consents = ImmutableSortedSet.copyOf(consents);
-        }
-
-        static StoredLink proposing(Configuration next) {
-            return new StoredLink(ChainLink.unsigned(next), ImmutableSet.of());
-        }
-
-        private static StoredLink decoded(StoredLinkProto encoded) {
-            try {
-                return new StoredLink(
-                        ChainLink.CODEC.decode(encoded.getLink()), ImmutableSet.copyOf(encoded.getConsentsList()));
-            } catch (MalformedStateException e) {
-                throw new IllegalArgumentException(e.getMessage(), e);
-            }
-        }
     }
 }

@@ -139,7 +139,7 @@ public final class CoreCommands {
                 : Optional.empty();
     }
 
-    /** The command by which a voter endorses the proposed configuration (rule 17). A consent has the bare statement. */
+    /** The command by which a voter endorses the proposed configuration (rule 17). */
     public static ByteString endorse(ByteString signature) {
         return CoreCommandProto.newBuilder().setEndorse(signature).build().toByteString();
     }
@@ -280,7 +280,8 @@ public final class CoreCommands {
                     endorsedThisBatch.add(command.client()) // Each costs a signature check.
                             ? state.configurations.endorse(command, decoded.getEndorse(), signatures)
                             : Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.SECOND_ENDORSEMENT.with());
-                case MEMBERSHIP_STATUS -> metered(state.configurations.membershipStatus(command.sequence()));
+                case MEMBERSHIP_STATUS ->
+                    metered(Configuration.CODEC.encode(state.configurations.at(command.sequence())));
                 case LINKS_AFTER -> metered(state.configurations.chain().linksAfter(decoded.getLinksAfter()));
                 case STARTED -> started(command, decoded.getStarted());
                 case CHECKPOINT -> requestCheckpoint(command);
@@ -395,7 +396,7 @@ public final class CoreCommands {
             return Reply.refused(CoreStatus.RECONFIGURATION_REFUSED, CoreReason.KEY_OF_A_CLIENT.with());
         }
         return switch (command.getCommandCase()) {
-            case RECONFIGURE -> reconfigure(command.getReconfigure());
+            case RECONFIGURE -> state.configurations.reconfigure(command.getReconfigure());
             case AUTHORITY -> transfer(ordered, command);
             case CLIENT_POLICY -> state.permitted.serve(command.getClientPolicy(), services);
             case PERMIT -> state.permitted.edit(ordered, command.getPermit(), /* permits= */ true);
@@ -411,14 +412,6 @@ public final class CoreCommands {
             case DROP_PERMITS_SINCE -> Reply.malformed(CoreReason.NO_PARTIES.with());
             case REQUEST, RETRACT, COMMAND_NOT_SET -> Reply.malformed(CoreReason.EMPTY_AUTHORITY_COMMAND.with());
         };
-    }
-
-    /** A standby would repeat a withdrawn take-over at once, so the withdrawal also pauses the standbys. */
-    private Reply reconfigure(ReconfigureProto change) {
-        if (change.getKind() == ReconfigureProto.Kind.WITHDRAW && state.configurations.isOpenTakeOver()) {
-            state.sanctions.pause();
-        }
-        return state.configurations.reconfigure(change);
     }
 
     /** A sanction ends also at a replica that lacks the conviction, because the membership must be equal at all. */
@@ -491,7 +484,7 @@ public final class CoreCommands {
     private Reply rejoin(Ordered command, ByteString nonce) {
         Configuration newest = state.configurations.chain().newest();
         int replicaId = newest.replicaIdOf(command.client());
-        if (nonce.equals(Roster.VACANT.bytes())) {
+        if (nonce.equals(Roster.NOT_JOINED.bytes())) {
             return Reply.malformed(CoreReason.RESERVED_NONCE.with());
         }
         if (nonce.size() != NONCE_BYTES) {

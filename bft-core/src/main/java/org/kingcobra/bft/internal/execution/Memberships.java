@@ -58,7 +58,7 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
         return new Memberships(last, last.with(replicaId, nonce, begin(sequence, rules)), times);
     }
 
-    /** The next configuration begins one window later. An id with a new key is vacant until that replica joins. */
+    /** The next configuration begins one window later. A new replica has no incarnation until its REJOIN. */
     Memberships reconfigured(Configuration from, Configuration to, long sequence, ExecutionLimits rules) {
         List<ByteString> nonces = new ArrayList<>();
         List<Long> times = new ArrayList<>();
@@ -67,7 +67,7 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
                 replicaId++) {
             boolean isNew = replicaId >= rejoinedAt.size()
                     || (to.key(replicaId).isPresent() && !to.key(replicaId).equals(from.key(replicaId)));
-            nonces.add(isNew ? Roster.VACANT.bytes() : last.nonces().get(replicaId));
+            nonces.add(isNew ? Roster.NOT_JOINED.bytes() : last.nonces().get(replicaId));
             times.add(isNew ? 0 : rejoinedAt.get(replicaId));
         }
         long first = begin(sequence, rules);
@@ -160,11 +160,6 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
 
         static MembershipChange first(int replicaCount) {
             return new MembershipChange(0, 1, Collections.nCopies(replicaCount, ByteString.EMPTY), 0, List.of());
-        }
-
-        /** Whether the replica with this id has not joined yet. */
-        boolean isVacant(int replicaId) {
-            return nonces.get(replicaId).equals(Roster.VACANT.bytes());
         }
 
         MembershipChange with(int replicaId, ByteString nonce, long newFirstSequence) {

@@ -37,8 +37,6 @@ final class Sanctions {
      */
     static final int STANDBY_LAG_BATCHES_MAX = 1_024;
 
-    private static final long PAUSED = -1;
-
     private final Configurations configurations;
     private final Attendance attendance;
 
@@ -48,7 +46,7 @@ final class Sanctions {
     /** The latest list of each voter, if it differs from the one in force. */
     private final ReplicatedMap<ClientId, ByteString> confirmations;
 
-    /** The configuration in which the authority last resumed replacements, or {@link #PAUSED}. */
+    /** The configuration in which the authority last resumed replacements. */
     private final ReplicatedCell<Long> resumedIn;
 
     Sanctions(StateSpace space, Configurations configurations, Attendance attendance) {
@@ -105,7 +103,7 @@ final class Sanctions {
                 .filter(keys ->
                         Collections.frequency(lists, keys) >= newest().size().quorum())
                 .findFirst()
-                .ifPresent(this::putInForce);
+                .ifPresent(inForce::set);
         for (ClientId key : List.copyOf(confirmations.view().keySet())) {
             if (!isVoter(key) || confirmations.get(key).orElseThrow().equals(inForce.get())) {
                 confirmations.remove(key);
@@ -113,20 +111,15 @@ final class Sanctions {
         }
     }
 
-    private void putInForce(ByteString keys) {
-        inForce.set(keys);
-        configurations.withdrawTakeOverUnless(sanctioned()::contains);
-    }
-
     /**
-     * On the authority's command: take a key off the list at once, so that no take-over can overtake the lift. The voters
+     * On the authority's command: take a key off the list at once, so that no take-over is proposed afterwards. The voters
      * then confirm their lists again. Returns whether the key was on the list.
      */
     boolean lift(ClientId key) {
         if (!sanctioned().contains(key)) {
             return false;
         }
-        putInForce(
+        inForce.set(
                 encode(sanctioned().stream().filter(other -> !other.equals(key)).toList()));
         List.copyOf(confirmations.view().keySet()).forEach(confirmations::remove);
         return true;
@@ -145,14 +138,7 @@ final class Sanctions {
 
     /** f, less the replacements since the authority last resumed them. */
     int replacementsLeft() {
-        return resumedIn.get() == PAUSED
-                ? 0
-                : (int) Math.max(0, newest().size().f() - configurations.takeOversAfter(resumedIn.get()));
-    }
-
-    /** Allows no replacement until the authority resumes them. */
-    void pause() {
-        resumedIn.set(PAUSED);
+        return (int) Math.max(0, newest().size().f() - configurations.takeOversAfter(resumedIn.get()));
     }
 
     /** On the authority's command: allow f further replacements. */

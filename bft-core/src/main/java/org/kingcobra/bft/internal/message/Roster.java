@@ -18,8 +18,8 @@ import org.kingcobra.bft.model.Digest;
  */
 public record Roster(
         long membership, long firstSequence, List<Digest> incarnations, long configuredAt, List<Integer> skipped) {
-    /** The placeholder for a replica that has not joined yet. No incarnation has this nonce. */
-    public static final Digest VACANT = Digest.of(ByteString.copyFromUtf8("kingcobra vacant seat"));
+    /** The placeholder for a learner or standby that has not joined yet. No incarnation has this nonce. */
+    public static final Digest NOT_JOINED = Digest.of(ByteString.copyFromUtf8("kingcobra not joined"));
 
     public Roster {
         incarnations = ImmutableList.copyOf(incarnations);

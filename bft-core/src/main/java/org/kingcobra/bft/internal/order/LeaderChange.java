@@ -32,7 +32,7 @@ final class LeaderChange {
         this.timeout = timeout;
     }
 
-    /** On a hand-over or a vacant leader: ask for the next regency. A regency that is passed over needs no STOP. */
+    /** On a leader that steps down: ask for the next regency. A regency that is passed over needs no STOP. */
     void suspectLeader() {
         if (!state.regencies.isPassingOver()) {
             sendStop(state.regencies.installed() + 1);

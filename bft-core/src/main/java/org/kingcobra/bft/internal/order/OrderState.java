@@ -123,14 +123,7 @@ final class OrderState {
     boolean mayRejoin() {
         return membership.chain().newest().replicaIdOf(identity.id()) == me
                 && membership.isOf(identity.id())
-                && (!roster.holds(me, Roster.VACANT) || isEstablished());
-    }
-
-    /** Whether the leader has not joined yet, or its id passes to another key. Its links are then closed. */
-    boolean isLeaderVacant() {
-        int leader = regencies.leader();
-        return roster.holds(leader, Roster.VACANT)
-                || (nextRoster.isPresent() && nextRoster.get().holds(leader, Roster.VACANT));
+                && (!roster.holds(me, Roster.NOT_JOINED) || isEstablished());
     }
 
     /** On an executed batch: the wait for the configuration's first checkpoint begins anew. */

@@ -168,9 +168,6 @@ public final class OrderingReplica {
             isStopping = true;
             stepDownIfStopping();
         } else if (event instanceof Event.Settled) {
-            if (state.isLeaderVacant()) {
-                leaderChange.suspectLeader();
-            }
             proposing.matchEnvelopes();
             voting.onSettled();
             pulling.advance();

@@ -243,7 +243,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             }
             if (!chain.newest().key(id).orElse(key).equals(key)) {
                 throw new GroupStartException(
-                        "key " + key.abbreviated() + " was replaced: start replica " + id + " with its new key");
+                        "key " + key.abbreviated() + " has retired: start replica " + id + " with its current key");
             }
         });
     }
@@ -421,7 +421,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     @Override
     public void retired() {
         isRetired = true;
-        LOG.info("replica {} has left the group, and stops", id());
+        LOG.info("replica {} has left the group, and stops: delete its key and data, but keep its history", id());
         stopSoon(Optional.empty());
     }
 

@@ -35,9 +35,7 @@ final class Reconfiguring {
     private long followedStable;
     private long announced = -1;
     private long endorsed;
-    private boolean hasConsented;
     private Optional<Configuration> proposal = Optional.empty();
-    private boolean lacksConsent;
     private long endorseAgainMicros = Long.MAX_VALUE;
     private boolean isRetired;
 
@@ -130,16 +128,14 @@ final class Reconfiguring {
     /** Whether the group no longer needs a replica whose last configuration this is. */
     private boolean isOver(Configuration last) {
         Configuration newest = chain().newest();
-        boolean isReplaced = newest.holder(config.replica().replicaId()).isPresent();
         return newest.number() > last.number()
-                && (isReplaced || isEstablished(newest.number()) || newest.number() > last.number() + 1);
+                && (isEstablished(newest.number()) || newest.number() > last.number() + 1);
     }
 
     /** The state has changed: takes its chain and its proposal. */
     void read(BatchExecutor executor) {
         order.learn(executor.configurations());
         proposal = executor.toEndorse(identity.id());
-        lacksConsent = executor.proposalLacksConsent();
     }
 
     /**
@@ -152,14 +148,11 @@ final class Reconfiguring {
         if (next.isEmpty()) {
             endorsed = 0;
             endorseAgainMicros = Long.MAX_VALUE;
-        } else if (endorsed != next.get().number() || hasConsented != lacksConsent || nowMicros >= endorseAgainMicros) {
+        } else if (endorsed != next.get().number() || nowMicros >= endorseAgainMicros) {
             endorsed = next.get().number();
             endorseAgainMicros = nowMicros + config.order().statusMicros();
-            hasConsented = lacksConsent;
             Digest statement = chain().statement(next.get());
-            io.rejoin(
-                    CoreCommands.endorse(hasConsented ? statement.bytes() : identity.sign(statement)),
-                    executor.firstFreeOperation(identity.id()));
+            io.rejoin(CoreCommands.endorse(identity.sign(statement)), executor.firstFreeOperation(identity.id()));
         }
     }
 

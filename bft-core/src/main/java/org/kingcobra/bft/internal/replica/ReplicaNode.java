@@ -581,9 +581,13 @@ public final class ReplicaNode {
         } else if (effect instanceof Effect.Diverged diverged) {
             onDiverged(diverged.checkpoint());
         } else if (effect instanceof Effect.Rejoin rejoin) {
-            io.rejoin(
-                    CoreCommands.rejoin(rejoin.nonce().bytes()),
-                    executor.firstFreeOperation(config.replica().identity().id()));
+            // The REJOIN of a learner gives it a vote, so it first needs the whole state.
+            if (!isFetchingState()
+                    || order.membership().isVoter(config.replica().replicaId())) {
+                io.rejoin(
+                        CoreCommands.rejoin(rejoin.nonce().bytes()),
+                        executor.firstFreeOperation(config.replica().identity().id()));
+            }
         } else if (effect instanceof Effect.Stable stable) {
             onStable(stable.checkpoint());
         } else if (effect instanceof Effect.Report report) {

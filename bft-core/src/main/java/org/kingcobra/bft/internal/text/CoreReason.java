@@ -112,7 +112,10 @@ public enum CoreReason implements Reason {
     // Membership changes
     INVALID_CHANGE("expected a valid change: add, remove, replace or move a replica, or name a new authority"),
     LAST_VOTER("the group would have no voter: add another replica first"),
-    NOTHING_TO_WITHDRAW("no replacement waits for consent"),
+    SECOND_VOTE("{0} would get a second vote: replace its replica, or add a standby"),
+    REPLICA_WITHOUT_PARTY(
+            "replica {0} would belong to no current party: name one (--party), or remove it with its party"),
+    NO_VOTE_TO_HAND_OVER("replica {0} has no vote to hand over: name a voter, or remove the replica and add another"),
     ENDORSEMENT_NOT_NEEDED("no proposal lacks this endorsement"),
     REPLICA_OF_OTHER_PARTY("replica {0} is run by {1}: name that party, or choose another replica"),
     PARTIES_NOT_NAMED(
@@ -125,12 +128,11 @@ public enum CoreReason implements Reason {
     DUPLICATE_REPLICA_KEY("expected a key of its own for each replica"),
     KEY_OF_A_REPLICA("key {0} is or was a replica's: generate a new one"),
     NO_SUCH_PARTY("expected one of the parties [{0}]"),
-    REPLICA_ID_TAKEN("replica id {0} is taken: replace it, or choose a free one"),
+    REPLICA_ID_TAKEN("replica id {0} is taken: choose a free one"),
     NO_SUCH_REPLICA("the group has no replica {0}"),
     ADDRESS_MISSING("expected an address to move to"),
     KEY_USED_BEFORE("the group has used key {0} before: generate a new one"),
     LOWER_F_NOT_ALLOWED("the group would tolerate {0} faults instead of {1}: allow a lower f explicitly"),
-    TOO_FEW_VOTERS("{0} replicas would vote, and a quorum is {1}: let new replicas join first"),
     INVALID_PARTY_NAME("expected the name of a party"),
     INVALID_ADDRESS("expected an address of at most {0} visible ASCII characters"),
     INVALID_REPLICA_ID("expected a replica id from 0 to {0}, got {1}"),

@@ -174,7 +174,9 @@ class ApprovalsTest {
         assertEquals(Optional.of(TWO_OF_THREE), proven.authority());
         for (Authority other : List.of(
                 new Authority(TWO_OF_THREE.keys(), 1), new Authority(List.of(ANN.id(), BEN.id(), STRANGER), 2))) {
-            assertNotEquals(root.statement(proven), root.statement(root.newest().with(other)));
+            assertNotEquals(
+                    root.statement(proven),
+                    root.statement(new Configuration(1, root.newest().members(), Optional.of(other))));
         }
     }
 

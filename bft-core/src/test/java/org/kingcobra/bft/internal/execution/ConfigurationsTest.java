@@ -27,6 +27,7 @@ import org.kingcobra.bft.internal.client.ReplyCollector;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
@@ -53,10 +54,9 @@ class ConfigurationsTest {
     @Test
     void aChangeBeginsOneWindowAfterTheLastEndorsementOfAQuorum() throws MalformedStateException {
         expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(0), AuthorityCommands.move(1, "b:1")));
-        group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "b:1")).orThrow();
+        group.order(AUTHORITY, AuthorityCommands.remove(3, true)).orThrow();
         expect(CoreStatus.RECONFIGURATION_UNDER_WAY, group.order(AUTHORITY, AuthorityCommands.move(2, "c:1")));
         Configuration next = group.executor.toEndorse(KEYS.get(0).id()).orElseThrow();
-        KEYS.subList(0, 3).forEach(voter -> group.consent(voter, next).orThrow());
         group.endorse(KEYS.get(0), next).orThrow();
         group.endorse(KEYS.get(1), next).orThrow();
         for (int repeatedOrNew : List.of(1, 4)) {
@@ -75,43 +75,68 @@ class ConfigurationsTest {
         expect(CoreStatus.NOT_A_REPLICA, group.order(KEYS.get(3), REJOIN));
     }
 
-    @Test
-    void aReplicaThatDoesNotConsentToAReplacementCanItselfBeReplaced() {
-        group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "")).orThrow();
-        Configuration next = group.executor.toEndorse(KEYS.get(0).id()).orElseThrow();
-        KEYS.subList(0, 2).forEach(voter -> group.consent(voter, next).orThrow());
-        expect(CoreStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(3), next));
-        expect(CoreStatus.RECONFIGURATION_REFUSED, group.endorse(KEYS.get(2), next));
-        expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(2), AuthorityCommands.withdraw()));
+    private static AuthorityCommands.Command successor(int replicaId, int voter) {
+        return AuthorityCommands.addSuccessor(
+                replicaId, voter, KEYS.get(replicaId).id(), "");
+    }
 
-        group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
-        group.order(AUTHORITY, AuthorityCommands.replace(2, NEW.id(), "")).orThrow();
-        expect(CoreStatus.RECONFIGURATION_REFUSED, group.consent(KEYS.get(0), next));
+    private List<Integer> voters() {
+        return group.executor.configuration().voters();
+    }
+
+    @Test
+    void aVoterKeepsItsVoteUntilItsSuccessorHasJoined() throws MalformedStateException {
+        group.change(successor(4, 0));
+        group.change(AuthorityCommands.move(4, "a:1"));
+        group.transferState();
+        assertEquals(List.of(0, 1, 2, 3), voters());
+
+        group.rejoin(4).orThrow();
         group.endorseAll();
 
-        assertEquals(2, group.executor.configuration().replicaIdOf(NEW.id()));
+        assertEquals(List.of(1, 2, 3, 4), voters());
+        expect(CoreStatus.NOT_A_REPLICA, group.rejoin(0));
     }
 
     @Test
-    void aReplicaThatConsentsAndNeverSignsBlocksNothing() {
-        group.order(AUTHORITY, AuthorityCommands.replace(3, NEW.id(), "")).orThrow();
-        Configuration next = group.executor.toEndorse(KEYS.get(0).id()).orElseThrow();
-        KEYS.subList(0, 3).forEach(voter -> group.consent(voter, next).orThrow());
-        refuses(AuthorityCommands.withdraw(), "no replacement waits");
-
-        List.of(0, 1, 3)
-                .forEach(replicaId -> group.endorse(KEYS.get(replicaId), next).orThrow());
-
-        assertEquals(
-                next,
-                ROOT.extendedBy(group.executor.configurations().linksAfter(0), Ed25519.fastest())
-                        .newest());
+    void aSuccessorThatNeverArrivesIsSupersededOrRemoved() {
+        group.change(successor(4, 0));
+        group.change(successor(5, 0));
+        expect(CoreStatus.NOT_A_REPLICA, group.rejoin(4));
+        group.change(AuthorityCommands.remove(5, false));
+        assertEquals(ROOT.newest().members(), group.executor.configuration().members());
     }
 
     @Test
-    void aChangeThatVotersMayHaveSignedIsNotWithdrawn() {
-        group.order(AUTHORITY, AuthorityCommands.move(3, "b:1")).orThrow();
-        refuses(AuthorityCommands.withdraw(), "no replacement waits");
+    void twoSuccessorsTakeTheirVotesInTurn() {
+        group.change(successor(4, 0));
+        group.change(successor(5, 1));
+        group.rejoin(5).orThrow();
+        expect(CoreStatus.RECONFIGURATION_UNDER_WAY, group.rejoin(4));
+        group.endorseAll();
+        group.rejoin(4).orThrow();
+        group.endorseAll();
+        assertEquals(List.of(2, 3, 4, 5), voters());
+    }
+
+    @Test
+    void theSuccessorOfARemovedVoterDoesNotOustTheNextHolderOfItsId() {
+        group.change(successor(4, 0));
+        group.change(AuthorityCommands.remove(0, true));
+        group.change(AuthorityCommands.add(0, KEYS.get(5).id(), ""));
+        for (int key : List.of(5, 4)) {
+            group.rejoin(key).orThrow();
+            group.endorseAll();
+        }
+        assertEquals(List.of(0, 1, 2, 3, 4), voters());
+    }
+
+    @Test
+    void anEndorsementCoversThePredecessor() {
+        Member learner = new Member(NEW.id(), "", false);
+        assertNotEquals(
+                ROOT.statement(ROOT.newest().with(4, learner)),
+                ROOT.statement(ROOT.newest().with(4, learner.succeeding(Optional.of(0)))));
     }
 
     @Test
@@ -127,7 +152,8 @@ class ConfigurationsTest {
         group.change(AuthorityCommands.remove(9, false));
         refuses(AuthorityCommands.add(9, NEW.id(), ""), "has used key");
         group.change(AuthorityCommands.add(9, KEYS.get(5).id(), ""));
-        assertTrue(group.executor.membership().isVacant(9));
+        assertEquals(
+                Roster.NOT_JOINED.bytes(), group.executor.membership().nonces().get(9));
     }
 
     @Test
@@ -138,8 +164,8 @@ class ConfigurationsTest {
         refuses(AuthorityCommands.move(4, "a:1"), "no replica 4");
         refuses(AuthorityCommands.move(0, "a\n"), "visible ASCII");
         refuses(AuthorityCommands.remove(0, false), "0 faults instead of 1");
-        group.change(AuthorityCommands.replace(0, NEW.id(), ""));
-        refuses(AuthorityCommands.replace(1, KEYS.get(5).id(), ""), "a quorum is 3");
+        group.change(successor(4, 0));
+        refuses(successor(5, 4), "no vote to hand over");
     }
 
     private void refuses(AuthorityCommands.Command command, String reason) {
@@ -152,7 +178,7 @@ class ConfigurationsTest {
     void theClockReadingOfAReplacedKeyNoLongerCounts() {
         group.order(KEYS.get(0), CoreCommands.clockReading(9_000));
         group.order(KEYS.get(1), CoreCommands.clockReading(10));
-        group.change(AuthorityCommands.replace(0, NEW.id(), ""));
+        group.rotate(0, 4);
         group.order(KEYS.get(2), CoreCommands.clockReading(8_000));
         assertEquals(10, group.executor.agreedTimeMicros());
         group.order(NEW, CoreCommands.clockReading(20));
@@ -207,7 +233,10 @@ class ConfigurationsTest {
 
     @Test
     void evidenceConvictsTheKeyThatSignedAndNeverItsSuccessor() {
-        group.change(AuthorityCommands.replace(0, NEW.id(), ""));
+        group.rotate(0, 5);
+        group.change(AuthorityCommands.addSuccessor(0, 5, NEW.id(), ""));
+        group.rejoin(4).orThrow();
+        group.endorseAll();
         long now = group.executor.membership().id();
         OfflineVerifier offline = new OfflineVerifier(group.executor.configurations(), Ed25519.fastest());
         assertEquals(Optional.of(KEYS.get(0).id()), offline.convicted(equivocation(KEYS.get(0), 0)));
@@ -245,7 +274,7 @@ class ConfigurationsTest {
         assertFalse(answers.test(0));
         assertFalse(replies.add(1, reply(1, NEW)), "this has the first one verified");
         group.change(AuthorityCommands.add(5, KEYS.get(5).id(), ""));
-        group.change(AuthorityCommands.replace(0, NEW.id(), ""));
+        group.rotate(0, 4);
         assertFalse(answers.test(5));
         assertFalse(answers.test(1));
         assertTrue(answers.test(2));

@@ -1,7 +1,6 @@
 package org.kingcobra.bft.internal.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.AUTHORITY;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
@@ -33,7 +32,6 @@ import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ClientPolicy;
-import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -339,31 +337,32 @@ class ConvictionsTest {
     }
 
     @Test
-    void theAuthorityGoesBeforeAStandby() {
+    void aConvictedVoterHandsOverWithoutAStandby() {
         sanction(1);
-        takeOver(4).orThrow();
-        group.order(AUTHORITY, AuthorityCommands.replace(1, KEYS.get(6).id(), ""))
-                .orThrow();
-        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
-        group.endorseAll();
+        group.rotate(1, 6);
 
-        Configuration now = group.executor.configuration();
-        assertEquals(1, now.replicaIdOf(KEYS.get(6).id()));
-        assertTrue(now.isStandby(4));
-        assertEquals(List.of(), skipped(), "the replica's new key is not convicted");
+        assertEquals(List.of(0, 2, 3, 6), group.executor.configuration().voters());
+        assertEquals(List.of(), skipped(), "the successor is not convicted");
         assertEquals(1, group.executor.faultRecord().replacementsLeft());
     }
 
     @Test
-    void aLiftWithdrawsATakeOverThatLacksConsent() {
+    void aLiftPreventsALaterTakeOver() {
         sanction(1);
-        takeOver(4).orThrow();
         group.order(AUTHORITY, AuthorityCommands.lift(KEYS.get(1).id(), "a test"))
                 .orThrow();
-        assertFalse(group.executor.proposalLacksConsent(), "consents that are on their way find no proposal");
         expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
+    }
+
+    @Test
+    void aSuccessorTakesTheVoteFromAStandbyThatWasFaster() {
+        group.change(AuthorityCommands.addSuccessor(6, 1, KEYS.get(6).id(), ""));
+        sanction(1);
+        takeOver(4).orThrow();
         group.endorseAll();
-        assertEquals(0, group.executor.configuration().number());
+        group.rejoin(6).orThrow();
+        group.endorseAll();
+        assertEquals(List.of(0, 2, 3, 6), group.executor.configuration().voters());
     }
 
     /** The membership must not depend on the convictions, which may differ between the replicas. */
@@ -389,27 +388,6 @@ class ConvictionsTest {
         assertEquals(List.of(), skipped());
         confirm(0, 2, 3);
         assertEquals(List.of(2), skipped());
-    }
-
-    @Test
-    void aWithdrawnTakeOverStaysAwayUntilTheAuthorityResumes() {
-        sanction(1);
-        takeOver(4).orThrow();
-        group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
-        expect(CoreStatus.RECONFIGURATION_REFUSED, takeOver(4));
-        assertTrue(group.executor.faultRecord().advice().orElseThrow().contains("resume"));
-
-        group.order(AUTHORITY, AuthorityCommands.resume()).orThrow();
-        takeOver(4).orThrow();
-    }
-
-    @Test
-    void aWithdrawnReplacementStopsNoStandby() {
-        sanction(1);
-        group.order(AUTHORITY, AuthorityCommands.replace(1, KEYS.get(6).id(), ""))
-                .orThrow();
-        group.order(AUTHORITY, AuthorityCommands.withdraw()).orThrow();
-        takeOver(4).orThrow();
     }
 
     @Test

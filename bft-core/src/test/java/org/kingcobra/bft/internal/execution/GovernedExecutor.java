@@ -122,18 +122,9 @@ final class GovernedExecutor {
                 voter, CoreCommands.endorse(voter.sign(executor.configurations().statement(next))));
     }
 
-    Reply consent(Identity voter, Configuration next) {
-        return order(
-                voter,
-                CoreCommands.endorse(executor.configurations().statement(next).bytes()));
-    }
-
     /** Brings the proposed configuration into force. */
     void endorseAll() {
         idle(WINDOW);
-        KEYS.forEach(voter -> executor.toEndorse(voter.id())
-                .filter(next -> executor.proposalLacksConsent())
-                .ifPresent(next -> consent(voter, next).orThrow()));
         KEYS.forEach(voter -> executor.toEndorse(voter.id())
                 .ifPresent(next -> endorse(voter, next).orThrow()));
         idle(WINDOW);
@@ -141,6 +132,18 @@ final class GovernedExecutor {
 
     void change(AuthorityCommands.Command command) {
         order(AUTHORITY, command).orThrow();
+        endorseAll();
+    }
+
+    Reply rejoin(int key) {
+        return order(KEYS.get(key), CoreCommands.rejoin(Digest.of(new byte[1]).bytes()));
+    }
+
+    /** Hands a vote over to the key and the replica id with this number. */
+    void rotate(int voter, int successor) {
+        change(AuthorityCommands.addSuccessor(
+                successor, voter, KEYS.get(successor).id(), ""));
+        rejoin(successor).orThrow();
         endorseAll();
     }
 

@@ -384,7 +384,9 @@ class HostilePartyTest {
         ByteString theft = AuthorityCommands.changeParties(
                         present,
                         with("delta", group.client("renewed").id()),
-                        List.of(AuthorityCommands.replace(0, key, "").runBy("delta")))
+                        List.of(
+                                AuthorityCommands.remove(0, true),
+                                AuthorityCommands.add(1, key, "").runBy("delta")))
                 .in(0);
         assertRefused(
                 "only the own replicas",
@@ -393,6 +395,7 @@ class HostilePartyTest {
                         .orThrow());
         ByteString account = AuthorityCommands.addStandby(
                         1, executor.turnOf(newClient("acme").id()), "a:1")
+                .runBy("delta")
                 .in(0);
         expect(CoreStatus.RECONFIGURATION_REFUSED, group.client("delta").execute(AuthorityCommands.TAG, account));
     }
@@ -415,8 +418,7 @@ class HostilePartyTest {
         decide(authority -> authority
                 .runBy("cedar")
                 .addStandby(1, ServiceHarness.identity("standby").id(), "cedar:1"));
-        AuthorityCommands.Command seizure =
-                AuthorityCommands.replace(1, ServiceHarness.identity("puppet").id(), "");
+        AuthorityCommands.Command seizure = AuthorityCommands.move(1, "delta:1");
 
         for (String named : List.of("", "delta")) {
             expect(

@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.KEYS;
 import static org.kingcobra.bft.internal.execution.GovernedExecutor.WINDOW;
@@ -10,15 +11,19 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -54,6 +59,82 @@ class PartyStandbysTest {
         Reply reply = group.order(KEYS.get(standby), CoreCommands.takeOver(group.executor.sequence()));
         group.endorseAll();
         return reply;
+    }
+
+    private Reply order(String party, AuthorityCommands.Command command) {
+        return group.order(ServiceHarness.identity(party), command);
+    }
+
+    private void refuses(AuthorityCommands.Command command, String reason) {
+        Reply reply = order("a", command);
+        expect(CoreStatus.RECONFIGURATION_REFUSED, reply);
+        assertTrue(reply.explanation().contains(reason), reply::text);
+    }
+
+    private AuthorityCommands.Command changeParties(
+            Consumer<Map<String, ClientId>> edit, AuthorityCommands.Command... replicas) {
+        Authority present = group.executor.configuration().authority().orElseThrow();
+        Map<String, ClientId> keys = new TreeMap<>(present.keysByParty());
+        edit.accept(keys);
+        return AuthorityCommands.changeParties(present, Authority.ofParties(keys, 5), List.of(replicas));
+    }
+
+    private static ClientId key(String name) {
+        return ServiceHarness.identity(name).id();
+    }
+
+    @Test
+    void noChangeGivesAPartyASecondVote() {
+        AuthorityCommands.Command learner = AuthorityCommands.add(10, key("new"), "");
+        refuses(learner.runBy("a"), "a would get a second vote");
+        refuses(AuthorityCommands.addSuccessor(10, 1, key("new"), "").runBy("a"), "run by b");
+        refuses(AuthorityCommands.addSuccessor(10, 7, key("new"), "").runBy("b"), "no vote to hand over");
+        refuses(
+                changeParties(
+                        keys -> keys.put("h", key("h")),
+                        learner.runBy("h"),
+                        AuthorityCommands.add(11, key("second"), "").runBy("h")),
+                "h would get a second vote");
+    }
+
+    @Test
+    void noGenesisGivesAPartyASecondVote() {
+        Genesis doubled = genesis()
+                .withCharter(new Charter(
+                        genesis().charter().parties(), Lists.reverse(OPERATORS), new TreeMap<>(), Optional.empty()));
+        assertThrows(IllegalArgumentException.class, () -> ConfigurationChain.of(doubled));
+    }
+
+    @Test
+    void eachReplicaBelongsToACurrentParty() {
+        refuses(AuthorityCommands.add(10, key("new"), ""), "no current party");
+        refuses(AuthorityCommands.addStandby(10, key("new"), ""), "no current party");
+        refuses(changeParties(keys -> keys.remove("g")), "replica 6 would belong to no");
+        refuses(
+                changeParties(keys -> keys.remove("b"), AuthorityCommands.remove(1, true)),
+                "replica 7 would belong to no");
+    }
+
+    @Test
+    void aNewReplicaNeedsTheApprovalOfItsParty() {
+        for (AuthorityCommands.Command command : List.of(
+                AuthorityCommands.addStandby(10, key("standby"), "").runBy("g"),
+                changeParties(
+                        keys -> {},
+                        AuthorityCommands.addSuccessor(11, 6, key("new"), "").runBy("g")))) {
+            OPERATORS.subList(0, 6).forEach(party -> expect(CoreStatus.APPROVAL_RECORDED, order(party, command)));
+            expect(CoreStatus.DONE, order("g", command));
+            group.endorseAll();
+        }
+    }
+
+    @Test
+    void theOthersRotateAllKeysOfAPartyWithoutItsOldKey() {
+        AuthorityCommands.Command renewal = changeParties(
+                keys -> keys.put("g", key("renewed")),
+                AuthorityCommands.addSuccessor(10, 6, key("new"), "").runBy("g"));
+        OPERATORS.subList(0, 4).forEach(party -> expect(CoreStatus.APPROVAL_RECORDED, order(party, renewal)));
+        expect(CoreStatus.DONE, order("e", renewal));
     }
 
     @Test

@@ -346,9 +346,9 @@ class ServiceVersionsTest {
     void aNewKeyMustAnnounceForItself() {
         beginWithTheOldRelease();
         announce(List.of(0, 1, 3), NEW);
-        group.change(AuthorityCommands.replace(3, KEYS.get(4).id(), ""));
+        group.rotate(3, 4);
         announce(2, NEW).orThrow();
-        assertEquals(List.of(3), shop().awaitedVoters());
+        assertEquals(List.of(4), shop().awaitedVoters());
         assertTrue(group.executor.lacksAnnouncement(KEYS.get(3).id()));
         announce(4, NEW).orThrow();
         assertEquals(2, shop().versionInForce());

@@ -195,8 +195,8 @@ class PartiesIT {
                 Map.of(
                         "a",
                         key("a").id(),
-                        "e",
-                        key("e").id(),
+                        "b",
+                        key("b2").id(),
                         "c",
                         key("c2").id(),
                         "d",
@@ -215,9 +215,10 @@ class PartiesIT {
         List.of("c2", "d2", "d2")
                 .forEach(name ->
                         assertRefused("proposal 2 has", () -> party(name).replace(0, puppet, "")));
-        List.of("b", "c", "d", "clerk of b")
+        List.of("b", "c", "d")
                 .forEach(name ->
                         assertRefused("CLIENT_NOT_PERMITTED", () -> party(name).replace(0, puppet, "")));
+        assertRefused("NOT_THE_AUTHORITY", () -> party("clerk of b").replace(0, puppet, ""));
         assertEquals(-1, honest.configuration().replicaIdOf(puppet));
 
         Backups.Rebuilt stale = Backups.rebuild(early, group.config, cards("new-"), RULES, Registry.HONEST, IDS);

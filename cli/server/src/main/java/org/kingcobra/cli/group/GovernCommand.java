@@ -3,7 +3,6 @@ package org.kingcobra.cli.group;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -33,6 +33,7 @@ import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.RefusedException;
@@ -95,7 +96,7 @@ public final class GovernCommand implements Callable<Integer> {
             description = "fail unless N is the group's newest configuration")
     private Optional<Long> expected = Optional.empty();
 
-    @Option(names = "--party", paramLabel = "NAME", description = "the party that runs an added or replaced replica")
+    @Option(names = "--party", paramLabel = "NAME", description = "the party that runs an added replica")
     private String operator = "";
 
     @Option(
@@ -123,6 +124,8 @@ public final class GovernCommand implements Callable<Integer> {
                 lines.add(proposal.approvers().stream()
                         .map(key -> holders.parties().getOrDefault(key, key.abbreviated()))
                         .collect(Collectors.joining(", ", "  approved by ", "; it needs " + holders.threshold())));
+                proposal.missingParties(holders)
+                        .forEach(party -> lines.add("  " + party + " must approve, because it runs the new replica"));
             }
             return lines.isEmpty() ? "No proposal is open." : String.join("\n", lines);
         });
@@ -152,12 +155,15 @@ public final class GovernCommand implements Callable<Integer> {
                     "this request cannot be shown, so it was not approved: ask for a plain command");
             Reply reply = authority.approve(proposal);
             if (proposal.command().dismisses(client.id())) {
-                return "done: this key leaves the authority";
+                return "done: this key leaves the authority. With a new key, run kingcobra govern refresh";
             }
             return proposal.command()
                     .request()
                     .map(request -> "done: " + new RequestText(client).answer(request, reply))
-                    .orElseGet(() -> "done: " + record(authority, authority.configuration()));
+                    .orElseGet(() -> {
+                        Configuration now = record(authority, authority.configuration());
+                        return "done: " + now + nextSteps(now);
+                    });
         });
     }
 
@@ -205,7 +211,9 @@ public final class GovernCommand implements Callable<Integer> {
         return run(authority -> describe(record(authority, authority.admit(card, optional(threshold)))));
     }
 
-    @Command(name = "renew", description = "Gives a party and its replica the keys of a new card.")
+    @Command(
+            name = "renew",
+            description = "Rotates a party's keys to those of a new card. Its replica hands over to that of the card.")
     int renew(@Parameters(paramLabel = "CARD") Path file) throws UsageException {
         PartyCard card = card(file);
         return run(authority -> describe(record(authority, authority.renew(card))));
@@ -311,15 +319,29 @@ public final class GovernCommand implements Callable<Integer> {
         return perform(GroupAuthority::resume);
     }
 
-    @Command(name = "replace", description = "Gives a replica id a new voting key, on the same host or on another.")
+    @Command(
+            name = "replace",
+            description =
+                    "Rotates a voter's key: adds a successor under a free id, which catches up and then takes the vote.")
     int replace(
             @Parameters(paramLabel = "ID") int id,
             @Parameters(paramLabel = "KEY", description = KEY) String key,
-            @Parameters(paramLabel = "HOST:PORT", arity = "0..1") @Nullable String address)
+            @Parameters(
+                            paramLabel = "HOST:PORT",
+                            arity = "0..1",
+                            description = "the successor's address (default: that of the voter, which must stop first)")
+                    @Nullable
+                    String address)
             throws UsageException {
         ClientId holder = publicKey(key);
-        String at = address == null ? "" : free(id, address);
-        return run(authority -> record(authority, authority.replace(id, holder, at)));
+        String at = address == null ? Objects.toString(group.load().addresses().get(id), "") : free(id, address);
+        if (at.isEmpty()) {
+            throw new UsageException("group.yaml has no replica " + id + ": run kingcobra govern refresh");
+        }
+        return run(authority -> {
+            Configuration changed = record(authority, authority.replace(id, holder, at));
+            return changed + nextSteps(changed);
+        });
     }
 
     @Command(name = "move", description = "Announces a replica's new address.")
@@ -336,13 +358,6 @@ public final class GovernCommand implements Callable<Integer> {
                     boolean mayLowerF)
             throws UsageException {
         return run(authority -> record(authority, authority.remove(id, mayLowerF)));
-    }
-
-    @Command(
-            name = "withdraw",
-            description = "Cancels a replacement that is pending because too few other replicas run.")
-    int withdraw() throws UsageException {
-        return perform(GroupAuthority::withdraw);
     }
 
     @Command(
@@ -468,7 +483,24 @@ public final class GovernCommand implements Callable<Integer> {
 
     private static String describe(Configuration configuration) {
         return configuration
-                + configuration.authority().map(keys -> ", governed by " + keys).orElse("");
+                + configuration.authority().map(keys -> ", governed by " + keys).orElse("")
+                + nextSteps(configuration);
+    }
+
+    /** The steps that complete each key rotation that is under way. */
+    private static String nextSteps(Configuration configuration) {
+        StringBuilder lines = new StringBuilder();
+        configuration
+                .members()
+                .forEach((id, member) -> member.predecessor()
+                        .ifPresent(voter -> lines.append("""
+
+                Replica %1$s takes the vote of replica %2$s when it has caught up. Put this group.yaml beside its key, and run at %3$s:
+                  kingcobra replica --config FOLDER/group.yaml --id %1$s --key %4$s
+                  kingcobra govern --config FOLDER/group.yaml await %1$s
+                Replica %2$s then exits by itself. Stop it first only if it has the same address.""".formatted(
+                                id, voter, member.address(), member.party().isEmpty() ? "KEY" : KeyFolder.REPLICA))));
+        return lines.toString();
     }
 
     private ClientId publicKey(String key) throws UsageException {
@@ -485,14 +517,14 @@ public final class GovernCommand implements Callable<Integer> {
     private String free(int id, String address) throws UsageException {
         GroupConfig config = group.load();
         Configuration known = config.chain().newest();
-        if (!known.parties().isEmpty() && known.holder(id).isEmpty() && operator.isEmpty()) {
-            throw new UsageException("name the party that runs replica " + id + " with --party");
+        Address wanted = GroupFileOptions.checked(() -> Address.parse(address));
+        for (int other : known.members().keySet()) {
+            if (other != id
+                    && wanted.equals(config.addresses().get(other))
+                    && !known.holder(other).orElseThrow().succeeds(id)) {
+                throw new UsageException("replica " + other + " has that address: choose a different address");
+            }
         }
-        Map<Integer, Address> members = Maps.filterKeys(
-                config.addresses(),
-                replicaId -> config.chain().newest().holder(replicaId).isPresent());
-        var unused =
-                GroupFileOptions.checked(() -> config.withAddresses(members).withAddress(id, Address.parse(address)));
         return address;
     }
 
@@ -544,9 +576,7 @@ public final class GovernCommand implements Callable<Integer> {
             changed.members().forEach((replicaId, holder) -> {
                 if (!holder.address().isEmpty()) {
                     try {
-                        addresses.putAll(config.withAddresses(addresses)
-                                .withAddress(replicaId, Address.parse(holder.address()))
-                                .addresses());
+                        addresses.put(replicaId, Address.parse(holder.address()));
                     } catch (IllegalArgumentException e) {
                         warn("the file keeps its address of replica " + replicaId + ": " + e.getMessage());
                     }

@@ -81,7 +81,7 @@ final class AuthorityDraws {
         ConfigurationChain chain = group.configurations();
         Configuration now = chain.newest();
         ReconfigureProto.Kind kind = kindOfChange(group);
-        boolean adds = kind == ReconfigureProto.Kind.ADD || kind == ReconfigureProto.Kind.ADD_STANDBY;
+        boolean adds = kind != ReconfigureProto.Kind.MOVE && kind != ReconfigureProto.Kind.REMOVE;
         int free = IntStream.iterate(random.below(2), id -> id + 1)
                 .filter(id -> now.holder(id).isEmpty())
                 .findFirst()
@@ -89,9 +89,15 @@ final class AuthorityDraws {
         int replicaId =
                 adds == onceIn(10) ? random.pick(List.copyOf(now.members().keySet())) : free;
         ClientId used = onceIn(2) ? pieces.key(chain) : anyHolder(chain);
+        int predecessor = random.pick(List.copyOf(now.members().keySet()));
+        String party = now.holder(replicaId)
+                .or(() -> now.holder(predecessor))
+                .orElseThrow()
+                .party();
         return ReconfigureProto.newBuilder()
+                .setPredecessor(predecessor)
                 .setKind(kind)
-                .setParty(!now.parties().isEmpty() && onceIn(2) ? "party-" + random.below(3) : "")
+                .setParty(onceIn(12) ? "" : !now.parties().isEmpty() && onceIn(4) ? "party-" + random.below(4) : party)
                 .setReplica(onceIn(40) ? GroupSize.MAX_REPLICAS : replicaId)
                 .setKey(cut(onceIn(4) ? used : newKey.get()))
                 .setAddress(random.pick(List.of("", "", "a:1", "a:1", "b:2", "b:2", "c:3", "c 3")))
@@ -109,10 +115,10 @@ final class AuthorityDraws {
     /** The draw keeps the group at a size at which its f often changes. */
     private ReconfigureProto.Kind kindOfChange(BatchExecutor group) {
         int members = group.configurations().newest().members().size();
-        if (onceIn(group.proposalLacksConsent() ? 2 : 12)) {
-            return onceIn(10) ? ReconfigureProto.Kind.KIND_UNSPECIFIED : ReconfigureProto.Kind.WITHDRAW;
+        if (onceIn(60)) {
+            return ReconfigureProto.Kind.KIND_UNSPECIFIED;
         } else if (onceIn(3)) {
-            return onceIn(3) ? ReconfigureProto.Kind.MOVE : ReconfigureProto.Kind.REPLACE;
+            return onceIn(3) ? ReconfigureProto.Kind.MOVE : ReconfigureProto.Kind.ADD_SUCCESSOR;
         } else if (members > 2 + random.below(VOTERS_USUAL_MAX + 3)) {
             return ReconfigureProto.Kind.REMOVE;
         }
@@ -121,6 +127,12 @@ final class AuthorityDraws {
 
     private AuthorityProto successor(ConfigurationChain chain) {
         AuthorityProto.Builder next = AuthorityProto.newBuilder();
+        if (!chain.newest().parties().isEmpty() && onceIn(3)) {
+            chain.newest()
+                    .parties()
+                    .forEach((key, party) -> next.addParties(party).addKeys((onceIn(3) ? newKey.get() : key).key()));
+            return next.setThreshold(next.getKeysCount() / 2 + 1).build();
+        }
         for (int i = onceIn(30) ? Authority.KEYS_MAX + random.below(2) : 1 + random.below(4); i > 0; i--) {
             next.addKeys(cut(onceIn(4) ? anyHolder(chain) : onceIn(6) ? pieces.key(chain) : newKey.get()));
         }

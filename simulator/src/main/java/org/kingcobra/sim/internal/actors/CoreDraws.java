@@ -102,13 +102,13 @@ public final class CoreDraws {
         ByteString fresh = Digest.hasher().add(random.nextLong()).digest().bytes();
         return onceIn(3)
                 ? random.pick(List.of(
-                        Roster.VACANT.bytes(),
+                        Roster.NOT_JOINED.bytes(),
                         fresh.substring(1),
                         random.pick(group.newestMembership().nonces())))
                 : fresh;
     }
 
-    /** A consent or a signature, for the proposal or for a configuration that was or might have been proposed. */
+    /** A signature or the bare statement, for the proposal or for a configuration that was or might have been proposed. */
     private ByteString endorsement(Identity sender, BatchExecutor group) {
         ConfigurationChain chain = group.configurations();
         Configuration proposal = chain.newest().members().values().stream()
@@ -116,7 +116,7 @@ public final class CoreDraws {
                 .findFirst()
                 .orElse(chain.newest());
         Digest statement = chain.statement(onceIn(4) ? pieces.configuration(chain) : proposal);
-        return onceIn(2) ? statement.bytes() : sender.sign(statement);
+        return onceIn(4) ? statement.bytes() : sender.sign(statement);
     }
 
     private ByteString convicted(BatchExecutor group) {

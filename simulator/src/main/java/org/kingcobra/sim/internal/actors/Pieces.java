@@ -41,7 +41,7 @@ public final class Pieces {
         keep(keys, key);
     }
 
-    /** A command, with the signature, consent, evidence or announcement in it. */
+    /** A command, with the signature, evidence or announcement in it. */
     public void add(CoreCommandProto command) {
         keep(commands.computeIfAbsent(command.getCommandCase(), unused -> new ArrayList<>()), command);
     }

@@ -1,7 +1,5 @@
 package org.kingcobra.sim.internal.check;
 
-import com.google.common.collect.SetMultimap;
-import com.google.common.collect.TreeMultimap;
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,10 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kingcobra.bft.internal.execution.Memberships.MembershipChange;
 import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Message;
-import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.Validation.Verdict;
@@ -68,9 +64,6 @@ final class LeaderTimeoutCheck implements Check {
     private final RunContext context;
     private final Violations findings;
     private final List<Waiting> replicas;
-
-    /** By membership, the replica ids that have no holder or lose it. Nobody waits for such a leader. */
-    private final SetMultimap<Long, Integer> vacant = TreeMultimap.create();
 
     /** The sequences after which a membership's end or a configuration's first checkpoint is awaited. */
     private final Set<Long> filling = new TreeSet<>();
@@ -166,13 +159,6 @@ final class LeaderTimeoutCheck implements Check {
         }
         if (waiting.changeSince != Long.MAX_VALUE) {
             filling.add(event.sequence());
-        }
-        MembershipChange newest = event.executor().newestMembership();
-        for (int replicaId = 0; replicaId < newest.nonces().size(); replicaId++) {
-            if (newest.nonces().get(replicaId).equals(Roster.VACANT.bytes())) {
-                vacant.put(newest.id(), replicaId);
-                vacant.put(event.executor().membership().id(), replicaId);
-            }
         }
     }
 
@@ -316,10 +302,7 @@ final class LeaderTimeoutCheck implements Check {
                 && !hasAsked(leader, wanted)
                 && others(replicaId, wanted) <= context.faultyMax(wanted);
         boolean hasReason = otherSuspicions(replicaId, wanted) + 1 >= context.quorum(wanted);
-        if (isOwnAccord
-                && context.isCorrect(leader)
-                && !vacant.containsEntry(wanted.membership(), leader)
-                && !hasReason) {
+        if (isOwnAccord && context.isCorrect(leader) && !hasReason) {
             findings.add(new Violation(
                     "I19",
                     atMicros,

@@ -162,7 +162,7 @@ final class CoreActors {
         for (Identity member : someMembers(1 + random.below(4))) {
             executor.toEndorse(member.id())
                     .map(executor.configurations()::statement)
-                    .map(statement -> executor.proposalLacksConsent() ? statement.bytes() : member.sign(statement))
+                    .map(member::sign)
                     .ifPresent(given -> send(member, CoreModel.parse(CoreCommands.endorse(given))));
             executor.toConfirm(member.id()).ifPresent(command -> send(member, CoreModel.parse(command)));
             int replicaId = newest().replicaIdOf(member.id());
@@ -170,9 +170,8 @@ final class CoreActors {
                     && (executor.rankToTakeOver(member.id()).isPresent() || onceIn(8))) {
                 send(member, draws.of(CoreCommandProto.CommandCase.TAKE_OVER, member, executor));
             }
-            boolean isVacant =
-                    executor.newestMembership().nonces().get(replicaId).equals(Roster.VACANT.bytes());
-            if (onceIn(isVacant ? 3 : 30)) {
+            boolean isNew = executor.newestMembership().nonces().get(replicaId).equals(Roster.NOT_JOINED.bytes());
+            if (onceIn(isNew ? 3 : 30)) {
                 send(member, draws.of(CoreCommandProto.CommandCase.REJOIN, member, executor));
             }
         }

@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Context;
@@ -19,7 +21,9 @@ import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.ExecutionLimits;
 import org.kingcobra.bft.internal.message.Membership;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -55,13 +59,7 @@ final class CoreGroup {
     CoreGroup(long seed, int replicas) {
         RandomStream random = RandomStream.named(seed, "core group");
         signatures = new SimKeys(random);
-        List<ClientId> holders = newKeys(random.pick(List.of(1, 2, 3, 3, 4)));
-        genesis = new Genesis(
-                        Digest.hasher().add(seed).digest().bytes(),
-                        newKeys(replicas + random.pick(List.of(0, 0, 1, 3, 3))),
-                        holders,
-                        1 + random.below(Math.min(3, holders.size())))
-                .withStandbys(newKeys(random.below(4)));
+        genesis = drawGenesis(Digest.hasher().add(seed).digest().bytes(), replicas, random);
         Digest historyId = random.below(2) == 0
                 ? genesis.groupId()
                 : Digest.of(genesis.groupId().bytes());
@@ -75,6 +73,24 @@ final class CoreGroup {
                 random.below(8) == 0 ? SCARCE_BYTES : AMPLE_BYTES,
                 PAGE_BYTES);
         newKeys(CLIENTS).forEach(key -> clients.add(identity(key)));
+    }
+
+    /** In one group of three, a party runs each replica. */
+    private Genesis drawGenesis(ByteString nonce, int replicas, RandomStream random) {
+        List<ClientId> voters = newKeys(replicas + random.pick(List.of(0, 0, 1, 3, 3)));
+        List<ClientId> standbys = newKeys(random.below(4));
+        if (random.below(3) > 0 || voters.size() > Authority.KEYS_MAX) {
+            List<ClientId> holders = newKeys(random.pick(List.of(1, 2, 3, 3, 4)));
+            return new Genesis(nonce, voters, holders, 1 + random.below(Math.min(3, holders.size())))
+                    .withStandbys(standbys);
+        }
+        SortedMap<ClientId, String> parties = new TreeMap<>();
+        newKeys(voters.size()).forEach(key -> parties.put(key, "party-" + parties.size()));
+        List<String> operators = new ArrayList<>(parties.values());
+        standbys.forEach(unused -> operators.add(random.pick(operators)));
+        return new Genesis(nonce, voters, List.copyOf(parties.keySet()), parties.size() / 2 + 1)
+                .withStandbys(standbys)
+                .withCharter(new Charter(parties, operators, new TreeMap<>(), Optional.empty()));
     }
 
     /** Whether the client table must forget results. The model of that table then does not apply. */

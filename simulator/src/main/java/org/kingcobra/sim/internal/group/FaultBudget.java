@@ -5,7 +5,6 @@ import com.google.common.collect.SetMultimap;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -14,7 +13,6 @@ import org.kingcobra.bft.model.Digest;
  */
 final class FaultBudget {
     private final BitSet byzantine = new BitSet();
-    private final BitSet replacing = new BitSet();
     /**
      * The incarnations that have lost votes, whether or not they have noticed. If a crash undoes a new incarnation, the
      * one before it counts again.
@@ -33,12 +31,6 @@ final class FaultBudget {
 
     void setByzantine(int replicaId) {
         byzantine.set(replicaId);
-    }
-
-    /** A replica has no vote from the command that replaces its key until the new key has joined. */
-    void setReplacing(int replicaId, boolean isSo) {
-        replacing.set(replicaId, isSo);
-        forgets(replicaId, Roster.VACANT); // It counts until its membership is on its disk.
     }
 
     void forgets(int replicaId, Digest incarnation) {
@@ -61,7 +53,7 @@ final class FaultBudget {
     }
 
     boolean contains(int replicaId) {
-        return byzantine.get(replicaId) || replacing.get(replicaId) || isAmnesiac(replicaId);
+        return byzantine.get(replicaId) || isAmnesiac(replicaId);
     }
 
     private boolean isAmnesiac(int replicaId) {

@@ -1,6 +1,5 @@
 package org.kingcobra.sim.internal.group;
 
-import com.google.common.collect.FluentIterable;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -103,11 +102,10 @@ final class GroupIdentities {
                 PAGE_BYTES);
     }
 
+    /** A party runs one voter at most. With fewer parties than replicas, one operator runs them all. */
     private static Charter charter(Authority authority, int replicas) {
-        List<String> operators = FluentIterable.from(authority.parties().values())
-                .cycle()
-                .limit(replicas)
-                .toList();
+        List<String> parties = List.copyOf(authority.parties().values());
+        List<String> operators = parties.size() < replicas ? List.of() : parties.subList(0, replicas);
         return new Charter(authority.parties(), operators, new TreeMap<>(), Optional.empty());
     }
 

@@ -290,10 +290,6 @@ final class SimGroup {
         faulty.forgets(replicaId, replicas.get(replicaId).latestIncarnation());
     }
 
-    void setReplacing(int replicaId, boolean isSo) {
-        faulty.setReplacing(replicaId, isSo);
-    }
-
     RogueCommands rogueCommands() {
         return rogueCommands;
     }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,8 +39,8 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
 /**
- * The authority of a simulated group. It adds all spare replicas, then removes as many drawn ones. In between it moves
- * and replaces replicas. It also replaces a replica that evidence convicts. In some runs it first restricts the clients,
+ * The authority of a simulated group. It adds a replica on each spare machine, then removes as many random ones. In between
+ * it moves replicas and rotates their keys. It also replaces a replica that evidence convicts. In some runs it first restricts the clients,
  * and in some it hands over to two of three keys. It uses its other verbs at drawn moments.
  */
 final class SimOperator implements Observer, OperatorScript {
@@ -71,7 +72,7 @@ final class SimOperator implements Observer, OperatorScript {
     /** Draws the script, which begins while there are faults. */
     void start(long healAtMicros) {
         List<Runnable> script = new ArrayList<>();
-        IntStream.range(first.n(), group.replicaCount()).forEach(replicaId -> script.add(() -> add(replicaId)));
+        IntStream.range(first.n(), group.replicaCount()).forEach(unused -> script.add(this::add));
         IntStream.range(first.n(), group.replicaCount()).forEach(unused -> script.add(this::remove));
         script.add(random.below(script.size() + 1), () -> move(random.pick(newest().voters())));
         for (int i = random.below(3); i > 0; i--) {
@@ -220,33 +221,6 @@ final class SimOperator implements Observer, OperatorScript {
                 .anyMatch(holder -> executor.toEndorse(holder.key()).isPresent());
     }
 
-    /** The withdrawal races the consents. If it wins, another change takes the number of the replacement. */
-    private void proposeAndWithdraw(int replicaId, ClientId key) {
-        Predicate<BatchExecutor> isReplaced =
-                executor -> executor.configurations().newest().replicaIdOf(key) == replicaId;
-        steps.add(new Step("the earlier change to end", executor -> !isProposed(executor)));
-        steps.add(new Step("a replacement to be proposed", executor -> {
-            boolean hasEnded = isProposed(executor) || isReplaced.test(executor);
-            if (!hasEnded) {
-                submit(AuthorityCommands.replace(replicaId, key, ""), executor);
-            }
-            return hasEnded;
-        }));
-        steps.add(new Step("a withdrawal", executor -> {
-            if (executor.proposalLacksConsent()) {
-                submit(AuthorityCommands.withdraw(), executor);
-            } else if (!sent.isEmpty() && !isProposed(executor) && !isReplaced.test(executor)) {
-                group.reach(Mark.REPLACEMENT_WITHDRAWN);
-            }
-            return !executor.proposalLacksConsent();
-        }));
-        command(
-                "replica " + replicaId + " to move instead",
-                AuthorityCommands.move(replicaId, "instead:1"),
-                now -> now.replicaIdOf(key) == replicaId
-                        || now.holder(replicaId).orElseThrow().address().equals("instead:1"));
-    }
-
     private void submit(AuthorityCommands.Command command, BatchExecutor executor) {
         submit(List.of(command), executor);
     }
@@ -283,22 +257,18 @@ final class SimOperator implements Observer, OperatorScript {
         return group.identities().envelopes().check(bytes).toOptional().orElseThrow();
     }
 
-    /** The machine starts before or after the command. Sometimes the next change does not wait for its promotion. */
-    private void add(int replicaId) {
-        Runnable start = () -> group.machines().switchOn(replicaId, DiskOutcome.SYNCED_PREFIX);
-        boolean isEarly = random.below(2) == 0;
-        if (isEarly) {
-            start.run();
-        }
-        command(
-                "replica " + replicaId + " to be added",
-                AuthorityCommands.add(
-                        replicaId, group.identities().replica(replicaId).id(), "host:" + replicaId),
-                now -> now.holder(replicaId).isPresent());
-        if (!isEarly) {
-            then(start);
-        }
-        if (random.below(2) == 0 || replicaId == group.replicaCount() - 1) {
+    private List<Integer> freeIds() {
+        return IntStream.range(0, group.replicaCount())
+                .filter(replicaId -> newest().holder(replicaId).isEmpty())
+                .boxed()
+                .toList();
+    }
+
+    /** Sometimes the next change does not wait for the promotion. */
+    private void add() {
+        int replicaId = random.pick(freeIds());
+        join(replicaId, key -> AuthorityCommands.add(replicaId, key, "host:" + replicaId));
+        if (random.below(2) == 0 || freeIds().size() == 1) {
             steps.add(new Step(
                     "learners to vote",
                     executor -> newest().members().keySet().stream()
@@ -306,17 +276,50 @@ final class SimOperator implements Observer, OperatorScript {
         }
     }
 
-    /**
-     * A faulty learner goes first. f+1 replicas of the genesis stay, so that a client with the genesis finds the group.
-     */
+    /** A new machine starts before or after the command. A used one gets a new key, and may keep its folder. */
+    private void join(int replicaId, Function<ClientId, AuthorityCommands.Command> addition) {
+        Identity installed = group.identities().replica(replicaId);
+        boolean isUsed =
+                group.identities().membership().chain().lastWith(installed.id()).isPresent();
+        Identity key = isUsed ? group.identities().newReplicaKey() : installed;
+        Runnable start = () -> {
+            if (isUsed) {
+                group.machines().switchOff(replicaId);
+                group.identities().install(replicaId, key);
+            }
+            boolean isEmptied = isUsed && random.below(2) == 0;
+            group.machines().switchOn(replicaId, isEmptied ? DiskOutcome.LOST_DIRECTORY : DiskOutcome.SYNCED_PREFIX);
+        };
+        boolean isEarly = !isUsed && random.below(2) == 0;
+        if (isEarly) {
+            then(start);
+        }
+        command(
+                "replica " + replicaId + " to be added",
+                addition.apply(key.id()),
+                now -> now.replicaIdOf(key.id()) == replicaId);
+        if (!isEarly) {
+            then(start);
+        }
+    }
+
+    /** f+1 addresses of the genesis stay in use, so that a client with the genesis finds the group. */
+    private boolean keepsFirst() {
+        return newest().members().headMap(first.n()).size() <= first.oneCorrect();
+    }
+
+    /** A faulty learner goes first. */
     private void remove() {
         Configuration now = newest();
-        boolean keepsFirst = now.members().headMap(first.n()).size() <= first.oneCorrect();
         int replicaId = now.members().keySet().stream()
                 .filter(each -> !now.votes(each))
                 .findFirst()
                 .orElseGet(() -> random.pick(List.copyOf(
-                        now.members().tailMap(keepsFirst ? first.n() : 0).keySet())));
+                        now.members().tailMap(keepsFirst() ? first.n() : 0).keySet())));
+        remove(replicaId);
+    }
+
+    private void remove(int replicaId) {
         command(
                 "replica " + replicaId + " to be removed",
                 AuthorityCommands.remove(replicaId, true),
@@ -330,32 +333,25 @@ final class SimOperator implements Observer, OperatorScript {
                 now -> now.holder(replicaId).orElseThrow().address().equals("moved:1"));
     }
 
-    /** A replica that is being replaced counts against f. Returns whether the budget allows that. */
-    private boolean replace(int replicaId) {
-        if (!group.isFaulty(replicaId) && group.faultyReplicas() >= first.f()) {
+    /** Rotates a voter's key, while f others may be faulty. Returns whether a machine is free for the successor. */
+    private boolean replace(int voter) {
+        List<Integer> free =
+                freeIds().stream().filter(each -> !group.isByzantine(each)).toList();
+        if (free.isEmpty() || (voter < first.n() && keepsFirst())) {
             return false;
         }
-        Identity next = group.identities().newReplicaKey();
-        group.setReplacing(replicaId, true);
-        if (random.below(2) == 0) {
-            proposeAndWithdraw(replicaId, next.id());
+        int replicaId = random.pick(free);
+        Function<ClientId, AuthorityCommands.Command> addition =
+                key -> AuthorityCommands.addSuccessor(replicaId, voter, key, "host:" + replicaId);
+        if (random.below(3) == 0) {
+            ClientId lost = group.identities().newReplicaKey().id();
+            command("a successor that never starts", addition.apply(lost), now -> now.replicaIdOf(lost) == replicaId);
+            remove(replicaId);
+            then(() -> group.reach(Mark.ROTATION_CANCELLED));
         }
-        command(
-                "replica " + replicaId + " to get a new key",
-                AuthorityCommands.replace(replicaId, next.id(), ""),
-                now -> now.replicaIdOf(next.id()) == replicaId);
-        steps.add(new Step("a new machine", executor -> random.below(4) == 0));
-        then(() -> {
-            group.machines().switchOff(replicaId);
-            group.identities().install(replicaId, next);
-            group.machines()
-                    .switchOn(replicaId, random.pick(List.of(DiskOutcome.LOST_DIRECTORY, DiskOutcome.SYNCED_PREFIX)));
-        });
-        steps.add(new Step(
-                "the new key of replica " + replicaId + " to vote",
-                executor ->
-                        group.isByzantine(replicaId) || group.replica(replicaId).takesPart()));
-        then(() -> group.setReplacing(replicaId, false));
+        join(replicaId, addition);
+        steps.add(new Step("replica " + voter + " to hand over", executor -> newest().votes(replicaId)));
+        then(() -> group.reach(Mark.KEY_ROTATED));
         return true;
     }
 }

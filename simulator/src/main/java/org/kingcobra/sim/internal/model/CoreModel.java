@@ -27,7 +27,6 @@ import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.RecallProto;
-import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
@@ -237,7 +236,7 @@ public final class CoreModel {
                 convictions.takeOver(step, command.getTakeOver());
                 yield proposed();
             }
-            case MEMBERSHIP_STATUS -> Prediction.done(members.status(step.sequence()));
+            case MEMBERSHIP_STATUS -> Prediction.done(Configuration.CODEC.encode(members.at(step.sequence())));
             case FAULT_RECORD ->
                 Prediction.done(RecordCodec.of(FaultRecord.class).encode(convictions.record()));
             case EVIDENCE_OF -> Prediction.done(convictions.evidence(command.getEvidenceOf()));
@@ -269,7 +268,7 @@ public final class CoreModel {
             return new Prediction(CoreStatus.DONE, outcome, Optional.of(CoreRefusal.LATE_APPROVAL));
         }
         boolean proposes = command.hasAuthority()
-                || (command.hasReconfigure() && command.getReconfigure().getKind() != ReconfigureProto.Kind.WITHDRAW);
+                || command.hasReconfigure();
         Prediction done = proposes ? proposed() : Prediction.DONE;
         long dropped = authority.droppedBy(step.sender(), command).size();
         if (!authority.approve(step, command, done.result().orElseThrow(), () -> effectOf(step, command))) {
@@ -283,11 +282,7 @@ public final class CoreModel {
 
     private Runnable effectOf(Step step, AuthorityCommandProto command) {
         return switch (command.getCommandCase()) {
-            case RECONFIGURE -> {
-                boolean pauses = command.getReconfigure().getKind() == ReconfigureProto.Kind.WITHDRAW
-                        && members.openTakeOver().isPresent();
-                yield both(members.reconfigure(command.getReconfigure()), pauses, convictions::pause);
-            }
+            case RECONFIGURE -> members.reconfigure(command.getReconfigure());
             case AUTHORITY -> {
                 ByteString own = step.sender().key();
                 boolean leaves = members.newest().parties().isEmpty()

@@ -177,7 +177,8 @@ final class ModelAuthority {
         long others = open.stream()
                 .filter(each -> !each.key.equals(key) && each.command.equals(command))
                 .count();
-        if (others + 1 >= members.newest().authority().orElseThrow().threshold()) {
+        if (others + 1 >= members.newest().authority().orElseThrow().threshold()
+                && hasOperatorsApproval(key, command)) {
             effect.run();
             open.clear();
             if (command.hasErase()) {
@@ -195,6 +196,17 @@ final class ModelAuthority {
         open.removeIf(each -> each.key.equals(key) && each.command.equals(command));
         open.add(new Approval(proposal == 0 ? ++lastProposal : proposal, key, command, step.nowMicros()));
         return false;
+    }
+
+    /** A command that brings a replica's key needs the approval of that replica's party. */
+    private boolean hasOperatorsApproval(ClientId sender, AuthorityCommandProto command) {
+        String party = command.getReconfigure().getParty();
+        return party.isEmpty()
+                || command.getReconfigure().getKey().isEmpty()
+                || partyOf(sender).equals(party)
+                || open.stream()
+                        .anyMatch(each -> each.command.equals(command)
+                                && partyOf(each.key).equals(party));
     }
 
     /** The client that a command puts on the list or takes off it; empty for other commands. */

@@ -53,7 +53,6 @@ final class ModelConvictions {
     private List<ClientId> sanctioned = List.of();
     private long count;
     private int takeOversBeforeResuming;
-    private boolean isPaused;
 
     ModelConvictions(ModelMembers members) {
         this.members = members;
@@ -112,7 +111,8 @@ final class ModelConvictions {
             standing.ifPresent(each ->
                     each.lift = Optional.of(new Conviction.Lift(step.sequence(), timeOf(step), lift.getReason())));
             if (sanctioned.contains(key)) {
-                sanction(sanctioned.stream().filter(other -> !other.equals(key)).toList());
+                sanctioned =
+                        sanctioned.stream().filter(other -> !other.equals(key)).toList();
                 confirmed.clear();
             }
         };
@@ -142,17 +142,10 @@ final class ModelConvictions {
         confirmed.keySet().removeIf(key -> !isVoter(key));
         for (List<ClientId> list : confirmed.values()) {
             if (Collections.frequency(confirmed.values(), list) >= ModelMembers.quorumOf(members.newest())) {
-                sanction(list);
+                sanctioned = list;
             }
         }
         confirmed.values().removeIf(sanctioned::equals);
-    }
-
-    private void sanction(List<ClientId> keys) {
-        sanctioned = keys;
-        if (members.openTakeOver().filter(ousted -> !keys.contains(ousted)).isPresent()) {
-            members.withdraw();
-        }
     }
 
     List<Integer> toSkip() {
@@ -163,18 +156,13 @@ final class ModelConvictions {
                 .toList();
     }
 
-    void pause() {
-        isPaused = true;
-    }
-
     void resume() {
-        isPaused = false;
         takeOversBeforeResuming = members.successors().size();
     }
 
     private int replacementsLeft() {
         int used = members.successors().size() - takeOversBeforeResuming;
-        return isPaused ? 0 : Math.max(0, ModelMembers.faultsOf(members.newest()) - used);
+        return Math.max(0, ModelMembers.faultsOf(members.newest()) - used);
     }
 
     private List<Integer> skippedOf(String party) {

@@ -4,6 +4,7 @@ import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,6 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.AuthorityProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.model.ClientId;
@@ -37,16 +37,13 @@ final class ModelMembers {
     /** A configuration that waits for its endorsements. */
     private static final class Proposal {
         final Configuration next;
-        final boolean needsConsent;
         /** The voter that a standby replaces, if a standby has made the proposal. */
         final Optional<ClientId> ousted;
 
-        final Set<Integer> consents = new TreeSet<>();
         final Set<Integer> signers = new TreeSet<>();
 
-        Proposal(Configuration next, boolean needsConsent, Optional<ClientId> ousted) {
+        Proposal(Configuration next, Optional<ClientId> ousted) {
             this.next = next;
-            this.needsConsent = needsConsent;
             this.ousted = ousted;
         }
     }
@@ -56,8 +53,6 @@ final class ModelMembers {
     private final List<Configuration> chain = new ArrayList<>();
     private final Map<ClientId, ByteString> nonces = new TreeMap<>();
     private final Map<ClientId, Long> rejoinedAt = new TreeMap<>();
-    /** The first sequence of each key's first incarnation. */
-    private final Map<ClientId, Long> joinsAt = new TreeMap<>();
 
     private final Map<ClientId, Integer> successors = new TreeMap<>();
     private Optional<Proposal> proposal = Optional.empty();
@@ -71,7 +66,6 @@ final class ModelMembers {
         this.rules = rules;
         chain.add(keys.chain().numbered(0).orElseThrow());
         newest().members().values().forEach(member -> nonces.put(member.key(), ByteString.EMPTY));
-        nonces.keySet().forEach(key -> joinsAt.put(key, 1L));
     }
 
     static int faultsOf(Configuration configuration) {
@@ -116,16 +110,6 @@ final class ModelMembers {
         return proposal.isPresent();
     }
 
-    boolean lacksConsent() {
-        return proposal.filter(open -> open.needsConsent && open.consents.size() < quorumOf(newest()))
-                .isPresent();
-    }
-
-    /** The voter that a standby wants to replace, while that proposal can still be withdrawn. */
-    Optional<ClientId> openTakeOver() {
-        return proposal.filter(unused -> lacksConsent()).flatMap(open -> open.ousted);
-    }
-
     /** The id of the standby that has replaced each key. */
     Map<ClientId, Integer> successors() {
         return successors;
@@ -133,10 +117,6 @@ final class ModelMembers {
 
     List<Integer> skipped() {
         return skipped;
-    }
-
-    private boolean isVacant(ClientId key) {
-        return !nonces.containsKey(key);
     }
 
     private void change(long sequence) {
@@ -155,7 +135,7 @@ final class ModelMembers {
     void rejoin(CoreModel.Step step, ByteString nonce) {
         ClientId key = step.sender();
         require(
-                nonce.size() == NONCE_BYTES && !nonce.equals(Roster.VACANT.bytes()),
+                nonce.size() == NONCE_BYTES && !nonce.equals(Roster.NOT_JOINED.bytes()),
                 CoreRefusal.REJOIN_WITH_A_BAD_NONCE);
         require(isMember(key), CoreRefusal.REJOIN_OF_NO_MEMBER);
         require(step.isAtFloor(), CoreRefusal.REJOIN_ABOVE_THE_FLOOR);
@@ -169,32 +149,54 @@ final class ModelMembers {
         nonces.put(key, nonce);
         rejoinedAt.put(key, step.sequence());
         change(step.sequence());
-        joinsAt.putIfAbsent(key, changeBegins);
         if (!member.votes() && !member.isStandby()) {
-            Configuration next = next(members -> members.put(replicaId, member.asVoter()));
-            proposal = Optional.of(new Proposal(next, /* needsConsent= */ false, Optional.empty()));
+            Configuration next = next(members -> {
+                member.predecessor().ifPresent(members::remove);
+                members.put(replicaId, member.asVoter());
+            });
+            proposal = Optional.of(new Proposal(next, Optional.empty()));
         }
     }
 
     private Configuration next(Consumer<Map<Integer, Member>> edit) {
         TreeMap<Integer, Member> members = new TreeMap<>(newest().members());
         edit.accept(members);
-        require(members.values().stream().anyMatch(Member::votes), CoreRefusal.CHANGE_LEAVES_NO_QUORUM);
+        require(members.values().stream().anyMatch(Member::votes), CoreRefusal.CHANGE_LEAVES_NO_VOTER);
+        requireOneVoteEach(members.values(), newest().parties().values());
         return new Configuration(chain.size(), members, newest().authority());
+    }
+
+    /** If parties run the replicas, each replica has a current party, and no party can get two votes. */
+    private static void requireOneVoteEach(Collection<Member> members, Collection<String> parties) {
+        if (members.stream().anyMatch(member -> !member.party().isEmpty())) {
+            require(members.stream().map(Member::party).allMatch(parties::contains), CoreRefusal.REPLICA_OF_NO_PARTY);
+            List<String> votes = members.stream()
+                    .filter(member ->
+                            !member.isStandby() && member.predecessor().isEmpty())
+                    .map(Member::party)
+                    .toList();
+            require(new TreeSet<>(votes).size() == votes.size(), CoreRefusal.SECOND_VOTE_OF_A_PARTY);
+        }
+    }
+
+    /** Removes a replica. Its successor then waits for another voter, or for none. */
+    private static void remove(Map<Integer, Member> members, int replicaId, Optional<Integer> heir) {
+        members.remove(replicaId);
+        members.replaceAll((id, member) -> member.succeeds(replicaId) ? member.succeeding(heir) : member);
     }
 
     /** Checks the authority's change of a replica, and returns its effect. */
     Runnable reconfigure(ReconfigureProto change) {
-        if (change.getKind() == ReconfigureProto.Kind.WITHDRAW) {
-            require(lacksConsent(), CoreRefusal.NOTHING_TO_WITHDRAW);
-            return this::withdraw;
-        }
         requireNoProposal();
-        int replicaId = change.getReplica();
         Optional<Member> changed = changed(change);
-        Configuration next = next(members -> members.compute(replicaId, (id, old) -> changed.orElse(null)));
-        boolean cutsOffVoter = change.getKind() == ReconfigureProto.Kind.REPLACE && newest().votes(replicaId);
-        return propose(new Proposal(next, cutsOffVoter, Optional.empty()), change.getMayLowerF());
+        Configuration next = next(members -> {
+            changed.flatMap(Member::predecessor)
+                    .ifPresent(voter -> members.values().removeIf(earlier -> earlier.succeeds(voter)));
+            changed.ifPresentOrElse(
+                    member -> members.put(change.getReplica(), member),
+                    () -> remove(members, change.getReplica(), Optional.empty()));
+        });
+        return propose(new Proposal(next, Optional.empty()), change.getMayLowerF());
     }
 
     /** The member that a change leaves under its id. */
@@ -205,28 +207,28 @@ final class ModelMembers {
         require(party.isEmpty() || newest().parties().containsValue(party), CoreRefusal.CHANGE_MALFORMED);
         boolean isAddress = address.length() <= ADDRESS_CHARACTERS_MAX && address.matches("[!-~]*");
         boolean isStandby = change.getKind() == ReconfigureProto.Kind.ADD_STANDBY;
-        if (isStandby || change.getKind() == ReconfigureProto.Kind.ADD) {
+        Optional<Integer> predecessor = Optional.of(change.getPredecessor())
+                .filter(unused -> change.getKind() == ReconfigureProto.Kind.ADD_SUCCESSOR);
+        if (isStandby || predecessor.isPresent() || change.getKind() == ReconfigureProto.Kind.ADD) {
             require(newest().holder(replicaId).isEmpty(), CoreRefusal.REPLICA_ID_TAKEN);
             require(isAddress && replicaId >= 0 && replicaId < GroupSize.MAX_REPLICAS, CoreRefusal.CHANGE_MALFORMED);
-            return Optional.of(new Member(unusedKey(change.getKey()), address, /* votes= */ false, isStandby, party));
+            predecessor.ifPresent(voter -> require(
+                    newest().holder(voter)
+                            .filter(old -> old.votes() && old.party().equals(party))
+                            .isPresent(),
+                    CoreRefusal.SUCCESSOR_OF_NO_OWN_VOTER));
+            return Optional.of(
+                    new Member(unusedKey(change.getKey()), address, /* votes= */ false, isStandby, party, predecessor));
         }
         require(newest().holder(replicaId).isPresent(), CoreRefusal.REPLICA_ID_UNKNOWN);
         Member old = newest().holder(replicaId).orElseThrow();
-        require(
-                party.equals(old.party()) || !newest().parties().containsValue(old.party()),
-                CoreRefusal.CHANGE_MALFORMED);
+        require(party.equals(old.party()), CoreRefusal.CHANGE_MALFORMED);
         if (change.getKind() == ReconfigureProto.Kind.REMOVE) {
             return Optional.empty();
         }
-        boolean replaces = change.getKind() == ReconfigureProto.Kind.REPLACE;
         boolean moves = change.getKind() == ReconfigureProto.Kind.MOVE && !address.isEmpty();
-        require(isAddress && (replaces || moves), CoreRefusal.CHANGE_MALFORMED);
-        return Optional.of(new Member(
-                replaces ? unusedKey(change.getKey()) : old.key(),
-                address.isEmpty() ? old.address() : address,
-                old.votes(),
-                old.isStandby(),
-                replaces && !party.isEmpty() ? party : old.party()));
+        require(isAddress && moves, CoreRefusal.CHANGE_MALFORMED);
+        return Optional.of(new Member(old.key(), address, old.votes(), old.isStandby(), party, old.predecessor()));
     }
 
     private ClientId unusedKey(ByteString bytes) {
@@ -294,51 +296,37 @@ final class ModelMembers {
                         .allMatch(
                                 each -> each.parties().getOrDefault(key, party).equals(party)),
                 CoreRefusal.PARTY_WITH_ANOTHERS_KEY));
+        requireOneVoteEach(newest().members().values(), names);
         Configuration next = new Configuration(
                 chain.size(),
                 newest().members(),
                 Optional.of(new Authority(holders, successor.getThreshold(), parties)));
-        return propose(new Proposal(next, /* needsConsent= */ false, Optional.empty()), /* mayLowerF= */ false);
+        return propose(new Proposal(next, Optional.empty()), /* mayLowerF= */ false);
     }
 
     void takeOver(int voter, ClientId standby) {
         int replicaId = newest().replicaIdOf(standby);
         Configuration next = next(members -> {
-            members.remove(voter);
+            remove(members, voter, Optional.of(replicaId));
             members.put(replicaId, newest().holder(replicaId).orElseThrow().asVoter());
         });
-        propose(new Proposal(next, /* needsConsent= */ true, newest().key(voter)), /* mayLowerF= */ false)
-                .run();
+        propose(new Proposal(next, newest().key(voter)), /* mayLowerF= */ false).run();
     }
 
-    /** The authority's proposal displaces a take-over that lacks consent. */
     private void requireNoProposal() {
-        require(!isProposed() || openTakeOver().isPresent(), CoreRefusal.SECOND_PROPOSAL);
+        require(!isProposed(), CoreRefusal.SECOND_PROPOSAL);
     }
 
     private Runnable propose(Proposal wanted, boolean mayLowerF) {
         Configuration next = wanted.next;
         require(mayLowerF || faultsOf(next) >= faultsOf(newest()), CoreRefusal.CHANGE_LOWERS_F);
-        long joined = next.voters().stream()
-                .map(replicaId -> next.key(replicaId).orElseThrow())
-                .filter(key -> isVoter(newest(), key) && !isVacant(key))
-                .count();
-        require(joined >= quorumOf(next), CoreRefusal.CHANGE_LEAVES_NO_QUORUM);
         return () -> proposal = Optional.of(wanted);
     }
 
-    void withdraw() {
-        proposal = Optional.empty();
-    }
-
-    /** The proposal, if it waits for this key. A voter that gets another key is not asked for its consent. */
+    /** The proposal, if it waits for this key. */
     Optional<Configuration> toEndorse(ClientId key) {
         int replicaId = newest().replicaIdOf(key);
-        return proposal.filter(open -> newest().votes(replicaId)
-                        && (lacksConsent()
-                                ? !open.consents.contains(replicaId)
-                                        && open.next.key(replicaId).orElse(key).equals(key)
-                                : !open.signers.contains(replicaId)))
+        return proposal.filter(open -> newest().votes(replicaId) && !open.signers.contains(replicaId))
                 .map(open -> open.next);
     }
 
@@ -348,11 +336,6 @@ final class ModelMembers {
         Proposal open = proposal.orElseThrow();
         int replicaId = newest().replicaIdOf(step.sender());
         Digest statement = keys.chain().statement(open.next);
-        if (lacksConsent()) {
-            require(given.equals(statement.bytes()), CoreRefusal.CONSENT_TO_SOMETHING_ELSE);
-            open.consents.add(replicaId);
-            return;
-        }
         require(keys.signatures().verify(step.sender(), statement, given), CoreRefusal.ENDORSEMENT_NOT_SIGNED);
         boolean isLast = open.signers.size() + 1 == quorumOf(newest());
         require(!isLast || !isChanging(step.sequence()), CoreRefusal.LAST_ENDORSEMENT_DURING_A_CHANGE);
@@ -377,16 +360,6 @@ final class ModelMembers {
         configurationBegins = changeBegins;
     }
 
-    /** The answer to a question about the membership. */
-    ByteString status(long sequence) {
-        Configuration current = at(sequence);
-        List<Integer> vacant = current.members().keySet().stream()
-                .filter(replicaId ->
-                        joinsAt.getOrDefault(current.key(replicaId).orElseThrow(), Long.MAX_VALUE) > sequence)
-                .toList();
-        return AuthorityCommands.MembershipStatus.CODEC.encode(new AuthorityCommands.MembershipStatus(current, vacant));
-    }
-
     void compare(BatchExecutor executor, Differences found) {
         MembershipChange actual = executor.newestMembership();
         long next = executor.sequence() + 1;
@@ -400,7 +373,6 @@ final class ModelMembers {
         found.expect("the newest membership's first batch", changeBegins, actual.firstSequence());
         found.expect("the newest configuration's first batch", configurationBegins, actual.configuredAt());
         found.expect("the list of skipped leaders", skipped, actual.skipped());
-        found.expect("the proposal's lack of consent", lacksConsent(), executor.proposalLacksConsent());
         newest().members().forEach((replicaId, member) -> {
             found.expect(
                     "the proposal that a member must endorse",
@@ -408,7 +380,7 @@ final class ModelMembers {
                     executor.toEndorse(member.key()));
             found.expect(
                     "the incarnation of a member",
-                    nonces.getOrDefault(member.key(), Roster.VACANT.bytes()),
+                    nonces.getOrDefault(member.key(), Roster.NOT_JOINED.bytes()),
                     replicaId < actual.nonces().size() ? actual.nonces().get(replicaId) : "missing");
         });
     }
