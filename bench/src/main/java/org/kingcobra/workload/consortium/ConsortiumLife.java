@@ -404,9 +404,8 @@ final class ConsortiumLife implements AutoCloseable {
         SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
         next.remove(hostile);
         next.put(NEWCOMER, keys.identity("party"));
-        group.awaitRest();
-        old.crash();
         decide(AuthorityCommands.remove(old.replicaId, /* mayLowerF= */ true).runBy(hostile));
+        old.crash();
         handOver(next);
         permitClients(requireNonNull(next.get(NEWCOMER)));
         PartyMachine newcomer = new PartyMachine(group, old.replicaId, NEWCOMER, keys.identity(NEWCOMER), release);

@@ -1,7 +1,6 @@
 package org.kingcobra.workload.consortium;
 
-import static java.util.Objects.requireNonNull;
-
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -154,12 +153,8 @@ final class DailyBusiness {
             case 5 -> new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.proposalsAfter(random.below(4)));
             case 6 ->
                 isHostile
-                        ? ofAuthority(changeTo(Authority.ofParties(
-                                Map.of(
-                                        group.forger.party,
-                                        requireNonNull(partyKeys.get(group.forger.party))
-                                                .id()),
-                                1)))
+                        ? ofAuthority(changeTo(
+                                Authority.ofParties(Maps.transformValues(partyKeys, Identity::id), partyKeys.size())))
                         : draws.command(partyOf(key));
             case 7 ->
                 random.below(3) == 0
