@@ -378,7 +378,7 @@ final class ConsortiumLife implements AutoCloseable {
     private void approve(AuthorityCommands.Command change, Runnable meanwhile) {
         long number = oracle.reference().configuration().number() + 1;
         group.order(honestKeys().stream()
-                .limit(THRESHOLD)
+                .skip(honestKeys().size() - (long) THRESHOLD)
                 .map(key -> group.sign(key, List.of(business.ofAuthority(change))))
                 .toList());
         meanwhile.run();

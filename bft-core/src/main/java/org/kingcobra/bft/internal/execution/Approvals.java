@@ -155,7 +155,8 @@ final class Approvals {
             return Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.NO_SUCH_PROPOSAL.with());
         }
         Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
-        if (authority().isMetBy(approved.approvers()) && approved.missingParties(authority()).isEmpty()) {
+        if (authority().isMetBy(approved.approvers())
+                && approved.missingParties(authority()).isEmpty()) {
             Reply reply = effect.get();
             if (reply.effective()) {
                 finish(approved.number(), command, reply);

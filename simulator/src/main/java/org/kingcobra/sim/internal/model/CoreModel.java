@@ -267,8 +267,7 @@ public final class CoreModel {
             fired.add(CoreRefusal.LATE_APPROVAL);
             return new Prediction(CoreStatus.DONE, outcome, Optional.of(CoreRefusal.LATE_APPROVAL));
         }
-        boolean proposes = command.hasAuthority()
-                || command.hasReconfigure();
+        boolean proposes = command.hasAuthority() || command.hasReconfigure();
         Prediction done = proposes ? proposed() : Prediction.DONE;
         long dropped = authority.droppedBy(step.sender(), command).size();
         if (!authority.approve(step, command, done.result().orElseThrow(), () -> effectOf(step, command))) {
