@@ -77,6 +77,7 @@ spec:
             - --id=$(REPLICA_ID)
             - --keys=/key
             - --key=voting
+            # With parties, /data/replica/history grows with every batch. Size the volume for that.
             - --data=/data/replica
             - --listen=0.0.0.0:7400
             - --monitor=0.0.0.0:7500

@@ -115,6 +115,10 @@ final class ServiceBugs {
     static List<PlantedBug> coreCommands() {
         return List.of(
                 bug(
+                        "equal-commands-join",
+                        "a governed command without an id counts for any equal proposal, so a late one approves the next",
+                        in("Approvals", "!command.hasRequest() || !command.getId().isEmpty()", "true")),
+                bug(
                         "spare-approval-stays",
                         "a command uses up its own approvals only, so a spare one can later undo it",
                         in("Approvals", "!command.hasRequest() && isChange(other)", "false")),

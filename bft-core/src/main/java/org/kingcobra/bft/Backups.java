@@ -2,12 +2,15 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableMap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
@@ -92,25 +95,42 @@ public final class Backups {
      *
      * @param config its {@code group.yaml}, against which all signatures are verified. It is empty only for an embedded group
      * @param authority as many keys of its newest authority as its threshold asks for; none if it had no authority
+     * @param changes see {@link #confirming}
      */
-    public record OldGroup(Optional<GroupConfig> config, List<Identity> authority, List<Path> histories) {
+    public record OldGroup(
+            Optional<GroupConfig> config,
+            List<Identity> authority,
+            List<Path> histories,
+            Map<String, Optional<ClientId>> changes) {
         /** An embedded group without an authority. */
-        public static final OldGroup EMBEDDED = new OldGroup(Optional.empty(), List.of(), List.of());
+        public static final OldGroup EMBEDDED = new OldGroup(Optional.empty(), List.of(), List.of(), ImmutableMap.of());
 
         public OldGroup {
             authority = List.copyOf(authority);
             histories = List.copyOf(histories);
+            changes = ImmutableMap.copyOf(changes);
             checkArgument(config.isPresent() || histories.isEmpty(), "a history needs the old group.yaml");
         }
 
         /** A group on several machines. */
         public static OldGroup of(GroupConfig config, Identity... authority) {
-            return new OldGroup(Optional.of(config), List.of(authority), List.of());
+            return new OldGroup(Optional.of(config), List.of(authority), List.of(), ImmutableMap.of());
         }
 
         /** The same group with history folders, which may complete each other. A recovery also executes their batches after its source. */
         public OldGroup withHistories(List<Path> folders) {
-            return new OldGroup(config, authority, folders);
+            return new OldGroup(config, authority, folders, changes);
+        }
+
+        /**
+         * Confirms that a party joins, leaves or has a new key. Anybody can make a card in any name, so ask the party itself.
+         *
+         * @param key the key on its card; empty if it leaves
+         */
+        public OldGroup confirming(String party, Optional<ClientId> key) {
+            Map<String, Optional<ClientId>> all = new TreeMap<>(changes);
+            all.put(party, key);
+            return new OldGroup(config, authority, histories, all);
         }
     }
 
@@ -184,7 +204,8 @@ public final class Backups {
      *
      * @param from as for {@link #recover}. All parties need the same last batch, so they share one backup
      * @param old the party's own newest {@code group.yaml}, against which the source is verified
-     * @param parties new cards, whose replicas have new keys
+     * @param parties new cards, whose replicas have new keys. Each party keeps its own key, unless the caller
+     *     {@linkplain OldGroup#confirming confirms} a change
      * @throws IOException if the source is damaged or of another group, or the mounts or the cards do not fit it
      */
     public static Rebuilt rebuild(
@@ -193,7 +214,7 @@ public final class Backups {
         return rebuild(from, OldGroup.of(old), parties, rules, mounts);
     }
 
-    /** The same, for an old group {@linkplain OldGroup#withHistories with histories}. It needs its configuration, and no key. */
+    /** The same, for an old group {@linkplain OldGroup#withHistories with histories} or changes. It needs its configuration, and no key. */
     public static Rebuilt rebuild(Path from, OldGroup old, Consortium parties, GroupConfig.Rules rules, Mount... mounts)
             throws IOException {
         checkArgument(old.config().isPresent(), "expected the old group.yaml");
@@ -205,7 +226,7 @@ public final class Backups {
         /** The new group and its state. Parties that agree have the same genesis. */
         Recovery recovery();
 
-        /** The newest authority of the lost group. Compare the cards with it before you consent: anybody can make a card in any name. */
+        /** The newest authority of the lost group. */
         Authority oldAuthority();
 
         /**

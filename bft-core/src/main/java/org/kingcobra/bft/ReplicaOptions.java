@@ -23,6 +23,7 @@ public final class ReplicaOptions {
     private final Optional<Identity> identity;
     private final Optional<Address> listen;
     private final Optional<Path> history;
+    private final boolean isHistoryOff;
     private final EngineSettings settings;
     private final long historyFrom;
     private final ConnectionLimits limits;
@@ -33,6 +34,7 @@ public final class ReplicaOptions {
         identity = draft.identity;
         listen = draft.listen;
         history = draft.history;
+        isHistoryOff = draft.isHistoryOff;
         settings = draft.settings;
         historyFrom = draft.historyFrom;
         limits = draft.limits;
@@ -58,9 +60,14 @@ public final class ReplicaOptions {
         return listen;
     }
 
-    /** The folder in which the replica keeps all batches; empty if it keeps none. */
+    /** The folder in which the replica keeps all batches; empty if none was named. */
     public Optional<Path> history() {
         return history;
+    }
+
+    /** Whether the replica keeps no history even in a group of parties. */
+    public boolean isHistoryOff() {
+        return isHistoryOff && history.isEmpty();
     }
 
     /** The oldest batch that the history folder keeps. */
@@ -107,11 +114,19 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Keeps every batch for ever in this folder, and fetches missing ones from peers that do the same. By default a replica
-     * forgets a batch after some checkpoints. See docs/how-to/audit-the-history.md.
+     * Keeps every batch for ever in this folder, and fetches missing ones from peers that do the same. In a group of parties the
+     * default is {@code history} within the replica's folder. Other groups keep none. See docs/how-to/audit-the-history.md.
      */
     public ReplicaOptions withHistory(Path newHistory) {
         return changed(draft -> draft.history = Optional.of(newHistory));
+    }
+
+    /** Keeps no history, even in a group of parties. Only a quorum of replicas with a history can renew a receipt. */
+    public ReplicaOptions withoutHistory() {
+        return changed(draft -> {
+            draft.history = Optional.empty();
+            draft.isHistoryOff = true;
+        });
     }
 
     /**
@@ -148,6 +163,7 @@ public final class ReplicaOptions {
         private Optional<Identity> identity = Optional.empty();
         private Optional<Address> listen = Optional.empty();
         private Optional<Path> history = Optional.empty();
+        private boolean isHistoryOff;
         private EngineSettings settings = EngineSettings.DEFAULT;
         private long historyFrom = 1;
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
@@ -160,6 +176,7 @@ public final class ReplicaOptions {
             identity = options.identity;
             listen = options.listen;
             history = options.history;
+            isHistoryOff = options.isHistoryOff;
             settings = options.settings;
             historyFrom = options.historyFrom;
             limits = options.limits;

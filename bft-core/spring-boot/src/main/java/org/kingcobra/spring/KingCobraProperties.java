@@ -74,7 +74,7 @@ public record KingCobraProperties(
      * @param key The name of the voting key, which is NAME.p12 in the key folder. The default is replica-ID, or else a party's key replica.
      * @param data The folder of the log and the state. The default is replica-ID in the key folder.
      * @param listen The HOST:PORT to bind. The default is the port of the replica's address in the group.yaml.
-     * @param history The folder in which the replica keeps every batch for ever. By default it keeps none.
+     * @param history The folder in which the replica keeps every batch for ever. The value none turns that off. With parties, the default is history in the data folder.
      * @param historyFrom The oldest batch of the history. Older ones move to the folder cold within it.
      */
     public record ReplicaProperties(

@@ -78,6 +78,7 @@ final class NetworkConfiguration {
                 .map(options::withHistory)
                 .orElse(options)
                 .withHistoryFrom(Objects.requireNonNullElse(replica.historyFrom(), 1L));
+        options = "none".equals(replica.history()) ? options.withoutHistory() : options;
         options = Optional.ofNullable(replica.listen())
                 .map(text -> SetupException.checked("kingcobra.replica.listen", () -> Address.parse(text)))
                 .map(options::withListen)

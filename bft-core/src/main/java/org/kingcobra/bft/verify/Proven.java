@@ -28,14 +28,15 @@ public sealed interface Proven {
             retired = List.copyOf(retired);
         }
 
-        /**
-         * Whether those that still vote are a quorum by themselves. They must also outnumber the faulty replicas of a group
-         * that has grown since.
-         */
+        /** The statement is true even if this many signers that still vote are faulty, and all retired keys have leaked. */
+        public int faultsWithstood() {
+            return keys.size() - retired.size() - 1;
+        }
+
+        /** Whether a correct signer still votes. The larger f counts, so a group that shrinks weakens no receipt. */
         boolean sufficeIn(Configuration newest) {
-            int current = keys.size() - retired.size();
-            return current >= configuration.size().quorum()
-                    && current > newest.size().f();
+            return faultsWithstood()
+                    >= Math.max(configuration.size().f(), newest.size().f());
         }
     }
 
@@ -81,8 +82,8 @@ public sealed interface Proven {
     record UnderId(String id, String note, boolean isFinal, long firstSequence) {}
 
     /**
-     * A receipt that proves nothing by itself. Its signatures are right, but the keys that still vote are too few among
-     * them. Retired keys may have leaked, and can then sign any claim about any batch.
+     * A receipt that proves nothing by itself. Its signatures are right, but at most f of its signers still vote.
+     * Retired keys may have leaked, and can then sign any claim about any batch.
      */
     record NeedsRetiredKeys(Answered claim) implements Proven {}
 

@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
@@ -32,6 +33,7 @@ import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -142,15 +144,27 @@ class ProofFileTest {
     }
 
     @Test
-    void aReceiptWhoseQuorumNeedsARetiredKeyProvesNothing() {
-        Proven.Answered claim = assertInstanceOf(Proven.NeedsRetiredKeys.class, proven(BATCH.file(0, QUORUM), REPLACED))
-                .claim();
-        assertEquals(List.of(QUORUM.get(0).id()), claim.signers().retired());
-        assertEquals(
-                claim.signers().retired(),
-                answered(BATCH.file(0, REPLICAS.subList(0, 4)), REPLACED)
-                        .signers()
-                        .retired());
+    void aReceiptHoldsWhileMoreThanFOfItsSignersVote() {
+        assertEquals(2, answered(BATCH.file(0, QUORUM), CHAIN).signers().faultsWithstood());
+        Proven.Signers signers = answered(BATCH.file(0, QUORUM), REPLACED).signers();
+        assertEquals(List.of(QUORUM.get(0).id()), signers.retired());
+        assertEquals(1, signers.faultsWithstood());
+
+        // Three voters tolerate no fault, but the receipt is of a group that tolerated one.
+        ConfigurationChain shrunk =
+                REPLACED.trusting(List.of(ChainLink.unsigned(REPLACED.newest().without(1))));
+        assertInstanceOf(Proven.NeedsRetiredKeys.class, proven(BATCH.file(0, QUORUM), shrunk));
+    }
+
+    @Test
+    void aReceiptOfSevenVotersSurvivesTwoRetirementsButNotThree() {
+        List<ClientId> keys = IntStream.range(0, 7)
+                .mapToObj(id -> Identities.wellKnown("voter " + id).id())
+                .toList();
+        Configuration seven = Configuration.first(keys);
+        Configuration five = seven.without(0).without(1);
+        assertTrue(new Proven.Signers(seven, keys.subList(0, 5), keys.subList(0, 2)).sufficeIn(five));
+        assertFalse(new Proven.Signers(seven, keys.subList(0, 5), keys.subList(0, 3)).sufficeIn(five.without(2)));
     }
 
     @Test

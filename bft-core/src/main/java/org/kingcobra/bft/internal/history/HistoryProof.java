@@ -42,7 +42,7 @@ import org.kingcobra.bft.model.Digest;
  *       commands of its own batch, and not their answers.
  * </ol>
  *
- * <p><b>Invariants.</b> The proven batches have no gap. A key that the trusted group.yaml knows as retired counts for nothing. A bad
+ * <p><b>Invariants.</b> The proven batches have no gap. A key that the trusted group.yaml knows as retired is assumed to be faulty. A bad
  * file does no harm before the trusted head, if another one has its batches.
  *
  * <p><b>Threads.</b> One thread calls it. It reads files and verifies decisions on the common fork-join pool.
@@ -308,7 +308,10 @@ final class HistoryProof {
                 .numbered(certificate.slot().membership());
     }
 
-    /** As for a receipt: the signers that group.yaml does not know as retired must be a quorum, and outnumber today's faulty replicas. */
+    /**
+     * As for a receipt, a quorum has signed, and more than f of those still vote. A decision needs a whole quorum of them, because a
+     * correct replica may accept a batch that is never decided.
+     */
     private boolean counts(Certificate certificate, SignedKind kind) {
         Membership signers = signers(certificate);
         Configuration trusted = group.chain().newest();
@@ -323,8 +326,11 @@ final class HistoryProof {
                                         && signers.isSignedBy(certificate, replica, key))
                                 .isPresent())
                 .count();
-        return certificate.kind() == kind
-                && current >= signers.size().quorum()
+        return certificate.isValid(signers, kind)
+                && current
+                        >= (kind == SignedKind.ACCEPT
+                                ? signers.size().quorum()
+                                : signers.size().oneCorrect())
                 && current > trusted.size().f();
     }
 }

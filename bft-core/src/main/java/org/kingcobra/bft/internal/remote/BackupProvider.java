@@ -170,7 +170,7 @@ public final class BackupProvider implements Backups.Provider {
     public Backups.Rebuilt rebuild(
             Path from, Backups.OldGroup old, Consortium parties, GroupConfig.Rules rules, List<Mount> mounts)
             throws IOException {
-        return new PartyRecovery(new LostGroup(from, old, mounts), old.config().orElseThrow(), parties, rules);
+        return new PartyRecovery(new LostGroup(from, old, mounts), old, parties, rules);
     }
 
     private static long nowMicros() {

@@ -176,12 +176,15 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         }
         checkKey(config.chain(), id, member.identity().id());
         Path data = options.data().orElse(GroupFolder.replica(config.keyFolder(), id));
+        boolean needsHistory = !config.chain().newest().parties().isEmpty() && !options.isHistoryOff();
+        ReplicaOptions resolved =
+                needsHistory ? options.withHistory(options.history().orElse(data.resolve("history"))) : options;
         ReplicaSetup setup = ReplicaSetup.networked(config, options, data, mounts);
         TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity());
         try {
             if (config.succession().isPresent()) {
                 RebuiltBatches.adopt(
-                        data, options.history(), config.succession().get().predecessor());
+                        data, resolved.history(), config.succession().get().predecessor());
             }
             NetworkReplica server = new NetworkReplica(
                     config,
@@ -191,7 +194,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
                     tls,
                     new BootFile(data, startupSettings(config, member, setup)),
                     wrapper,
-                    options);
+                    resolved);
             server.start(address);
             return server;
         } catch (IOException e) {

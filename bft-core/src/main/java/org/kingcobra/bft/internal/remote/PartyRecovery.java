@@ -47,7 +47,9 @@ final class PartyRecovery implements Backups.Rebuilt {
     private final Successor successor;
     private final Backups.Recovery recovery;
 
-    PartyRecovery(LostGroup lost, GroupConfig old, Consortium parties, GroupConfig.Rules rules) throws IOException {
+    PartyRecovery(LostGroup lost, Backups.OldGroup known, Consortium parties, GroupConfig.Rules rules)
+            throws IOException {
+        GroupConfig old = known.config().orElseThrow();
         this.lost = lost;
         cards = parties.cards();
         Instant newest = Instant.EPOCH;
@@ -64,10 +66,30 @@ final class PartyRecovery implements Backups.Rebuilt {
             newest = Comparators.max(newest, card.made());
         }
         succession = lost.succession(old, TimeUnit.MILLISECONDS.toMicros(newest.toEpochMilli()));
+        checkParties(succession.authority(), cards, known.changes());
         terms = parties.found(lost.rules(Optional.of(rules)), old.services(), old.keyFolder());
         genesis = terms.genesis().withCharter(terms.genesis().charter().withOrigin(succession.origin()));
         successor = lost.successor(genesis, terms.rules(), terms.services(), succession.clockMicros());
         recovery = lost.report(genesis);
+    }
+
+    /** Anybody can make a card in any name. So each must have its party's old key, unless the caller has confirmed a change. */
+    static void checkParties(Authority old, List<PartyCard> cards, Map<String, Optional<ClientId>> changes)
+            throws IOException {
+        Map<String, ClientId> expected = new TreeMap<>(old.keysByParty());
+        changes.forEach((party, key) -> expected.compute(party, (name, before) -> key.orElse(null)));
+        for (PartyCard card : cards) {
+            if (!card.key().equals(expected.remove(card.party()))) {
+                throw new IOException(
+                        "the card of " + card.party()
+                                + " has an unexpected key. A party copies its authority.p12 into the new folder before it makes its card."
+                                + " If the key is really new, let that party read it to you, and use --change PARTY=KEY or OldGroup.confirming");
+            }
+        }
+        if (!expected.isEmpty()) {
+            throw new IOException("the cards of " + expected.keySet()
+                    + " are missing: add them, or use --change PARTY=none or OldGroup.confirming");
+        }
     }
 
     private static boolean wasReplica(ClientId key, GroupConfig group) {

@@ -20,6 +20,7 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.wire.HistoryCheckpointProto;
+import org.kingcobra.bft.membership.ConfigurationChain.ChainLink;
 import org.kingcobra.bft.model.Digest;
 
 class HistoryProofTest {
@@ -97,6 +98,21 @@ class HistoryProofTest {
         assertEquals(0, proven(forgery).sequence());
         assertEquals(
                 FORGED.end(), read(MadeHistory.FOUNDED, forgery).upTo(30).end(), "an old group.yaml still trusts them");
+    }
+
+    @Test
+    void aCheckpointSurvivesOneRetiredSignerButADecisionDoesNot() throws IOException {
+        GroupConfig three = without(MadeHistory.FOUNDED, 0);
+        BatchRange early = TRUE.between(0, 10);
+        assertEquals(early.end(), read(three, withCheckpoint(early)).upTo(10).end());
+        assertEquals(0, read(three, withDecisions(early)).upTo(10).end().sequence());
+        assertEquals(
+                0, read(without(three, 1), withCheckpoint(early)).upTo(10).end().sequence());
+    }
+
+    private static GroupConfig without(GroupConfig group, int replica) {
+        return group.withChain(group.chain()
+                .trusting(List.of(ChainLink.unsigned(group.chain().newest().without(replica)))));
     }
 
     @Test

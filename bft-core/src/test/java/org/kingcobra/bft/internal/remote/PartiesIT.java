@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -231,6 +232,14 @@ class PartiesIT {
                 .contains("retired keys"));
     }
 
+    @Test
+    void partiesKeepAHistoryByDefaultAndRenewAReceiptFromIt() throws InterruptedException {
+        Client clerk = clerkOf("a");
+        ByteString receipt = clerk.receipt(new Note("17")).file();
+        clerk.call(new Note("18"));
+        assertTrue(clerk.renewReceipt(receipt).isPresent());
+    }
+
     private static Consent consent(Backups.Rebuilt rebuilt, String name) {
         return rebuilt.consent(key(name), key("new-" + name));
     }
@@ -273,6 +282,17 @@ class PartiesIT {
                         a,
                         b,
                         new Consent("c", c.successor(), c.sequence(), c.state(), c.key(), c.signature(), b.vote())));
+        List<PartyCard> forged = new ArrayList<>(parties.cards());
+        forged.set(2, PartyCard.sign("c", key("forged"), key("new-c"), FreeAddresses.next(), Instant.now()));
+        Consortium withForged = new Consortium(forged, 3);
+        assertRefused(
+                "c has an unexpected key", () -> Backups.rebuild(backup, old, withForged, RULES, Registry.HONEST, IDS));
+        Backups.OldGroup confirmed = Backups.OldGroup.of(old)
+                .confirming("c", Optional.of(key("forged").id()));
+        assertEquals(
+                honest.oldAuthority(),
+                Backups.rebuild(backup, confirmed, withForged, RULES, Registry.HONEST, IDS)
+                        .oldAuthority());
         assertRefused("not signed by that party", () -> honest.consent(key("d"), key("new-c")));
         assertRefused(
                 "key of an old replica", () -> Backups.rebuild(backup, old, founders, RULES, Registry.HONEST, IDS));

@@ -87,7 +87,10 @@ final class ProofReport {
                         "The service reads the request as its constructor leaves it. The signed bytes hold other values: "
                                 + shortened(signed)));
         if (call.reply().isDone()) {
-            proves.add("The group answered it " + when(call)
+            proves.add((call.reply().effective() || call.isQuery()
+                            ? "The group answered it "
+                            : "Without a second effect, the group repeated an earlier answer ")
+                    + when(call)
                     + (meaning.isEmpty() ? ": " + shortened(text.answerJson()) : "."));
         } else if (call.reply().proposal().isPresent()) {
             proves.add("The group recorded it as an approval " + when(call) + ", and did not execute it yet: "
@@ -135,7 +138,7 @@ final class ProofReport {
                         ? ""
                         : " Batch " + call.sequence() + " repeated the answer, without a second effect."));
         if (!id.isFinal()) {
-            limits.add("The refusal is not final: another attempt under this id may take effect, or may have done so.");
+            limits.add("The outcome is not final: another attempt under this id may take effect, or may have done so.");
         }
         if (!id.note().isEmpty()) {
             limits.add("The sender added a note. These are its own words, which the group has not checked: "
@@ -183,6 +186,10 @@ final class ProofReport {
     }
 
     private void explainKeys(Proven.Signers signers) {
+        if (isProven) {
+            limits.add("It withstands " + signers.faultsWithstood() + " faulty of the "
+                    + (signers.faultsWithstood() + 1) + " signers that still vote.");
+        }
         limits.add(
                 signers.retired().isEmpty()
                         ? "Keys that the group retired after your group.yaml was written still count here."
@@ -255,7 +262,7 @@ final class ProofReport {
 
     private record IdJson(String id, long firstSequence, boolean isFinal, String sendersNote) {}
 
-    private record SignersJson(long configuration, List<ClientId> keys, List<ClientId> retired) {}
+    private record SignersJson(long configuration, List<ClientId> keys, List<ClientId> retired, int faultsWithstood) {}
 
     private ReceiptJson receiptJson(Proven.Answered call, CallText text) {
         Proven.Signers signers = call.signers();
@@ -284,7 +291,8 @@ final class ProofReport {
                 call.reply().statusName(),
                 call.reply().effective(),
                 new Raw(text.answerJson()),
-                new SignersJson(signers.configuration().number(), signers.keys(), signers.retired()),
+                new SignersJson(
+                        signers.configuration().number(), signers.keys(), signers.retired(), signers.faultsWithstood()),
                 isProven ? proves : null,
                 isProven ? null : proves,
                 limits);

@@ -256,7 +256,7 @@ public final class GovernCommand implements Callable<Integer> {
                 authority.erase();
             }
             return authority.isErasing()
-                    ? "an erasure is under way: 'kingcobra govern erase --check' says when it has ended"
+                    ? "an erasure is under way: 'kingcobra govern erase --check' says when it has ended. Histories and backups keep the data"
                     : "no erasure is under way";
         });
     }

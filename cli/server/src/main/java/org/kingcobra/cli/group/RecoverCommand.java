@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
+import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,7 +30,6 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.KeyFolder;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -148,12 +147,13 @@ public final class RecoverCommand implements Callable<Integer> {
         Identity replica = own.identity(KeyFolder.REPLICA);
         Backups.Rebuilt rebuilt = Backups.rebuild(
                 from,
-                Backups.OldGroup.of(old).withHistories(histories),
+                new Backups.OldGroup(
+                        Optional.of(old), List.of(), histories, Maps.transformValues(changes, RecoverCommand::key)),
                 parties,
                 target.rules().orElse(old.rules()),
                 mounts(Optional.of(old)).toArray(Mount[]::new));
         Authority before = rebuilt.oldAuthority();
-        checkChanges(before, parties, changes);
+
         checkArgument(
                 cards.threshold.isPresent() || parties.threshold() == before.threshold(),
                 "the old group had the threshold %s: name the new one with --threshold",
@@ -184,26 +184,9 @@ public final class RecoverCommand implements Callable<Integer> {
         return lines;
     }
 
-    /** Anybody can make a card in any name. So each must have its party's old key, unless the operator expects a change. */
-    static void checkChanges(Authority old, Consortium parties, Map<String, String> changes) {
-        Map<String, String> expected = new TreeMap<>();
-        old.parties().forEach((key, party) -> expected.put(party, hex(key)));
-        expected.putAll(changes);
-        expected.values().removeIf("none"::equals);
-        for (PartyCard card : parties.cards()) {
-            checkArgument(
-                    hex(card.key()).equals(expected.remove(card.party())),
-                    "the card of %s has an unexpected key. A party copies its authority.p12 into the new folder before it makes its card."
-                            + " If the key is really new, let that party read it to you, and add --change %s=KEY",
-                    card.party(),
-                    card.party());
-        }
-        checkArgument(
-                expected.isEmpty(), "the cards of %s are missing: add them, or --change PARTY=none", expected.keySet());
-    }
-
-    private static String hex(ClientId key) {
-        return HexFormat.of().formatHex(key.key().toByteArray());
+    private static Optional<ClientId> key(String text) {
+        checkArgument(text.matches("none|\\p{XDigit}{64}"), "--change needs a key of 64 hexadecimal digits, or none");
+        return text.equals("none") ? Optional.empty() : Optional.of(new ClientId(ByteString.fromHex(text)));
     }
 
     private List<String> ownerKeys() {
@@ -275,7 +258,7 @@ public final class RecoverCommand implements Callable<Integer> {
         List<Address> addresses = old.isPresent() && !target.namesReplicas() ? List.of() : target.addresses();
         Backups.Recovery recovery = Backups.recover(
                 from,
-                new Backups.OldGroup(old, authority, histories),
+                new Backups.OldGroup(old, authority, histories, Map.of()),
                 new Backups.NewGroup(target.folder, addresses, target.rules()),
                 mounts(old).toArray(Mount[]::new));
         GroupConfig config = GroupConfig.load(target.folder.resolve(GroupConfig.FILE_NAME));

@@ -61,8 +61,12 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Option(
             names = "--history",
             paramLabel = "FOLDER",
-            description = "keep every batch for ever in this folder, for kingcobra history (default: off)")
+            description =
+                    "keep every batch for ever in this folder, for audits and for renewing receipts (default: with parties, history in --data; otherwise off)")
     private Optional<Path> history = Optional.empty();
+
+    @Option(names = "--no-history", description = "keep no history, even in a group of parties")
+    private boolean isHistoryOff;
 
     @Option(
             names = "--history-from",
@@ -171,7 +175,7 @@ public final class ReplicaCommand implements Callable<Integer> {
         options = listen.map(Address::parse).map(options::withListen).orElse(options);
         options = data.map(options::withData).orElse(options);
         options = history.map(options::withHistory).orElse(options).withHistoryFrom(historyFrom);
-        return options.withDurability(durability);
+        return (isHistoryOff ? options.withoutHistory() : options).withDurability(durability);
     }
 
     private int serve(ReplicaServer server) throws InterruptedException {

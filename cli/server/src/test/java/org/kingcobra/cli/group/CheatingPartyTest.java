@@ -4,14 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +31,6 @@ import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Succession;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
-import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
@@ -47,16 +44,11 @@ import org.kingcobra.cli.ExitCode;
 /** One party tries to slip a key, a name or a hidden command past the others. */
 class CheatingPartyTest {
     private static final List<String> PARTIES = List.of("a", "b", "c");
-    private static final Authority OLD = Authority.ofParties(Maps.toMap(PARTIES, CheatingPartyTest::id), 2);
 
     record Annul(String invoice) implements Command<String> {}
 
     private static ClientId id(String key) {
         return Identities.wellKnown(key).id();
-    }
-
-    private static String hex(String key) {
-        return HexFormat.of().formatHex(id(key).key().toByteArray());
     }
 
     /** The first letter of a key's name is its party. */
@@ -71,29 +63,6 @@ class CheatingPartyTest {
 
     private static Consortium cards(String... keys) {
         return new Consortium(Stream.of(keys).map(CheatingPartyTest::card).toList(), keys.length);
-    }
-
-    private static void assertRefused(String reason, Consortium cards, Map<String, String> changes) {
-        Exception refusal =
-                assertThrows(IllegalArgumentException.class, () -> RecoverCommand.checkChanges(OLD, cards, changes));
-        assertTrue(refusal.toString().contains(reason), refusal.toString());
-    }
-
-    @Test
-    void aRecoveryTakesOnlyTheConfirmedKey() {
-        RecoverCommand.checkChanges(OLD, cards("a", "b", "c"), Map.of());
-        RecoverCommand.checkChanges(OLD, cards("a", "b", "c-new"), Map.of("c", hex("c-new")));
-        assertRefused("c has an unexpected key", cards("a", "b", "c-new"), Map.of());
-        assertRefused("c has an unexpected key", cards("a", "b", "c-forged"), Map.of("c", hex("c-new")));
-        assertRefused("c has an unexpected key", cards("a", "b", "c"), Map.of("c", hex("c-new")));
-    }
-
-    @Test
-    void nobodyJoinsOrLeavesInARecoveryUnnoticed() {
-        RecoverCommand.checkChanges(OLD, cards("a", "b", "d"), Map.of("c", "none", "d", hex("d")));
-        assertRefused("d has an unexpected key", cards("a", "b", "c", "d"), Map.of());
-        assertRefused("[c] are missing", cards("a", "b"), Map.of());
-        assertRefused("c has an unexpected key", cards("a", "b", "c"), Map.of("c", "none"));
     }
 
     @Test

@@ -178,6 +178,7 @@ class VerifyCommandTest {
                         + "\"effective\":true,\"answer\":{\"free\":\"5\",\"held\":\"0\"},\"signers\":{\"configuration\":0,",
                 verify(file, "--json", "--service", Inventory.class.getName()));
         assertSays(ExitCode.OK, "{\"undecoded\":\"0a037465611005\"}", verify(file));
+        assertSays(ExitCode.OK, "It withstands 2 faulty of the 3 signers", verify(file));
         assertSays(
                 ExitCode.OK,
                 "refused it in batch",
