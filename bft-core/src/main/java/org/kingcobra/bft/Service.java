@@ -3,7 +3,6 @@ package org.kingcobra.bft;
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.util.Set;
-import org.kingcobra.bft.model.ClientId;
 
 /**
  * A replicated service whose state lives in the {@link org.kingcobra.bft.state.StateSpace} of its {@link Mount}. The
@@ -43,14 +42,6 @@ public interface Service {
      */
     default long nextDueMicros() {
         return Long.MAX_VALUE;
-    }
-
-    /**
-     * A client's deposit, in this service's units. A {@link org.kingcobra.bft.membership.ClientPolicy} may ask for each
-     * envelope, so this must be one lookup. If it throws, the client has no deposit.
-     */
-    default long deposit(ClientId client) {
-        return 0;
     }
 
     /** The names of the group's settings that it was given and reads. A replica refuses a {@code SERVICE.NAME} that no service reads. */

@@ -11,11 +11,15 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.internal.ledger.Rolls;
 import org.kingcobra.mac.internal.ledger.SpareCoins;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
@@ -30,6 +34,8 @@ final class ChangeMaker {
 
     /** The cost of sorting a coin by its denomination, with a likely cache miss. */
     private static final int COIN_STEPS = 8;
+
+    private static final int SAMPLED_ROLLS = 32;
 
     /** The coins for a payment, and those that their holder keeps as change. */
     record Selection(List<Long> coins, List<Long> change) {}
@@ -138,13 +144,46 @@ final class ChangeMaker {
         return state.coins.denomination(coin) < values.length - 1;
     }
 
+    /**
+     * Empties a sparse roll, and returns whether it has found one. Each holder gets other coins of the same value, and no more of them. So this takes at most
+     * one place and frees one, and is never refused.
+     *
+     * @param received gets each holder's new coins
+     */
+    boolean emptyRoll(int livingMax, Stamp stamp, BiConsumer<Integer, List<Long>> received) {
+        state.work.spend((long) SAMPLED_ROLLS * Rolls.COINS);
+        long roll = state.coins.sparsestRoll(
+                state.hops.size() + stamp.sequence(), SAMPLED_ROLLS, livingMax, values.length - 1);
+        Map<Integer, List<Long>> byHolder = new TreeMap<>();
+        for (long coin = Rolls.firstSerial(roll); roll >= 0 && Rolls.of(coin) == roll; coin++) {
+            if (state.coins.isFree(coin)) {
+                byHolder.computeIfAbsent(state.coins.holder(coin), holder -> new ArrayList<>())
+                        .add(coin);
+            } else if (!state.coins.isReaped(coin)) {
+                state.coins.reap(coin); // It is a spare.
+            }
+        }
+        byHolder.forEach((holder, old) -> {
+            List<Integer> pieces = split(state.value(old));
+            if (pieces.size() > old.size() || sum(pieces) != state.value(old)) {
+                pieces = old.stream().map(state.coins::denomination).toList();
+            }
+            received.accept(holder, replace(old, pieces, stamp, /* keepsSpares= */ false));
+        });
+        return roll >= 0;
+    }
+
     private List<Long> exchange(List<Long> old, List<Integer> pieces, Stamp stamp) {
-        long value = state.value(old);
-        check(value == sum(pieces), "coins worth %s are exchanged for %s", value, sum(pieces));
         RefusedException.unless(
                 state.admitsExchange(old.size(), pieces.size()),
                 LedgerStatus.LEDGER_FULL,
                 LedgerState.NO_ROOM_FOR_COINS);
+        return replace(old, pieces, stamp, /* keepsSpares= */ true);
+    }
+
+    private List<Long> replace(List<Long> old, List<Integer> pieces, Stamp stamp, boolean keepsSpares) {
+        long value = state.value(old);
+        check(value == sum(pieces), "coins worth %s are exchanged for %s", value, sum(pieces));
         int holder = state.coins.holder(old.get(0));
         long movedValue = 0;
         for (int i = 0; i < old.size(); i++) {
@@ -155,7 +194,9 @@ final class ChangeMaker {
             state.move(coin, holder, stamp, i, HopKind.EXCHANGED);
             state.coins.handIn(coin);
             // Nobody gets change that soon wears out.
-            if (state.position(coin) >= Hop.POSITION_MAX / 2 || !spares.offer(state.coins.denomination(coin), coin)) {
+            if (!keepsSpares
+                    || state.position(coin) >= Hop.POSITION_MAX / 2
+                    || !spares.offer(state.coins.denomination(coin), coin)) {
                 state.coins.reap(coin);
             }
         }
@@ -172,6 +213,9 @@ final class ChangeMaker {
     /** A spare coin goes on counting its hops, so no old spend of it becomes valid again. */
     private long issue(int denomination, int holder, Stamp stamp, int element, long sourceHop) {
         long spare = spares.take(denomination);
+        while (spare != 0 && state.coins.isReaped(spare)) {
+            spare = spares.take(denomination);
+        }
         if (spare == 0) {
             HopHistory.Link link = new HopHistory.Link(sourceHop, 0, HopKind.CHANGED);
             return state.coins.mint(

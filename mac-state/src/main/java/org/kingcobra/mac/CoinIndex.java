@@ -14,6 +14,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.internal.ledger.Arrivals;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
+import org.kingcobra.mac.internal.ledger.Rolls;
 import org.kingcobra.mac.internal.ledger.Varints;
 
 /**
@@ -36,7 +37,7 @@ import org.kingcobra.mac.internal.ledger.Varints;
  *
  * <p><b>Invariants.</b> Between commands, each free coin is in its holder's list or arrivals; {@link Audit} checks that. Both may
  * also name coins that have left, so each coin is checked before use. Only listed coins are merged without their holder's command,
- * because a wallet may have handles for the others.
+ * because a wallet may have handles for the others. Compaction is the exception.
  *
  * <p><b>Threads.</b> Only the thread that executes commands calls it. All its state is replicated, and is undone with a refused command.
  */
@@ -56,11 +57,19 @@ final class CoinIndex {
     /** The cost of checking a coin and adding it to a set. */
     private static final int COIN_STEPS = 12;
 
+    /** A request empties this many rolls of a nearly full table. Its change typically opens one at most. */
+    private static final int ROLLS_PER_REQUEST = 4;
+
+    /** One advance of time begins no further roll after this many rolls and hops. */
+    private static final int COMPACTED_PER_TICK_MAX = 1_024;
+
     private final LedgerState state;
     private final ChangeMaker change;
+    private final Reaper reaper;
     private final ServiceMap<Integer, ByteString> lists;
 
-    CoinIndex(LedgerState state, ChangeMaker change, Definition service) {
+    CoinIndex(LedgerState state, ChangeMaker change, Reaper reaper, Definition service) {
+        this.reaper = reaper;
         this.state = state;
         this.change = change;
         lists = service.map("coins.index", Integer.class, ByteString.class);
@@ -99,6 +108,7 @@ final class CoinIndex {
                     LedgerStatus.INSUFFICIENT_FUNDS, LedgerReason.BALANCE_TOO_LOW.with(search.amount, balance));
         }
 
+        compact(stamp);
         Set<Long> listed = free(search.holder, listed(search.holder));
         search.run(listed, coin -> true);
         ChangeMaker.Selection selection = change.select(search.found, search.amount, stamp);
@@ -116,6 +126,7 @@ final class CoinIndex {
      * It breaks a coin rather than locking more than twice the amount.
      */
     List<Long> deposit(int holder, long amount, int coinsMax, Stamp stamp) {
+        compact(stamp);
         Search search = new Search(holder, amount, /* toNewcomer= */ false, Integer.MAX_VALUE);
         search.run(free(holder, listed(holder)), coin -> true);
         List<Long> coins = new ArrayList<>();
@@ -159,11 +170,40 @@ final class CoinIndex {
         }
     }
 
+    /** One living coin keeps a whole roll in the heap. So each advance of time empties sparse rolls of a crowded table. */
+    void onTime(Stamp stamp) {
+        state.beginRequest();
+        for (int rolls = 0; rolls + state.hopsOfRequest() < COMPACTED_PER_TICK_MAX; rolls++) {
+            if (!state.isCrowded() || !emptyRoll(Rolls.COINS / 4, stamp)) {
+                return;
+            }
+        }
+    }
+
+    /** Makes room in a nearly full table, whoever has filled it and however fast. Call it before any free coin is chosen. */
+    void compact(Stamp stamp) {
+        if (state.isNearlyFull()) {
+            reaper.reap();
+        }
+        for (int i = 0; i < ROLLS_PER_REQUEST && state.isNearlyFull(); i++) {
+            emptyRoll(Rolls.COINS, stamp);
+            state.beginRequest();
+        }
+    }
+
+    private boolean emptyRoll(int livingMax, Stamp stamp) {
+        return change.emptyRoll(livingMax, stamp, (holder, coins) -> {
+            Set<Long> all = free(holder, Longs.concat(listed(holder), Longs.toArray(coins)));
+            store(holder, change.merge(all, HOPS_MAX, stamp));
+        });
+    }
+
     /** Merges the next small coins of a holder, listed or not. Returns how many fewer it has. */
     int merge(int holder, Stamp stamp) {
         if (holder == 0) {
             return 0;
         }
+        compact(stamp);
         Search search = new Search(holder, Long.MAX_VALUE, /* toNewcomer= */ false, ChangeMaker.COINS_MAX);
         search.run(free(holder, listed(holder)), change::isSmall);
         List<Long> merged = change.merge(search.found, Integer.MAX_VALUE, stamp);

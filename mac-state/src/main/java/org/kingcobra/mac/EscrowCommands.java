@@ -75,9 +75,10 @@ final class EscrowCommands {
             case TOO_MANY_ESCROWS ->
                 throw new RefusedException(
                         status,
-                        escrows.mayDeposit(escrow.payer())
-                                ? LedgerReason.ESCROW_DEPOSIT_MISSING.with(escrows.leastLocked(escrow.payer()))
-                                : LedgerReason.ESCROW_SHARE_USED.with(escrows.leastLocked(escrow.payer())));
+                        escrows.mayDeposit(escrow)
+                                ? LedgerReason.ESCROW_DEPOSIT_MISSING.with(escrows.leastLocked(escrow))
+                                : LedgerReason.ESCROW_SHARE_USED.with(escrows.leastLocked(escrow)));
+            case LEDGER_FULL -> throw new RefusedException(status, LedgerReason.TOO_MANY_LOCKED_COINS.with());
             case DEADLINE_TOO_FAR ->
                 throw new RefusedException(status, LedgerReason.LATEST_DEADLINE.with(latestDeadlineMicros(escrow)));
             default -> status.orRefuse();
@@ -131,13 +132,12 @@ final class EscrowCommands {
             return status;
         }
         long value = escrows.value(escrow);
-        long missing = escrows.leastLocked(escrow.payer()) - value;
+        long missing = escrows.leastLocked(escrow) - value;
         boolean hasMissing = missing <= state.participants.balance(escrow.payer()) - value;
-        List<Long> deposit = missing > 0 && hasMissing && escrows.mayDeposit(escrow.payer())
+        List<Long> deposit = missing > 0 && hasMissing && escrows.mayDeposit(escrow)
                 ? escrows.lockDeposit(escrow, missing, stamp)
                 : List.of();
-        long locked = value + state.value(deposit);
-        LedgerStatus admitted = escrows.admits(id, escrow.payer(), locked);
+        LedgerStatus admitted = escrows.admits(id, escrow.with(deposit));
         if (admitted.isDone()) {
             escrows.open(id, escrow.with(deposit));
         } else {

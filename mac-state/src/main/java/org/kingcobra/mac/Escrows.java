@@ -11,6 +11,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.internal.ledger.Places;
+import org.kingcobra.mac.internal.ledger.Rolls;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
@@ -24,9 +25,15 @@ final class Escrows {
     /** The stored size of a usual escrow, for the metrics. */
     private static final int ESCROW_BYTES = 256;
 
+    private static final int SPONSORED_ROLLS_MAX = 32;
+
     private final LedgerState state;
     private final CoinIndex index;
     private final Places places;
+
+    /** The rolls in which escrows lock a coin. Compaction cannot empty those, so no party may lock them all. */
+    private final Places lockedRolls;
+
     private final ServiceMap<EscrowId, Escrow> open;
     /**
      * The ledger refunds in its own time step, before any service above sees that time. So it cannot use the kit's
@@ -40,6 +47,8 @@ final class Escrows {
         this.index = index;
         places = new Places(service.space(), "escrows", state.configuration.budget()::escrows)
                 .reportedAs("escrows", ESCROW_BYTES);
+        lockedRolls = new Places(
+                service.space(), "escrows.rolls", () -> state.coins.places().capacity() / 2);
         this.state = state;
         open = service.map("escrows", EscrowId.class, Escrow.class);
         deadlines = service.map("escrows.deadlines", Due.class, Done.class);
@@ -57,22 +66,35 @@ final class Escrows {
      * The least value that a new escrow must lock. Once the table is half full, this is the {@link #scarcityDeposit},
      * so the other half never runs out. Locked coins cannot back a second escrow, not even under another key. A party needs no deposit within its share.
      */
-    long leastLocked(int payer) {
-        return places.isSureOfOne(accountOf(payer))
+    long leastLocked(Escrow escrow) {
+        return places.isSureOf(accountOf(escrow), 1)
                         || open.size() < state.configuration.budget().escrows() / 2
                 ? 1
                 : scarcityDeposit();
     }
 
-    /** A place counts against the party that causes it, so that a buyer cannot use up a seller's share with warranties. */
-    private long accountOf(int payer) {
+    /**
+     * A place counts against the party that causes it, so that a buyer cannot use up a seller's share with warranties. Widely scattered
+     * coins count against their holder, so that a seller cannot use up a buyer's share with dust.
+     */
+    private long accountOf(Escrow escrow) {
         long sender = places.sender();
-        return sender == Places.NO_PARTY ? ownAccount(payer) : sender;
+        return sender == Places.NO_PARTY || rolls(escrow.coins()) > SPONSORED_ROLLS_MAX
+                ? ownAccount(escrow.payer())
+                : sender;
+    }
+
+    private static long rolls(List<Long> coins) {
+        return coins.stream().map(Rolls::of).distinct().count();
+    }
+
+    private static long rolls(Escrow escrow) {
+        return rolls(escrow.coins()) + rolls(escrow.deposit());
     }
 
     /** Nobody locks a deposit for the place of another party. */
-    boolean mayDeposit(int payer) {
-        return accountOf(payer) == ownAccount(payer);
+    boolean mayDeposit(Escrow escrow) {
+        return accountOf(escrow) == ownAccount(escrow.payer());
     }
 
     private long ownAccount(int payer) {
@@ -87,13 +109,20 @@ final class Escrows {
                 + 1;
     }
 
-    /** Checks whether an escrow with this id and this locked value can be opened. */
-    LedgerStatus admits(EscrowId id, int payer, long locked) {
+    /** Checks whether an escrow with this id can be opened. */
+    LedgerStatus admits(EscrowId id, Escrow escrow) {
         if (open.contains(id)) {
             return LedgerStatus.ESCROW_ALREADY_OPEN;
         }
-        boolean hasCapacity = places.isSureOfOne(accountOf(payer))
-                || (open.size() < places.capacity() && locked >= leastLocked(payer));
+        long account = accountOf(escrow);
+        if (state.hasParties()
+                && state.isCrowded()
+                && lockedRolls.taken() + rolls(escrow) > lockedRolls.capacity() / 2
+                && !lockedRolls.isSureOf(account, rolls(escrow))) {
+            return LedgerStatus.LEDGER_FULL;
+        }
+        boolean hasCapacity = places.isSureOf(account, 1)
+                || (open.size() < places.capacity() && locked(escrow) >= leastLocked(escrow));
         return hasCapacity ? LedgerStatus.DONE : LedgerStatus.TOO_MANY_ESCROWS;
     }
 
@@ -110,14 +139,14 @@ final class Escrows {
 
     /** Opens an escrow of coins that the caller has locked. */
     void open(EscrowId id, Escrow escrow) {
-        long locked = locked(escrow);
-        check(admits(id, escrow.payer(), locked).isDone(), "escrow %s cannot be opened", id);
-        add(id, escrow.chargedTo(accountOf(escrow.payer())), locked);
+        check(admits(id, escrow).isDone(), "escrow %s cannot be opened", id);
+        add(id, escrow.chargedTo(accountOf(escrow)), locked(escrow));
     }
 
     private void add(EscrowId id, Escrow escrow, long locked) {
         open.put(id, escrow);
         places.take(escrow.account());
+        lockedRolls.add(escrow.account(), rolls(escrow));
         deadlines.put(new Due(escrow.deadlineMicros(), id), Done.DONE);
         state.books.moveToEscrow(escrow.payer(), locked);
     }
@@ -167,6 +196,7 @@ final class Escrows {
         escrow.locked().forEach(coin -> state.coins.free(coin));
         open.remove(id);
         places.giveBack(escrow.account());
+        lockedRolls.add(escrow.account(), -rolls(escrow));
         state.arrivals.addAll(escrow.payer(), escrow.deposit());
         deadlines.remove(new Due(escrow.deadlineMicros(), id));
         state.books.moveToEscrow(escrow.payer(), -locked(escrow));

@@ -39,6 +39,7 @@ import org.kingcobra.mac.LedgerQueries.OutcomeOf;
 import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.wire.LedgerCommand;
 
 /**
@@ -89,13 +90,13 @@ public final class Ledger implements Service, StakeRegistry {
         transfers = new Transfers(state, rule, columns);
 
         ChangeMaker change = new ChangeMaker(state, space);
-        index = new CoinIndex(state, change, service);
+        reaper = new Reaper(state, rule, space);
+        index = new CoinIndex(state, change, reaper, service);
         escrows = new Escrows(state, index, service);
         PaymentBook book = new PaymentBook(state, service);
         escrowCommands = new EscrowCommands(state, rule, escrows, index, book);
         ReceiptBook receipts = new ReceiptBook(state, escrows, service);
         transactionCommands = new TransactionCommands(state, rule, receipts, service);
-        reaper = new Reaper(state, rule, space);
         queries = new QueryHandler(state, escrows, book, rootProofs);
         PaymentCommands payments = new PaymentCommands(state, escrowCommands, index, change, reaper, service);
 
@@ -222,7 +223,7 @@ public final class Ledger implements Service, StakeRegistry {
         return isBatch ? transfers.each(command, context) : transfers.allOrNothing(command, context);
     }
 
-    /** Refunds the escrows that are due, then runs the reaper if its interval has passed. */
+    /** Refunds the escrows that are due, runs the reaper if its interval has passed, and compacts the coins. */
     @Override
     public void onTime(Ordered cause, Context context) {
         state.books.undone(); // as before a command
@@ -230,6 +231,7 @@ public final class Ledger implements Service, StakeRegistry {
         transactionCommands.onTime(cause.agreedTimeMicros());
         escrowCommands.onTime(cause, context);
         reaper.onTime(cause.agreedTimeMicros());
+        index.onTime(new Stamp(cause.sequence(), cause.index()));
         state.books.balance();
     }
 
@@ -244,11 +246,6 @@ public final class Ledger implements Service, StakeRegistry {
      */
     public Optional<ClientId> owner(CoinId coin) {
         return state.exists(coin.serial()) ? state.owner(coin.serial()) : Optional.empty();
-    }
-
-    @Override
-    public long deposit(ClientId client) {
-        return balance(client);
     }
 
     /** The value of a participant's coins, without those in escrow. */

@@ -25,9 +25,9 @@ enum LedgerReason implements Reason {
     LATEST_DEADLINE("expected one up to {0}"),
     ESCROW_VALUE("the escrow holds {0}"),
     NO_ROOM_FOR_COINS(
-            "the heap has no room for more coins of this account: merge or retire small coins, or recover into a group with a larger heap"),
+            "the heap has no room for more coins: merge or retire small coins, or recover into a group with a larger heap"),
     NO_ROOM_FOR_KEYS(
-            "the heap has no room for a new receiver of this account: pay a key that has had money, or recover into a group with a larger heap"),
+            "the heap has no room for a new receiver of this account: pay a key that has had money or belongs to a party, or recover into a group with a larger heap"),
     RECEIVER_KEY_OUTDATED("ask the receiver for its present key"),
     GRANT_MISSING("the service with tag {0} needs a Money.Grant to take another key's money"),
     KEY_NOT_REVOKED("the key is not revoked"),
@@ -45,6 +45,8 @@ enum LedgerReason implements Reason {
     LATEST_EXPIRY("expected goods that expire by {0}"),
     RECEIPTS_FULL("all places are taken; try again later"),
     RECEIPT_DEPOSIT("a new receipt now locks free coins of its issuer worth {0}"),
+    TOO_MANY_LOCKED_COINS(
+            "the escrows of this party lock too many scattered coins; close some, or send MergeCoins first"),
     RECEIPT_DIFFERS("receipt {0} has other goods, another holder or another hop"),
     INVALID_SLIP("expected a payment slip"),
     INVALID_TRANSACTION("expected a joint transaction"),

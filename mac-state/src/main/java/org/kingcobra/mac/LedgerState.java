@@ -162,32 +162,51 @@ final class LedgerState {
 
     /** Whether the logs can take the hops of this many coins, and the receiver if it is new. */
     boolean hasCapacity(int coins, ClientId receiver) {
-        return hops.remaining() >= coins && (participants.number(receiver) != 0 || admitsNewcomer());
+        return hops.remaining() >= coins && (participants.number(receiver) != 0 || admitsNewcomer(receiver));
     }
 
-    /** The last places are kept for the mint, so that payments to made-up keys cannot keep all new customers out. */
-    boolean admitsNewcomer() {
+    /**
+     * The last places are kept for the mint, so that payments to made-up keys cannot keep all new customers out. The key of a party
+     * may take any place, because the quota of permits bounds their number.
+     */
+    boolean admitsNewcomer(ClientId key) {
+        Places places = participants.places();
+        if (!journal.storage().accounts().of(key).equals(key)) {
+            return places.taken() < places.capacity();
+        }
         boolean isMint = work.payer()
                 .filter(payer -> payer.client().equals(configuration.mint()))
                 .isPresent();
-        return admits(participants.places(), 1, isMint ? 0 : 1);
+        return places.admits(1, places.capacity() - (isMint ? 0 : places.capacity() / RESERVE_PARTS));
     }
 
     /** The mint stops first, so that the existing money can still be broken into change. */
     boolean admitsMint(int count) {
-        return hasNumbers(count, count) && admits(coins.places(), coins.placesFor(count), 2);
+        return hasNumbers(count, count) && leavesFree(count, 2);
     }
 
-    /** A merge that ends eight coins for each new one may use the last places, because it is the way out of a full table. */
     boolean admitsExchange(int old, int pieces) {
-        Places places = coins.places();
-        long more = coins.placesFor(pieces);
-        return hasNumbers(pieces, old + pieces)
-                && (old >= 8 * pieces ? places.taken() + more <= places.capacity() : admits(places, more, 1));
+        return hasNumbers(pieces, old + pieces) && leavesFree(pieces, 0);
     }
 
-    private static boolean admits(Places places, long more, int reserves) {
-        return places.admits(more, places.capacity() - places.capacity() / RESERVE_PARTS * reserves);
+    /** Whether more than half of the table of coins is taken. */
+    boolean isCrowded() {
+        return !leavesFree(0, RESERVE_PARTS / 2);
+    }
+
+    /** Whether the table of coins is close to stopping the mint. */
+    boolean isNearlyFull() {
+        return !leavesFree(0, 3);
+    }
+
+    boolean hasParties() {
+        return journal.storage().accounts().partyCount() > 0;
+    }
+
+    private boolean leavesFree(int newCoins, int parts) {
+        Places places = coins.places();
+        return places.taken() + coins.placesFor(newCoins)
+                <= places.capacity() - places.capacity() / RESERVE_PARTS * parts;
     }
 
     private boolean hasNumbers(int newCoins, int newHops) {

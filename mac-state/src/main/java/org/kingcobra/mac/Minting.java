@@ -63,6 +63,7 @@ final class Minting {
                 change.sum(pieces) == mint.amount(),
                 LedgerStatus.DENOMINATION_UNKNOWN,
                 LedgerReason.AMOUNT_NOT_MINTABLE.with(change.sum(pieces)));
+        index.compact(LedgerState.stamp(call));
         int holder = credit(mint.receiver(), mint.amount(), pieces.size(), call);
         List<Long> coins = new ArrayList<>();
         for (int denomination : pieces) {

@@ -126,6 +126,7 @@ final class PaymentCommands {
 
     Payment releasePart(Money.ReleasePart part, Invocation call) {
         call.require(part.amount() > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
+        index.compact(stamp(call));
         return escrowCommands.releasePart(part, coins -> change.select(coins, part.amount(), stamp(call)), call);
     }
 

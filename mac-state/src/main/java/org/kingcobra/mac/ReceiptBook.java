@@ -86,7 +86,7 @@ final class ReceiptBook {
             throw new RefusedException(LedgerStatus.DEADLINE_TOO_FAR, LedgerReason.LATEST_EXPIRY.with(latestMicros));
         }
         long account = places.accountOf(goods.issuer());
-        boolean isBeyondShare = !places.isSureOfOne(account);
+        boolean isBeyondShare = !places.isSureOf(account, 1);
         if (isBeyondShare && receipts.size() >= budget.escrows()) {
             throw new RefusedException(LedgerStatus.TOO_MANY_RECEIPTS, LedgerReason.RECEIPTS_FULL.with());
         }
@@ -107,7 +107,7 @@ final class ReceiptBook {
         Escrow empty = new Escrow(issuer, goods.issuer(), List.of(), goods.expiryMicros());
         Escrow deposit = empty.with(escrows.lockDeposit(empty, amount, LedgerState.stamp(call)));
         long locked = deposit.locked().map(coin -> state.value(coin)).sum();
-        if (locked < amount || !escrows.admits(depositId(id), issuer, locked).isDone()) {
+        if (locked < amount || !escrows.admits(depositId(id), deposit).isDone()) {
             return false;
         }
         escrows.open(depositId(id), deposit);

@@ -207,7 +207,7 @@ final class Transfers {
         }
 
         if (receiver == TransferRule.NEWCOMER) {
-            if (!state.admitsNewcomer()) {
+            if (!state.admitsNewcomer(columns.table().get(columns.receiver(i)))) {
                 return LedgerStatus.LEDGER_FULL;
             }
             receiver = receivers.register(i);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.FreeStorageProto;
 import org.kingcobra.bft.internal.wire.LiftProto;
@@ -176,7 +177,8 @@ public final class AuthorityCommands {
 
     /** Sets the client policy. */
     public static Command serve(ClientPolicy policy) {
-        return new Command(AuthorityCommandProto.newBuilder().setClientPolicy(policy.encode()));
+        return new Command(AuthorityCommandProto.newBuilder()
+                .setClientPolicy(ClientPolicyProto.newBuilder().setRestricted(policy == ClientPolicy.LISTED)));
     }
 
     /** Puts a client on the list of permitted clients. */

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.model.ClientId;
 
@@ -22,7 +21,8 @@ final class CommandText {
     static String of(AuthorityCommandProto command) {
         return switch (command.getCommandCase()) {
             case RECONFIGURE -> of(command.getReconfigure());
-            case CLIENT_POLICY -> of(command.getClientPolicy());
+            case CLIENT_POLICY ->
+                command.getClientPolicy().getRestricted() ? "serve only the permitted clients" : "serve every client";
             case PERMIT -> "permit the client " + hex(command.getPermit());
             case REVOKE -> "revoke the client " + hex(command.getRevoke()) + ", and ban it for good if it is a party's";
             case AUTHORITY -> ofTransfer(command);
@@ -62,14 +62,6 @@ final class CommandText {
                         + (change.getMayLowerF() ? ", even if the group then tolerates fewer faults" : "");
             default -> "do nothing";
         };
-    }
-
-    private static String of(ClientPolicyProto policy) {
-        String deposit = policy.getDepositService() == 0
-                ? ""
-                : ", and those with a deposit of " + policy.getDepositMin() + " in the service with tag "
-                        + policy.getDepositService();
-        return policy.getRestricted() ? "serve only the permitted clients" + deposit : "serve every client";
     }
 
     private static String ofTransfer(AuthorityCommandProto command) {

@@ -563,11 +563,6 @@ final class TypedService implements Dispatcher {
     }
 
     @Override
-    public long deposit(ClientId client) {
-        return untyped.deposit(client);
-    }
-
-    @Override
     public Set<String> sweepableMaps() {
         return Maps.filterValues(state.sweepable(), map -> map.since() <= state.version())
                 .keySet();

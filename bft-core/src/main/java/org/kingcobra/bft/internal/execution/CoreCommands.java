@@ -398,7 +398,7 @@ public final class CoreCommands {
         return switch (command.getCommandCase()) {
             case RECONFIGURE -> state.configurations.reconfigure(command.getReconfigure());
             case AUTHORITY -> transfer(ordered, command);
-            case CLIENT_POLICY -> state.permitted.serve(command.getClientPolicy(), services);
+            case CLIENT_POLICY -> state.permitted.serve(command.getClientPolicy());
             case PERMIT -> state.permitted.edit(ordered, command.getPermit(), /* permits= */ true);
             case REVOKE -> state.permitted.edit(ordered, command.getRevoke(), /* permits= */ false);
             case UPGRADE ->

@@ -1,10 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
-import static org.kingcobra.bft.model.Invariants.stopUnlessCommon;
-
 import com.google.protobuf.ByteString;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
@@ -15,8 +12,6 @@ import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.Journal;
-import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
@@ -26,11 +21,8 @@ final class PermittedClients {
     /** The most keys that the authority as a whole may permit. Such a key leaves no entry when it is revoked. */
     static final int LISTED_MAX = 1 << 20;
 
-    private static final long DEPOSIT_STEPS_MAX = 1 << 13;
-
     private final Configurations configurations;
-    private final Journal journal;
-    private final ReplicatedCell<ClientPolicy> policy;
+    private final ReplicatedCell<ClientPolicyProto> policy;
 
     /** The sequence of each key's permit. */
     private final ReplicatedMap<ClientId, Long> listed;
@@ -40,11 +32,13 @@ final class PermittedClients {
     PermittedClients(StateSpace space, Configurations configurations, PartyKeys parties) {
         this.parties = parties;
         this.configurations = configurations;
-        this.journal = space.journal();
         this.policy = space.cell(
                 "client-policy",
-                ClientPolicy.CODEC,
-                configurations.chain().newest().parties().isEmpty() ? ClientPolicy.OPEN : ClientPolicy.LISTED);
+                Codec.message(ClientPolicyProto.parser(), same -> same, same -> same),
+                ClientPolicyProto.newBuilder()
+                        .setRestricted(
+                                !configurations.chain().newest().parties().isEmpty())
+                        .build());
         this.listed = space.map("permitted-clients", Codec.CLIENT, Codec.LONG);
     }
 
@@ -54,14 +48,12 @@ final class PermittedClients {
         old.listed.view().forEach(listed::put);
     }
 
-    /** Call this between commands only, because it restarts the work meter. */
-    boolean permits(ClientId client, MountedServices services, ServiceFailure.Log failures) {
-        return !policy.get().restricted()
+    boolean permits(ClientId client) {
+        return !policy.get().getRestricted()
                 || listed.contains(client)
                 || parties.partyOf(client).isPresent()
                 || configurations.chain().newest().isAuthorityKey(client)
-                || configurations.chain().newest().replicaIdOf(client) >= 0
-                || hasDeposit(client, services, failures);
+                || configurations.chain().newest().replicaIdOf(client) >= 0;
     }
 
     /**
@@ -70,7 +62,7 @@ final class PermittedClients {
      */
     boolean isRevoked(ClientId key) {
         return (parties.ownerOf(key).isPresent()
-                        || (parties.isClaimed(key) && policy.get().equals(ClientPolicy.LISTED)))
+                        || (parties.isClaimed(key) && policy.get().getRestricted()))
                 && parties.partyOf(key).isEmpty()
                 && !listed.contains(key)
                 && !configurations.chain().newest().isAuthorityKey(key);
@@ -95,35 +87,11 @@ final class PermittedClients {
                         : parties.permit(ordered, client, command.getConsent(), signatures));
     }
 
-    @SuppressWarnings("IllegalCatch") // Services of users may throw anything.
-    private boolean hasDeposit(ClientId client, MountedServices services, ServiceFailure.Log failures) {
-        OptionalInt position = services.position(policy.get().depositService());
-        int mark = journal.mark();
-        journal.work().start(DEPOSIT_STEPS_MAX);
-        try {
-            return position.isPresent()
-                    && services.at(position.getAsInt()).deposit(client)
-                            >= policy.get().depositMin();
-        } catch (Throwable thrown) {
-            stopUnlessCommon(thrown);
-            failures.add(new ServiceFailure(services.name(position.getAsInt()), "the deposit of " + client, thrown));
-            return false;
-        } finally {
-            journal.undoTo(mark);
-        }
-    }
-
-    Reply serve(ClientPolicyProto encoded, MountedServices services) {
-        int tag = encoded.getDepositService();
-        if (tag != 0 && services.position(tag).isEmpty()) {
-            return Reply.refused(CoreStatus.UNKNOWN_SERVICE);
-        }
-        try {
-            policy.set(ClientPolicy.CODEC.decode(encoded.toByteString()));
-            return Reply.DONE;
-        } catch (MalformedStateException e) {
-            return Reply.malformed(CoreReason.INVALID_CLIENT_POLICY.with());
-        }
+    Reply serve(ClientPolicyProto wanted) {
+        policy.set(ClientPolicyProto.newBuilder()
+                .setRestricted(wanted.getRestricted())
+                .build());
+        return Reply.DONE;
     }
 
     Reply edit(Ordered command, ByteString key, boolean permits) {

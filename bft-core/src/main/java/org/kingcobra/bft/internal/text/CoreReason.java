@@ -104,7 +104,6 @@ public enum CoreReason implements Reason {
     KEY_OF_OTHER_PARTY("the key belongs to {0}: generate a new one"),
     KEY_NEEDS_CONSENT("the key belongs to {0} without its consent: send the permit with its consent"),
     TOO_MANY_CLIENT_KEYS("{0} has used its quota of {1} client keys, revoked ones included"),
-    INVALID_CLIENT_POLICY("expected a client policy"),
     INVALID_KEY_SIZE("expected a public key of 32 bytes, got {0}"),
     CLIENT_LIST_FULL("the list is full: revoke a client first"),
     CLIENT_NOT_LISTED("client {0} is not on the list"),

@@ -57,13 +57,8 @@ final class GovernedExecutor {
         @Override
         public Reply apply(Ordered command, Context context) {
             ClientId client = new ClientId(command.payload());
-            held.put(client, deposit(client) + 1);
+            held.put(client, held.getOrDefault(client, 0L) + 1);
             return Reply.DONE;
-        }
-
-        @Override
-        public long deposit(ClientId client) {
-            return held.getOrDefault(client, 0L);
         }
     }
 

@@ -52,19 +52,6 @@ class PermittedClientsTest {
     }
 
     @Test
-    void aSufficientDepositAdmitsAClient() {
-        expect(
-                CoreStatus.UNKNOWN_SERVICE,
-                group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.withDeposit(7, 2))));
-        group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.withDeposit(1, 2)))
-                .orThrow();
-        group.order(depositForAlice(AUTHORITY)).orThrow();
-        expect(CoreStatus.CLIENT_NOT_PERMITTED, group.order(depositForAlice(ALICE)));
-        group.order(depositForAlice(AUTHORITY)).orThrow();
-        expect(CoreStatus.DONE, group.order(depositForAlice(ALICE)));
-    }
-
-    @Test
     void aReplicaTakesFourEnvelopesOfStrangersASecond() {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
         OrderingReplica replica = replica(1);

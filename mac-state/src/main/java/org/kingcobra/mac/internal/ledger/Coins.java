@@ -115,6 +115,31 @@ public final class Coins {
         }
     }
 
+    /**
+     * The roll with the fewest living coins in a pseudorandom sample, or -1. It ignores a roll that cannot be emptied now, and one that
+     * consists mostly of the largest denomination, which no merge shrinks.
+     */
+    public long sparsestRoll(long seed, int samples, int livingMax, int largestDenomination) {
+        long sparsest = -1;
+        int fewest = livingMax + 1;
+        for (int i = 0; i < samples; i++) {
+            long roll = rolls.sample(seed * samples + i);
+            int living = 0;
+            int largest = 0;
+            boolean canEmpty = roll >= 0 && roll < Rolls.of(count() + 1);
+            for (long coin = Rolls.firstSerial(roll); canEmpty && Rolls.of(coin) == roll; coin++) {
+                canEmpty = isFree(coin) || isReaped(coin) || isExchanged(coin);
+                living += isFree(coin) ? 1 : 0;
+                largest += isFree(coin) && denomination(coin) == largestDenomination ? 1 : 0;
+            }
+            if (canEmpty && living < fewest && largest <= Rolls.COINS / 2) {
+                sparsest = roll;
+                fewest = living;
+            }
+        }
+        return sparsest;
+    }
+
     /** Skips coins that have left the heap. A scan calls it between two strides, and so takes no longer as history grows. */
     public long skipReaped(long serial) {
         return Math.max(serial, Rolls.firstSerial(rolls.skipFrom(Rolls.of(serial), Rolls.of(count()) + 1)));

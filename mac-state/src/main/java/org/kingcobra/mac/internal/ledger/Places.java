@@ -60,9 +60,9 @@ public final class Places {
                 && (group.accounts().partyCount() == 0 || after <= limit / 2 || isWithinShare(sender(), more, limit));
     }
 
-    /** Whether an account is sure of one more place, whatever the others hold. */
-    public boolean isSureOfOne(long account) {
-        return isWithinShare(account, 1, capacity());
+    /** Whether an account is sure of more places, whatever the others hold. */
+    public boolean isSureOf(long account, long more) {
+        return isWithinShare(account, more, capacity());
     }
 
     private boolean isWithinShare(long account, long more, long limit) {
@@ -73,6 +73,11 @@ public final class Places {
 
     public void take(long account) {
         byAccount.add(account, 1);
+    }
+
+    /** Takes several places, or gives them back if the change is negative. */
+    public void add(long account, long change) {
+        byAccount.add(account, change);
     }
 
     public void giveBack(long account) {

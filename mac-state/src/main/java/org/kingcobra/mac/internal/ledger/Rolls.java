@@ -23,6 +23,7 @@ public final class Rolls {
     static final int NOWHERE = -1;
 
     private static final int SHIFT = 5;
+    private static final long SCATTER = 0x9E3779B97F4A7C15L;
     private static final int PLACES_MAX = 1 << 24;
 
     /** Checkpoints under full load hold up to four copies of the coins, so the coins get an eighth of the heap. */
@@ -33,7 +34,6 @@ public final class Rolls {
     /** The roll in each place. A free place holds -2 minus the next free place, which is always negative. */
     private final LongColumn rolls;
 
-    private final LongColumn accounts;
     private final ReplicatedCell<Long> firstFree;
 
     /** The places of the rolls whose number differs from their place. */
@@ -47,12 +47,11 @@ public final class Rolls {
         places = new Places(space, "rolls", () -> Math.min(PLACES_MAX, group.heapBytes() / HEAP_PARTS / BYTES))
                 .reportedAs("coins", BYTES);
         rolls = space.longs("rolls");
-        accounts = space.longs("rolls.accounts");
         firstFree = space.cell("rolls.free", Codec.LONG, (long) NOWHERE);
         displaced = space.map("rolls.displaced", Codec.LONG, Codec.LONG);
     }
 
-    static long of(long serial) {
+    public static long of(long serial) {
         return (serial - 1) >> SHIFT;
     }
 
@@ -60,7 +59,7 @@ public final class Rolls {
         return (int) (serial - 1) & (COINS - 1);
     }
 
-    static long firstSerial(long roll) {
+    public static long firstSerial(long roll) {
         return roll * COINS + 1;
     }
 
@@ -97,17 +96,20 @@ public final class Rolls {
                         : Objects.requireNonNullElse(displaced.view().ceilingKey(roll), end));
     }
 
+    /** The roll in a pseudorandom place. It is negative if that place is free. */
+    long sample(long seed) {
+        return rolls.get((int) ((seed * SCATTER >>> Integer.SIZE) * rolls.size() >>> Integer.SIZE));
+    }
+
     void open(long roll) {
         int place = firstFree.get().intValue();
         if (place == NOWHERE) {
             place = rolls.add(roll);
-            accounts.add(places.sender());
         } else {
             firstFree.set(-2 - rolls.get(place));
             rolls.set(place, roll);
-            accounts.set(place, places.sender());
         }
-        places.take(accounts.get(place));
+        places.take(Places.NO_PARTY);
         if (place != roll) {
             displaced.put(roll, (long) place);
         }
@@ -120,6 +122,6 @@ public final class Rolls {
         }
         rolls.set(place, -2 - firstFree.get());
         firstFree.set((long) place);
-        places.giveBack(accounts.get(place));
+        places.giveBack(Places.NO_PARTY);
     }
 }

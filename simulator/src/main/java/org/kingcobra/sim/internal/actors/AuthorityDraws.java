@@ -59,7 +59,8 @@ final class AuthorityDraws {
             case DROP_PERMITS_SINCE -> command.setDropPermitsSince(group.sequence() - random.below(40));
             case ORDERED_BYTES_PER_DAY ->
                 command.setOrderedBytesPerDay(random.pick(List.of(1L << 20, 1L << 45)) + random.below(3) - 1);
-            case CLIENT_POLICY -> command.setClientPolicy(policy());
+            case CLIENT_POLICY ->
+                command.setClientPolicy(ClientPolicyProto.newBuilder().setRestricted(onceIn(2)));
             case PERMIT -> command.setPermit(cut(pieces.key(chain)));
             case REVOKE -> command.setRevoke(cut(pieces.key(chain)));
             case RETRACT -> command.setRetract(true);
@@ -142,15 +143,6 @@ final class AuthorityDraws {
             IntStream.range(0, count).forEach(i -> next.addParties("party-" + (onceIn(20) ? 0 : first + i)));
         }
         return next.setThreshold(onceIn(10) ? random.below(2) * (count + 1) : 1 + random.below(Math.min(count, 3)))
-                .build();
-    }
-
-    private ClientPolicyProto policy() {
-        int tag = onceIn(2) ? 0 : 1 + random.below(3);
-        return ClientPolicyProto.newBuilder()
-                .setRestricted(onceIn(2))
-                .setDepositService(tag)
-                .setDepositMin((tag == 0) == onceIn(12) ? 1 + random.below(2) : 0)
                 .build();
     }
 

@@ -53,7 +53,7 @@ public final class Checks implements Observer {
         this.context = context;
         History history = new History();
         AgreedClock clock = new AgreedClock(context.chain().newest(), findings);
-        CoreModel core = new CoreModel(context.first(), context.limits(), (tag, key) -> 0);
+        CoreModel core = new CoreModel(context.first(), context.limits());
         reexecution = new Reexecution(
                 asked,
                 history,

@@ -127,11 +127,6 @@ final class CoreGroup {
         return executor;
     }
 
-    /** Each key has a fixed deposit, from 0 to 2. */
-    static long depositOf(ClientId key) {
-        return Math.floorMod(key.key().byteAt(0), 3);
-    }
-
     /** The answer to a service's command. It repeats the payload, so that results take memory. */
     static Reply answer(int version, long count, ByteString payload) {
         return Reply.done(
@@ -155,13 +150,6 @@ final class CoreGroup {
         public Reply apply(Ordered command, Context context) {
             count.set(count.get() + 1);
             return answer(space.version(), count.get(), command.payload());
-        }
-
-        /** It writes, as a careless service might. The executor must undo that. */
-        @Override
-        public long deposit(ClientId client) {
-            count.set(count.get() + 1);
-            return depositOf(client);
         }
     }
 }

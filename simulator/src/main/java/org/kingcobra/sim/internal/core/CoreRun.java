@@ -86,7 +86,7 @@ final class CoreRun {
         this.group = new CoreGroup(scenario.seed(), scenario.replicas());
         this.executor = group.newExecutor(group.genesis);
         this.restarted = group.newExecutor(group.genesis);
-        this.model = new CoreModel(() -> group.keys, group.rules, (tag, key) -> CoreGroup.depositOf(key));
+        this.model = new CoreModel(() -> group.keys, group.rules);
         this.checks = new ExecutionChecks(
                 group.keys.configuration(),
                 group.rules,

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
@@ -85,7 +84,6 @@ public final class CoreModel {
     private final ModelEvidence evidence;
     private final ModelConvictions convictions;
     private final ModelVersions versions;
-    private final ToLongBiFunction<Integer, ClientId> deposits;
     private final Set<CoreRefusal> fired = EnumSet.noneOf(CoreRefusal.class);
     /** The kinds of commands that each key has had its turn for in this batch. */
     private final Map<ClientId, Set<CoreCommandProto.CommandCase>> turns = new TreeMap<>();
@@ -96,15 +94,13 @@ public final class CoreModel {
      * A model of a group at its genesis.
      *
      * @param keys verifies signatures, and names the genesis and the history
-     * @param deposits a key's deposit in the service with a tag
      */
-    public CoreModel(Supplier<Membership> keys, ExecutionLimits rules, ToLongBiFunction<Integer, ClientId> deposits) {
+    public CoreModel(Supplier<Membership> keys, ExecutionLimits rules) {
         this.members = new ModelMembers(keys.get(), rules);
         this.authority = new ModelAuthority(members, rules.keysPerPartyMax());
         this.evidence = new ModelEvidence(keys, members);
         this.convictions = new ModelConvictions(members);
         this.versions = new ModelVersions(members);
-        this.deposits = deposits;
     }
 
     /** The refusals that the model has predicted so far. */
@@ -119,7 +115,7 @@ public final class CoreModel {
 
     /** Whether the client policy admits this key now. */
     public boolean serves(ClientId key) {
-        return authority.serves(key, (tag, client) -> version(tag) == 0 ? 0 : deposits.applyAsLong(tag, client));
+        return authority.serves(key);
     }
 
     /** Whether the operation passes any client policy: it is a recall, or a replica keeps the group running with it. */
@@ -288,7 +284,7 @@ public final class CoreModel {
                         && !command.getAuthority().getKeysList().contains(own);
                 yield both(members.transfer(command), leaves, authority.permit(own));
             }
-            case CLIENT_POLICY -> authority.serve(command.getClientPolicy(), tag -> version(tag) > 0);
+            case CLIENT_POLICY -> authority.serve(command.getClientPolicy());
             case PERMIT -> authority.permit(command.getPermit());
             case REVOKE -> authority.revoke(command.getRevoke());
             case UPGRADE -> versions.order(command.getUpgrade(), step.sequence());

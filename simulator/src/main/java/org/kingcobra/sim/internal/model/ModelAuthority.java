@@ -13,9 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToLongBiFunction;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ClientPolicyProto;
 import org.kingcobra.bft.model.ClientId;
@@ -123,15 +121,12 @@ final class ModelAuthority {
         return true;
     }
 
-    /** @param deposits a key's deposit in the service with a tag */
-    boolean serves(ClientId key, ToLongBiFunction<Integer, ClientId> deposits) {
+    boolean serves(ClientId key) {
         return !policy.getRestricted()
                 || listed.contains(key)
                 || !partyOf(key).isEmpty()
                 || holdsAuthority(key)
-                || members.isMember(key)
-                || (policy.getDepositService() != 0
-                        && deposits.applyAsLong(policy.getDepositService(), key) >= policy.getDepositMin());
+                || members.isMember(key);
     }
 
     /** The result of the executed proposal that a late approval names. */
@@ -214,10 +209,7 @@ final class ModelAuthority {
         return command.getPermit().concat(command.getRevoke());
     }
 
-    Runnable serve(ClientPolicyProto wanted, Predicate<Integer> isInForce) {
-        int tag = wanted.getDepositService();
-        require(tag == 0 || isInForce.test(tag), CoreRefusal.POLICY_WITH_AN_UNKNOWN_SERVICE);
-        require(tag == 0 ? wanted.getDepositMin() == 0 : wanted.getDepositMin() > 0, CoreRefusal.POLICY_MALFORMED);
+    Runnable serve(ClientPolicyProto wanted) {
         return () -> policy = wanted;
     }
 
