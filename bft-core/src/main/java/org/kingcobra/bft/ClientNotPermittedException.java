@@ -5,10 +5,12 @@ import org.kingcobra.bft.model.ClientId;
 
 /** The group's client policy does not serve this key, so its replicas refused the connection. Nothing was sent. */
 public final class ClientNotPermittedException extends ClientException {
-    /** Creates the exception for the refused key. */
-    public ClientNotPermittedException(ClientId key) {
+    /** Creates the exception for a key that has no permit, or whose party is suspended. */
+    public ClientNotPermittedException(ClientId key, boolean isSuspended) {
         super(CoreStatus.CLIENT_NOT_PERMITTED
-                + ": the group does not serve this key. Ask its authority for 'kingcobra govern permit "
-                + HexFormat.of().formatHex(key.key().toByteArray()) + "'");
+                + (isSuspended
+                        ? ": this key's party is suspended. Ask the other parties for 'kingcobra govern suspend --lift'"
+                        : ": the group does not serve this key. Ask its authority for 'kingcobra govern permit "
+                                + HexFormat.of().formatHex(key.key().toByteArray()) + "'"));
     }
 }

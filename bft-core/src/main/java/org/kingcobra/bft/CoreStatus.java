@@ -61,7 +61,7 @@ public enum CoreStatus implements Status {
     RECONFIGURATION_UNDER_WAY(18),
     /** The change does not fit the group's configuration; the result says why. */
     RECONFIGURATION_REFUSED(19),
-    /** The group does not serve this client: ask its authority for a permit. */
+    /** The group does not serve this client: ask its authority for a permit, or to lift the suspension of its party. */
     CLIENT_NOT_PERMITTED(20),
     /** The deadline of the envelope has passed, so this operation has not run and never will. The result is the agreed time in ISO 8601. */
     DEADLINE_EXCEEDED(21),

@@ -67,6 +67,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param services its mounts and their versions, by ascending tag; empty until it has started
      * @param storage see {@link ReplicaMetrics#storage}
      * @param roundTrips to each peer that answers it, by replica id: the least of the last eight samples
+     * @param threadTime see {@link ReplicaMetrics#threadTime}
      */
     public record SelfReport(
             long sequence,
@@ -82,12 +83,14 @@ public record GroupStatus(List<MemberStatus> replicas) {
             List<ServiceStatus> services,
             SortedMap<String, Usage> storage,
             SortedMap<Integer, Duration> roundTrips,
+            Map<String, Duration> threadTime,
             Split.Trace trace) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
             services = List.copyOf(services);
             storage = ImmutableSortedMap.copyOf(storage);
             roundTrips = ImmutableSortedMap.copyOf(roundTrips);
+            threadTime = ImmutableSortedMap.copyOf(threadTime);
         }
     }
 

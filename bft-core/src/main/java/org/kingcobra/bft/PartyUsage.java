@@ -7,10 +7,17 @@ import java.util.List;
  *
  * @param keys its client keys, revoked ones included
  * @param storedBytes its entries, timers and request ids in all services
- * @param orderedBytes the bytes of its envelopes that still count against the daily budget of its clients, or of its own key if those are more
+ * @param orderedBytes all ordered envelopes that its keys and replicas have signed, since the founding or the last recovery
+ * @param disputableBytes the part of those that a rival's leader could have caused: repeats, and envelopes of revoked keys
  */
 public record PartyUsage(
-        String party, long keys, long keysMax, long storedBytes, long orderedBytes, long orderedBytesPerDay) {
+        String party,
+        long keys,
+        long keysMax,
+        long storedBytes,
+        long orderedBytes,
+        long disputableBytes,
+        boolean isSuspended) {
     /** The parties of the group, in the order of their names. */
     public record Listing(List<PartyUsage> parties) {}
 }

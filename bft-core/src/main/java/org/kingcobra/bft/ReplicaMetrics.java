@@ -1,5 +1,6 @@
 package org.kingcobra.bft;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
 import org.kingcobra.bft.model.Usage;
@@ -41,6 +42,9 @@ public interface ReplicaMetrics {
 
     /** What each party uses, by its name. It is empty in a group of one owner. */
     Map<String, PartyUsage> parties();
+
+    /** How long this replica's thread has worked for each party since its start, by the party's name. */
+    Map<String, Duration> threadTime();
 
     /** Adds a listener, which cannot be removed. Phases are timed only if there is a listener. */
     void listen(MetricsListener listener);
@@ -87,6 +91,8 @@ public interface ReplicaMetrics {
     enum Count {
         BATCHES,
         ENVELOPES,
+        /** The bytes of those envelopes. */
+        ORDERED_BYTES,
         BUSY_ANSWERS,
         /** Leaders that were replaced because this replica suspected them of a fault. A healthy group has none. */
         LEADER_CHANGES,

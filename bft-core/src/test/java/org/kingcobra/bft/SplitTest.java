@@ -37,6 +37,7 @@ class SplitTest {
                             List.of(),
                             new TreeMap<>(),
                             new TreeMap<>(),
+                            Map.of(),
                             areStates ? new Split.Trace(Map.of(), digests) : new Split.Trace(digests, Map.of())));
         }
         return Split.among(reports, new GroupSize(4));

@@ -410,7 +410,9 @@ final class ConsortiumOracle {
                     continue;
                 }
                 journal.put(replies, call.cause(), given.get(i));
-                if (isPermitted
+                if (parties.suspends(envelope.client(), operation, i)) {
+                    compare(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED), given.get(i), operation, call);
+                } else if (isPermitted
                         && nowMicros > envelope.deadlineMicros()
                         && (operation.service() != CoreCommands.TAG
                                 || CoreModel.parse(operation.payload()).hasAuthority())) {

@@ -17,6 +17,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
@@ -25,6 +26,7 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
+import org.kingcobra.sim.internal.model.CoreModel;
 
 /**
  * Predicts which party each key belongs to, and the fate of each proposal. It is told when a configuration begins, because the
@@ -50,6 +52,7 @@ final class PartyModel {
     private final ModelJournal journal;
     private final int keysPerPartyMax;
     private final Map<ClientId, Permit> permits = new TreeMap<>();
+    private final Map<String, Boolean> suspended = new TreeMap<>();
     private final Map<Long, Proposal> proposals = new TreeMap<>();
     private final Map<Long, Executed> executed = new TreeMap<>();
     private final Map<String, Long> executedIds = new TreeMap<>();
@@ -125,6 +128,12 @@ final class PartyModel {
                 .findFirst()
                 .or(() -> Optional.ofNullable(permits.get(key)).map(Permit::party))
                 .orElse(key);
+    }
+
+    /** Whether a suspension stops this operation of an envelope. */
+    boolean suspends(ClientId key, RequestedOperation operation, int index) {
+        return suspended.getOrDefault(requester(key).party().orElse(""), false)
+                && !(chain.newest().isAuthorityKey(key) && CoreModel.survivesSuspension(operation, index));
     }
 
     private void requireAuthority(ModelCall call) {
@@ -251,6 +260,15 @@ final class PartyModel {
             RefusedException.unless(permits.containsKey(key), CoreStatus.RECONFIGURATION_REFUSED);
             return () -> {
                 end(key, Standing.BANNED);
+                return Reply.DONE;
+            };
+        }
+        if (command.hasSuspend() || command.hasLiftSuspension()) {
+            String party = command.getSuspend() + command.getLiftSuspension();
+            RefusedException.unless(
+                    suspended.getOrDefault(party, false) != command.hasSuspend(), CoreStatus.RECONFIGURATION_REFUSED);
+            return () -> {
+                journal.put(suspended, party, command.hasSuspend());
                 return Reply.DONE;
             };
         }

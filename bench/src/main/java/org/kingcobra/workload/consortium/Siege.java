@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
@@ -33,12 +34,12 @@ import org.kingcobra.bft.service.ChangeSetting;
 /**
  * One party attacks each shared resource with a thousand keys, its own key and its replica. The models would repeat a
  * wrong rule about shares, so they rest. I31 judges the promise itself: no other party within its share is refused,
- * kept waiting, or loses data.
+ * kept waiting, or loses data. The others then suspend the party during its flood, and lift the suspension.
  */
 final class Siege {
     static final int KEYS = 1_000;
 
-    private static final int BUDGET_BYTES = 1 << 20;
+    private static final int JUNK_BYTES = 4 << 10;
 
     private final PartyGroup group;
     private final DailyBusiness business;
@@ -58,6 +59,7 @@ final class Siege {
     }
 
     void run() {
+        suspendUnderTheModels();
         group.oracle.stopPredicting();
         for (String party : business.partyKeys.keySet()) {
             if (!party.equals(attacker)) {
@@ -79,7 +81,7 @@ final class Siege {
         group.advanceClocks(1_000_000);
         fillReplicas();
         decide(AuthorityCommands.request(new ChangeSetting(Commons.MOTTO, "unbowed").requestTo(Commons.NAME)));
-        spendBudget();
+        suspendDuringFlood();
         serveClerksBehind(List.of());
         checkNothingIsLost();
     }
@@ -107,12 +109,15 @@ final class Siege {
 
     private void decide(AuthorityCommands.Command command) {
         Reply last = Reply.DONE;
-        for (String party : clerks.keySet()) {
+        for (String party : Iterables.filter(business.partyKeys.keySet(), name -> !name.equals(attacker))) {
             last = group.call(
                     keyOf(party),
                     business.ofAuthority(command.approving(last.proposal().orElse(0))));
+            if (last.isDone()) {
+                break;
+            }
         }
-        Breach.unless(last.isDone(), "I31", "three parties cannot %s: %s", command, last);
+        Breach.unless(last.isDone(), "I31", "the other parties cannot %s: %s", command, last);
     }
 
     private static ExecuteOnce ticket(int number) {
@@ -246,17 +251,56 @@ final class Siege {
         Breach.unless(answers.size() == reads, "I31", "an honest party loses %s waiting reads", reads - answers.size());
     }
 
-    /** Each history keeps what is ordered, so the replicas must stop ordering a party's junk. */
-    private void spendBudget() {
-        decide(AuthorityCommands.limitOrderedBytes(BUDGET_BYTES));
+    /** The oracle judges the answers to the party's client and to its own key. */
+    private void suspendUnderTheModels() {
+        permit(attacker, crowd.subList(0, 1));
+        List<RequestedOperation> operations = List.of(
+                RequestDraws.named(new FactoringApi.Compute(1, 0)),
+                business.ofAuthority(AuthorityCommands.permit(crowd.get(1).id())),
+                business.ofAuthority(AuthorityCommands.retract()));
+        for (var change : List.of(AuthorityCommands.suspend(attacker), AuthorityCommands.liftSuspension(attacker))) {
+            decide(change);
+            for (Identity key : List.of(crowd.get(0), keyOf(attacker))) {
+                operations.forEach(operation -> group.call(key, operation));
+            }
+        }
+    }
+
+    /** Each history keeps what is ordered, so the replicas must stop ordering the junk of a suspended party. */
+    private void suspendDuringFlood() {
         List<RequestedOperation> junk =
-                List.of(new RequestedOperation(NamedRequest.TAG, ByteString.copyFrom(new byte[BUDGET_BYTES * 3 / 5])));
-        crowd.subList(0, 2).forEach(key -> group.order(List.of(group.sign(key, junk))));
+                List.of(new RequestedOperation(NamedRequest.TAG, ByteString.copyFrom(new byte[JUNK_BYTES])));
+        long before = orderedBytes();
+        group.order(List.of(group.sign(crowd.get(0), junk)));
+        Breach.unless(orderedBytes() > before + JUNK_BYTES, "I31", "a party's junk is not counted");
+        Commons.Holdings held = holdingsOf(attacker);
+        group.submit(crowd.stream().limit(100).map(key -> group.sign(key, junk)).toList());
+        decide(AuthorityCommands.suspend(attacker));
         group.awaitRest();
-        Envelope beyond = group.sign(crowd.get(2), junk);
-        group.submit(List.of(beyond));
-        group.awaitRest();
-        Breach.unless(!group.oracle.reference().isSpent(beyond), "I31", "a party has junk ordered beyond its budget");
+
+        long first = group.oracle.reference().firstFreeOperation(keyOf(attacker).id());
+        List<Envelope> further = IntStream.range(0, 50)
+                .boxed()
+                .flatMap(i ->
+                        Stream.of(group.sign(crowd.get(100 + i), junk), group.sign(keyOf(attacker), first + i, junk)))
+                .toList();
+        group.submit(further);
+        group.pass(1_000_000);
+        long ordered =
+                further.stream().filter(group.oracle.reference()::isSpent).count();
+        Breach.unless(
+                ordered < further.size() / 4, "I31", "a suspended party has %s envelopes ordered at once", ordered);
+
+        decide(AuthorityCommands.liftSuspension(attacker));
+        Reply again = group.call(crowd.get(KEYS - 1), RequestDraws.named(new Commons.NextTicket()));
+        Breach.unless(again.isDone() && holdingsOf(attacker).equals(held), "I31", "a suspension outlasts its lifting");
+    }
+
+    private long orderedBytes() {
+        return group.oracle.reference().partyUsage().stream()
+                .filter(usage -> usage.party().equals(attacker))
+                .mapToLong(PartyUsage::orderedBytes)
+                .sum();
     }
 
     private Commons.Holdings holdingsOf(String party) {

@@ -215,9 +215,14 @@ public final class AuthorityCommands {
                         .setMap(map)));
     }
 
-    /** Sets the bytes of envelopes that each party may have ordered in a day. */
-    public static Command limitOrderedBytes(long bytesPerDay) {
-        return new Command(AuthorityCommandProto.newBuilder().setOrderedBytesPerDay(bytesPerDay));
+    /** Stops serving a party's clients. Its replica and its own key keep their votes. */
+    public static Command suspend(String party) {
+        return new Command(AuthorityCommandProto.newBuilder().setSuspend(party));
+    }
+
+    /** Serves a suspended party's clients again. */
+    public static Command liftSuspension(String party) {
+        return new Command(AuthorityCommandProto.newBuilder().setLiftSuspension(party));
     }
 
     /** Asks for the sending party's permits after a key, or for its first ones, as a command or as a read. */

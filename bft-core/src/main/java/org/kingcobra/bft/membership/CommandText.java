@@ -32,7 +32,8 @@ final class CommandText {
                         + command.getFreeStorage().getMap() + " of "
                         + command.getFreeStorage().getService());
             case DROP_PERMITS_SINCE -> "drop the sender's permits since batch " + command.getDropPermitsSince();
-            case ORDERED_BYTES_PER_DAY -> "let each party order " + command.getOrderedBytesPerDay() + " bytes a day";
+            case SUSPEND -> "suspend the clients of " + SafeText.line(command.getSuspend());
+            case LIFT_SUSPENSION -> "lift the suspension of " + SafeText.line(command.getLiftSuspension());
             case UPGRADE ->
                 "switch the service with tag " + command.getUpgrade().getTag() + " to version "
                         + command.getUpgrade().getVersion();

@@ -127,12 +127,17 @@ public final class ReplicaMeters implements MeterBinder {
     private void bindParty(MeterRegistry registry, String party) {
         bindUsage(registry, party, "keys", "Client keys of a party", PartyUsage::keys);
         bindUsage(registry, party, "stored.bytes", "Bytes that a party stores", PartyUsage::storedBytes);
-        bindUsage(
-                registry,
-                party,
-                "ordered.bytes",
-                "Bytes that count against a party's daily budget",
-                PartyUsage::orderedBytes);
+        bindUsage(registry, party, "ordered.bytes", "Ordered bytes that a party has signed", PartyUsage::orderedBytes);
+        bindUsage(registry, party, "disputable.bytes", "Those that a rival can cause", PartyUsage::disputableBytes);
+        bindUsage(registry, party, "suspended", "1 if a party is suspended", usage -> usage.isSuspended() ? 1L : 0L);
+        Supplier<Duration> time = () -> metrics.threadTime().getOrDefault(party, Duration.ZERO);
+        FunctionCounter.builder(
+                        "kingcobra.party.thread.seconds",
+                        metrics,
+                        unused -> time.get().toNanos() / 1e9)
+                .description("Time that this replica's thread has worked for a party")
+                .tags(tags.and("party", party))
+                .register(registry);
     }
 
     private void bindUsage(
@@ -160,6 +165,7 @@ public final class ReplicaMeters implements MeterBinder {
         return switch (count) {
             case BATCHES -> "Batches executed";
             case ENVELOPES -> "Signed envelopes in those batches";
+            case ORDERED_BYTES -> "Bytes of those envelopes";
             case BUSY_ANSWERS -> "Envelopes refused for lack of capacity";
             case LEADER_CHANGES -> "Leaders that were replaced on suspicion of a fault";
             case COMPLETED_TERMS -> "Terms that ended with a regular hand-over";

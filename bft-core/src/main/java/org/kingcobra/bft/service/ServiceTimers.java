@@ -42,6 +42,9 @@ final class ServiceTimers {
     /** The longest delay is 4,096 seconds. */
     private static final int RETRY_DOUBLINGS_MAX = 12;
 
+    /** The timers of a suspended party recur once an hour at most. They do not stop, because others may rely on them. */
+    private static final long SUSPENDED_PERIOD_MICROS = 3_600_000_000L;
+
     private static final long NOT_REPLANNING = 0;
 
     /**
@@ -277,7 +280,9 @@ final class ServiceTimers {
         long now = reading.agreedTimeMicros();
         Run run = timer.runAt(id);
         if (run.recurs()) {
-            Run next = nextRun(run, now);
+            boolean isSlowed = run.periodMicros < SUSPENDED_PERIOD_MICROS
+                    && service.state().space().journal().storage().accounts().isSuspended(timer.client);
+            Run next = nextRun(run, isSlowed ? now + SUSPENDED_PERIOD_MICROS : now);
             move(id, Math.max(now, next.scheduledMicros), timer.movedTo(next, 0));
         } else {
             cancel(id);

@@ -26,6 +26,11 @@ public interface Accounts {
     /** The number of parties; 0 in a group of one owner. */
     int partyCount();
 
+    /** Whether the key is a client, the own key or a replica of a suspended party. */
+    default boolean isSuspended(ClientId key) {
+        return false;
+    }
+
     /** An equal part of a resource for a party, and for the authority of parties. It is 0 for any other account. */
     default long equalPart(ClientId account, long whole) {
         return partyCount() > 0 && account.isKeyless() ? whole / partyCount() : 0;

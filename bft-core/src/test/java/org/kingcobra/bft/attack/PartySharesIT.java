@@ -3,6 +3,8 @@ package org.kingcobra.bft.attack;
 import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
 import com.google.common.io.Closer;
@@ -14,13 +16,18 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.ClientNotPermittedException;
+import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.PartyCard;
@@ -107,6 +114,42 @@ class PartySharesIT {
                 .until(() -> honest.isServed() && answered(hostile, 600) < 600);
 
         assertEquals(100, answered(honest, 100));
+    }
+
+    @Test
+    void aSuspendedPartyLosesItsConnectionsAndBackupsUntilTheSuspensionIsLifted() {
+        Identity key = newClients("delta", 1).get(0);
+        Client running = group.client(key);
+        FaultRecord.read(running);
+        await().atMost(LoopbackGroup.WAIT)
+                .until(() -> Clients.status(group.config, LoopbackGroup.WAIT).replicas().stream()
+                        .anyMatch(
+                                each -> each.report().orElseThrow().threadTime().containsKey("delta")));
+        Intruder connected = connect(key);
+        decide(authority -> authority.suspend("delta"), "acme", "bolt", "cedar");
+        await().atMost(LoopbackGroup.WAIT).until(() -> !connected.isServed());
+        Intruder ownKey = connect(Identities.wellKnown("delta"));
+        await().atMost(LoopbackGroup.WAIT).until(() -> answered(ownKey, 1) == 0);
+        try (Client late = Clients.connect(group.config, key)) {
+            for (Client client : List.of(late, running)) {
+                String message = String.valueOf(assertThrows(RuntimeException.class, () -> FaultRecord.read(client)));
+                assertTrue(message.contains("party is suspended"), message);
+            }
+        }
+
+        decide(authority -> authority.liftSuspension("delta"), "delta", "acme", "bolt");
+        await().atMost(LoopbackGroup.WAIT)
+                .ignoreException(ClientNotPermittedException.class)
+                .untilAsserted(() -> FaultRecord.read(running));
+    }
+
+    private void decide(Consumer<GroupAuthority> change, String first, String second, String last) {
+        Consumer<String> approve =
+                party -> change.accept(new GroupAuthority(group.client(Identities.wellKnown(party))));
+        List.of(first, second)
+                .forEach(party ->
+                        assertThrows(GroupAuthority.MoreApprovalsNeededException.class, () -> approve.accept(party)));
+        approve.accept(last);
     }
 
     private static int answered(Intruder party, int requests) throws IOException {

@@ -53,9 +53,9 @@ final class PartySections {
                 : new Section(
                         "parties",
                         "Parties",
-                        "Each party's use includes that of its clients. The daily budget limits the bytes that it has ordered.",
+                        "Each party's use includes that of its clients.",
                         Html.table(
-                                List.of("Party", "Client keys", "Stored", "Daily budget"),
+                                List.of("Party", "Client keys", "Stored", "Ordered", "Clients"),
                                 state.usage().stream().map(this::use).toList()));
     }
 
@@ -64,7 +64,8 @@ final class PartySections {
                 name(usage.party()),
                 Html.used(usage.keys(), usage.keysMax(), Html::number),
                 Html.bytes(usage.storedBytes()),
-                Html.used(usage.orderedBytes(), usage.orderedBytesPerDay(), Html::bytes));
+                Html.bytes(usage.orderedBytes()),
+                usage.isSuspended() ? "suspended" : "served");
     }
 
     private Html name(String party) {

@@ -234,6 +234,7 @@ class ConsolePageTest {
                                         new ServiceStatus(2_000, id == 0 ? "invented" : "shop", 1, 1, 1, 1, List.of())),
                                 new TreeMap<>(Map.of("shop", new Usage(id == 0 ? 0 : 2_048, 1 << 20))),
                                 new TreeMap<>(),
+                                Map.of(),
                                 Split.Trace.NONE)),
                         ""))
                 .toList());

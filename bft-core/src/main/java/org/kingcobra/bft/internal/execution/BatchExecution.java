@@ -51,14 +51,27 @@ final class BatchExecution {
         this.executed = Digest.hasher().add(chainHead).add(sequence);
     }
 
-    void execute(ByteString bytes, Digest digest) {
+    void execute(ByteString bytes, Digest digest, ThreadTime time) {
+        time.start();
         Optional<Envelope> valid = env.check().check(bytes, digest).toOptional();
         executed.add(digest);
         // An envelope that the reader refuses changes nothing (rule 2), nor does one from the future (rule 16).
-        valid.filter(envelope -> envelope.isPossibleAt(sequence)).ifPresent(this::execute);
+        valid.filter(envelope -> envelope.isPossibleAt(sequence)).ifPresent(envelope -> {
+            long timeBefore = now();
+            boolean isSignersCost = execute(envelope);
+            if (isSignersCost && now() == timeBefore) { // No replica pays for the timers that its clock reading fires.
+                time.charge(envelope.client());
+            }
+            env.journal().work().start(Long.MAX_VALUE);
+            PartyKeys parties = env.state().parties;
+            parties.payerOf(envelope.client())
+                    .ifPresent(party -> parties.countOrdered(party, bytes.size(), !isSignersCost));
+            env.journal().commit();
+        });
     }
 
-    private void execute(Envelope envelope) {
+    /** Returns whether only the signer's party can have caused this cost. */
+    private boolean execute(Envelope envelope) {
         ClientTable windows = env.state().clients;
         if (windows.hasExpiredWithoutWindow(envelope)) {
             // A replayed envelope must not evict a running instance from the client table.
@@ -69,13 +82,14 @@ final class BatchExecution {
                             envelope.firstOperation(),
                             envelope.operations().size()),
                     ByteString.EMPTY);
-        } else {
-            String party = env.state().parties.partyOf(envelope.client()).orElse("");
-            ClientWindow window = windows.open(envelope.sender(), party);
-            window.raiseFloor(envelope.floor());
-            execute(envelope, party, window);
-            windows.close(window);
+            return false;
         }
+        String party = env.state().parties.partyOf(envelope.client()).orElse("");
+        ClientWindow window = windows.open(envelope.sender(), party);
+        window.raiseFloor(envelope.floor());
+        boolean isSignersCost = execute(envelope, party, window);
+        windows.close(window);
+        return isSignersCost;
     }
 
     private ByteString recalled(ClientInstance sender, long first, int count) {
@@ -100,17 +114,22 @@ final class BatchExecution {
                 Optional.of(envelope.sender()), Optional.empty(), leaf, request, request.isEmpty() ? 0 : now()));
     }
 
-    private void execute(Envelope envelope, String party, ClientWindow window) {
+    private boolean execute(Envelope envelope, String party, ClientWindow window) {
         ClientId account = env.state().parties.turnOf(envelope.client());
         WorkShares.Share share = shares.of(account);
         boolean isReplica = env.state().configurations.at(sequence).replicaIdOf(envelope.client()) >= 0;
         boolean isPermitted = env.permits(envelope.client());
-        // A client without a permit may still learn what it was answered.
-        IntFunction<Reply> ofClient = index -> isPermitted
-                        || CoreCommands.recallOf(envelope.operations().get(index))
-                                .isPresent()
-                ? reported(envelope, index, run(envelope, index, share))
-                : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
+        boolean isSuspended = env.state().parties.isSuspended(envelope.client());
+        IntFunction<Reply> ofClient = index -> {
+            RequestedOperation operation = envelope.operations().get(index);
+            // Admission limits the envelopes of a suspended party, so one operation in each also limits its work.
+            boolean mayRun =
+                    isPermitted && (!isSuspended || (index == 0 && CoreCommands.survivesSuspension(operation)));
+            // A client without a permit may still learn what it was answered.
+            return mayRun || CoreCommands.recallOf(operation).isPresent()
+                    ? reported(envelope, index, run(envelope, index, share))
+                    : env.state().permitted.refusalOf(envelope.client());
+        };
         EnvelopeExecution execution = new EnvelopeExecution(
                 envelope,
                 window,
@@ -134,19 +153,13 @@ final class BatchExecution {
                 stepsBefore - share.ownLeft,
                 execution.hasProgressed(),
                 isFinished));
-        // A leader could repeat a rival's envelope, or leave it the work for only one operation in each batch.
-        if (execution.hasProgressed() && (isFinished || answers.isEmpty())) {
-            env.journal().work().start(Long.MAX_VALUE);
-            if (env.state().parties.partyOf(envelope.client()).isPresent()) {
-                env.state().orderedBytes.charge(account, envelope.bytes().size());
-            }
-            env.journal().commit();
-        }
 
         answer(
                 envelope,
                 leaf,
                 execution.hasUsedNumber() ? ByteString.EMPTY : envelope.digest().bytes());
+        // A leader could repeat a rival's envelope, leave it little work in each batch, or use a stolen, revoked key.
+        return execution.hasProgressed() && (isFinished || answers.size() == 1) && (isReplica || !party.isEmpty());
     }
 
     /**

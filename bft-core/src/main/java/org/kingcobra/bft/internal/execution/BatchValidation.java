@@ -29,6 +29,8 @@ import org.kingcobra.bft.model.Limits;
  * their states from s-W to s-1.
  */
 public final class BatchValidation implements Validation {
+    private static final int ROUTINE_BYTES_MAX = 512;
+
     private final CheckedEnvelopes envelopes;
     private final Supplier<BatchExecutor> executor;
 
@@ -145,10 +147,17 @@ public final class BatchValidation implements Validation {
                     "expected a replica's key to sign only a few of its own commands, and one clock reading at most,"
                             + " as instance 0");
         }
-        return new Applicant(
-                Optional.of(executor.get().turnOf(valid.client())),
-                "",
-                executor.get().creditOf(valid.client()));
+        BatchExecutor state = executor.get();
+        boolean isThrottled =
+                !state.permits(valid.client()) || (state.isSuspended(valid.client()) && !isRoutine(valid));
+        return new Applicant(Optional.of(state.turnOf(valid.client())), "", isThrottled);
+    }
+
+    /** The group needs the clock readings and endorsements of a suspended party's replica without delay. */
+    private boolean isRoutine(Envelope envelope) {
+        return executor.get().isReplica(envelope.client())
+                && envelope.bytes().size() <= ROUTINE_BYTES_MAX
+                && envelope.operations().stream().allMatch(CoreCommands::isUnmetered);
     }
 
     @Override

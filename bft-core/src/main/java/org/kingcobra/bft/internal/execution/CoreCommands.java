@@ -176,6 +176,14 @@ public final class CoreCommands {
                         .isPresent();
     }
 
+    /** Whether a suspended party keeps this operation: any core command but a permit. */
+    static boolean survivesSuspension(RequestedOperation operation) {
+        return operation.service() == TAG
+                && parse(operation.payload())
+                        .filter(command -> command.getAuthority().hasPermit())
+                        .isEmpty();
+    }
+
     /** Whether the operation is an ACCUSE. */
     public static boolean isAccusation(RequestedOperation operation) {
         return kindOf(operation) == CoreCommandProto.CommandCase.ACCUSE;
@@ -407,7 +415,8 @@ public final class CoreCommands {
             case LIFT -> lift(ordered, command.getLift());
             case ERASE -> state.erasure.order(ordered);
             case RESUME -> state.sanctions.resume();
-            case ORDERED_BYTES_PER_DAY -> state.orderedBytes.limitTo(command.getOrderedBytesPerDay());
+            case SUSPEND -> state.parties.setSuspended(command.getSuspend(), /* suspends= */ true);
+            case LIFT_SUSPENSION -> state.parties.setSuspended(command.getLiftSuspension(), /* suspends= */ false);
             case FREE_STORAGE -> state.sweeps.order(command.getFreeStorage(), services);
             case DROP_PERMITS_SINCE -> Reply.malformed(CoreReason.NO_PARTIES.with());
             case REQUEST, RETRACT, COMMAND_NOT_SET -> Reply.malformed(CoreReason.EMPTY_AUTHORITY_COMMAND.with());

@@ -62,7 +62,6 @@ final class CoreState {
     final Configurations configurations;
     final PartyKeys parties;
     final PermittedClients permitted;
-    final OrderedBytes orderedBytes;
     final Sweeps sweeps;
     final Erasure erasure;
     final Approvals approvals;
@@ -88,7 +87,6 @@ final class CoreState {
         configurations = new Configurations(genesis, governed, memberships, rules);
         parties = new PartyKeys(governed, configurations, rules);
         permitted = new PermittedClients(governed, configurations, parties);
-        orderedBytes = new OrderedBytes(governed, time);
         sweeps = new Sweeps(governed, parties);
         approvals = new Approvals(governed, configurations);
         versions = new ServiceVersions(space, configurations);
@@ -116,7 +114,6 @@ final class CoreState {
         events.highestForgotten.set(old.events.highestForgotten.get());
         parties.inherit(old.parties);
         permitted.inherit(old.permitted);
-        orderedBytes.inherit(old.orderedBytes);
         sweeps.inherit(old.sweeps);
         approvals.inherit(old.approvals);
         versions.inherit(old.versions);
@@ -157,16 +154,7 @@ final class CoreState {
     }
 
     List<PartyUsage> partyUsage() {
-        return configurations.chain().newest().parties().entrySet().stream()
-                .sorted(Map.Entry.comparingByValue())
-                .map(party -> new PartyUsage(
-                        party.getValue(),
-                        parties.keyCount(party.getValue()),
-                        rules.keysPerPartyMax(),
-                        space.journal().storage().heldBy(parties.of(party.getKey())),
-                        Math.max(orderedBytes.usedBy(party.getKey()), orderedBytes.usedBy(parties.of(party.getKey()))),
-                        orderedBytes.bytesPerDay()))
-                .toList();
+        return parties.usage(space.journal().storage());
     }
 
     FaultRecord faultRecord() {

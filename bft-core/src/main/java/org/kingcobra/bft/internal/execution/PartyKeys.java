@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
@@ -23,10 +24,11 @@ import org.kingcobra.bft.state.Accounts;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
+import org.kingcobra.bft.state.StorageBudget;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * The party of each key, as replicated state.
+ * The party of each key, and each party's ordered bytes and suspension, as replicated state.
  *
  * <p>A party's replica sees the permits of its rivals before they are ordered, so it could claim their keys first. A claim
  * therefore binds a key only if that key has signed it. A claim without this consent yields to one with it, and gives no right to
@@ -44,6 +46,9 @@ final class PartyKeys implements Accounts {
     private final WorkMeter work;
     private final ReplicatedMap<ClientId, Permit> permits;
     private final ReplicatedMap<String, Long> keysByParty;
+    private final ReplicatedMap<String, Long> orderedBytes;
+    private final ReplicatedMap<String, Long> disputableBytes;
+    private final ReplicatedMap<String, Boolean> suspended;
     private final int keysPerPartyMax;
 
     // These two caches follow from the chain of configurations.
@@ -56,11 +61,15 @@ final class PartyKeys implements Accounts {
         this.work = space.work();
         this.permits = space.map("clients-of-parties", Codec.CLIENT, RecordCodec.of(Permit.class));
         this.keysByParty = space.map("keys-by-party", Codec.STRING, Codec.LONG);
+        this.orderedBytes = space.map("ordered-bytes", Codec.STRING, Codec.LONG);
+        this.disputableBytes = space.map("disputable-bytes", Codec.STRING, Codec.LONG);
+        this.suspended = space.map("suspended-parties", Codec.STRING, RecordCodec.of(Boolean.class));
         this.keysPerPartyMax = rules.keysPerPartyMax();
     }
 
     /** Takes over the keys of a recovered group. Its chain stays behind, so the parties' former keys become banned permits. */
     void inherit(PartyKeys old) {
+        old.suspended.view().forEach(suspended::put);
         old.permits.view().values().forEach(this::store);
         old.ownKeys().forEach((key, party) -> {
             if (!ownKeys().containsKey(key)) {
@@ -99,16 +108,65 @@ final class PartyKeys implements Accounts {
         return Requester.of(key, partyOf(key));
     }
 
+    /** The party that pays for a key or an account. It also pays for its replicas, and for the timers and leases of revoked keys. */
+    Optional<String> payerOf(ClientId key) {
+        if (partyCount() == 0 || key.isKeyless()) {
+            return newest().parties().values().stream()
+                    .filter(party -> accountOf(party).equals(key))
+                    .findFirst();
+        }
+        return newest().holder(newest().replicaIdOf(key))
+                .map(Configuration.Member::party)
+                .or(() -> ownerOf(key))
+                .or(() -> permits.get(key).map(Permit::party));
+    }
+
     @Override
     public ClientId of(ClientId key) {
-        // The timers and leases of a revoked key still count against its party.
-        return partyCount() == 0
+        return partyCount() == 0 || newest().replicaIdOf(key) >= 0
                 ? key
-                : ownerOf(key)
-                        .or(() -> permits.get(key).map(Permit::party))
-                        .filter(party -> newest().replicaIdOf(key) < 0)
-                        .map(this::accountOf)
-                        .orElse(key);
+                : payerOf(key).map(this::accountOf).orElse(key);
+    }
+
+    @Override
+    public boolean isSuspended(ClientId key) {
+        return suspended.size() > 0 && payerOf(key).filter(suspended::contains).isPresent();
+    }
+
+    /** On the authority's command. It may name a former party, whose timers still recur. */
+    Reply setSuspended(String party, boolean suspends) {
+        if (!newest().parties().containsValue(party) && !hasLeft(party)) {
+            return refused(CoreReason.NO_SUCH_PARTY.with(
+                    String.join(", ", newest().parties().values())));
+        } else if (suspends == suspended.contains(party)) {
+            return refused((suspends ? CoreReason.ALREADY_SUSPENDED : CoreReason.NOT_SUSPENDED).with(party));
+        } else if (suspends) {
+            suspended.put(party, true);
+        } else {
+            suspended.remove(party);
+        }
+        return Reply.DONE;
+    }
+
+    void countOrdered(String party, int bytes, boolean isDisputable) {
+        orderedBytes.put(party, orderedBytes.getOrDefault(party, 0L) + bytes);
+        if (isDisputable) {
+            disputableBytes.put(party, disputableBytes.getOrDefault(party, 0L) + bytes);
+        }
+    }
+
+    List<PartyUsage> usage(StorageBudget storage) {
+        return newest().parties().values().stream()
+                .sorted()
+                .map(party -> new PartyUsage(
+                        party,
+                        keyCount(party),
+                        keysPerPartyMax,
+                        storage.heldBy(accountOf(party)),
+                        orderedBytes.getOrDefault(party, 0L),
+                        disputableBytes.getOrDefault(party, 0L),
+                        suspended.contains(party)))
+                .toList();
     }
 
     ClientId accountOf(String party) {
@@ -148,7 +206,7 @@ final class PartyKeys implements Accounts {
         return permits.contains(key);
     }
 
-    long keyCount(String party) {
+    private long keyCount(String party) {
         return keysByParty.getOrDefault(party, 0L);
     }
 

@@ -49,11 +49,19 @@ final class PermittedClients {
     }
 
     boolean permits(ClientId client) {
-        return !policy.get().getRestricted()
+        boolean isServed =
+                !policy.get().getRestricted() || parties.partyOf(client).isPresent();
+        return (isServed && !parties.isSuspended(client))
                 || listed.contains(client)
-                || parties.partyOf(client).isPresent()
                 || configurations.chain().newest().isAuthorityKey(client)
                 || configurations.chain().newest().replicaIdOf(client) >= 0;
+    }
+
+    /** The reply to a key that has no permit, or whose party is suspended. */
+    Reply refusalOf(ClientId key) {
+        return parties.isSuspended(key)
+                ? Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED, CoreReason.PARTY_SUSPENDED.with())
+                : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
     }
 
     /**

@@ -12,7 +12,6 @@ import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.message.Body;
 import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.message.Routing;
-import org.kingcobra.bft.internal.order.Validation.Credit;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.internal.pool.RequestPool.Request;
@@ -31,7 +30,7 @@ public final class Admitting {
 
     /**
      * The rate for clients that the group does not serve. A few of their envelopes are ordered, so that they get a
-     * final refusal.
+     * final refusal. The votes of suspended parties share this rate.
      */
     static final int STRANGERS_PER_SECOND = 4;
 
@@ -82,11 +81,8 @@ public final class Admitting {
         Validation.Applicant applicant = state.validation.admits(envelope, digest);
         if (applicant.account().isEmpty()) {
             return Admission.refused(applicant.refusal());
-        } else if (applicant.credit() == Credit.SPENT || applicant.credit() == Credit.OVERDRAWN) {
-            return Admission.busy(
-                    "its party has used its daily budget of ordered bytes: wait, or propose a larger one");
-        } else if (applicant.credit() == Credit.STRANGER && !strangers.take(state.me, 1, state.nowMicros)) {
-            return Admission.busy("this client is not permitted");
+        } else if (applicant.isThrottled() && !strangers.take(state.me, 1, state.nowMicros)) {
+            return Admission.busy("this client is not permitted, or its party is suspended");
         }
         Request request = request(envelope, digest, applicant);
         if (request.isReplica() && pool.waiting(request.account()) >= OWN_OF_REPLICA_MAX) {
@@ -110,7 +106,7 @@ public final class Admitting {
         return !overtakenAnswers.take(state.me, 1, state.nowMicros);
     }
 
-    /** On FORWARD, if the envelope is valid and no stranger's: put it into the peer's slot. It runs no timer. */
+    /** On FORWARD, if the envelope is valid and not throttled: put it into the peer's slot. It runs no timer. */
     void onForward(int from, ByteString envelope) {
         if (state.require(state.validation.isWithinSize(envelope), Refusal.MALFORMED)) {
             Digest digest = Digest.of(envelope);
@@ -118,9 +114,7 @@ public final class Admitting {
                     .map(known -> Validation.Applicant.of(known.account()))
                     .orElseGet(() -> state.validation.admits(envelope, digest));
             if (state.require(applicant.account().isPresent(), Refusal.ENVELOPE_REFUSED)
-                    && state.require(
-                            applicant.credit() == Credit.GOOD || applicant.credit() == Credit.SPENT,
-                            Refusal.OVER_LIMIT)) {
+                    && state.require(!applicant.isThrottled(), Refusal.OVER_LIMIT)) {
                 pool.forward(from, request(envelope, digest, applicant));
             }
         }
@@ -212,11 +206,11 @@ public final class Admitting {
         return isSpent;
     }
 
-    /** On the timer of the oldest envelope: send FORWARD. The leader may refuse one without credit, so drop that instead. */
+    /** On the timer of the oldest envelope: send FORWARD. The leader may refuse a throttled one, so drop that instead. */
     void tick() {
         while (state.nowMicros >= nextWakeMicros()) {
             Request oldest = pool.oldest().orElseThrow();
-            if (state.validation.admits(oldest.envelope(), oldest.digest()).credit() != Credit.GOOD) {
+            if (state.validation.admits(oldest.envelope(), oldest.digest()).isThrottled()) {
                 pool.remove(oldest.digest(), state.nowMicros);
             } else {
                 Body body = new Body(Body.Kind.FORWARD, state.instances.executed() + 1, oldest.digest());

@@ -49,31 +49,18 @@ public interface Validation {
     Batch proposable(Batch envelopes);
 
     /**
-     * Whether an account may have more envelopes ordered. A follower stops forwarding well before the leader refuses, so it never
-     * blames the leader for that.
-     */
-    enum Credit {
-        GOOD,
-        /** The party has used its budget of ordered bytes. Only forwarded envelopes are still taken. */
-        SPENT,
-        /** The party is well beyond that budget. */
-        OVERDRAWN,
-        /** The group does not serve the client, so only a refusal would be ordered. */
-        STRANGER
-    }
-
-    /**
      * The account of an envelope, or the reason for its refusal.
      *
      * @param refusal empty for an envelope that is admitted
+     * @param isThrottled whether its key has no permit, or is suspended. Few such envelopes are ordered, and none is forwarded
      */
-    record Applicant(Optional<ClientId> account, String refusal, Credit credit) {
+    record Applicant(Optional<ClientId> account, String refusal, boolean isThrottled) {
         public static Applicant of(ClientId account) {
-            return new Applicant(Optional.of(account), "", Credit.GOOD);
+            return new Applicant(Optional.of(account), "", /* isThrottled= */ false);
         }
 
         public static Applicant refused(String reason) {
-            return new Applicant(Optional.empty(), reason, Credit.GOOD);
+            return new Applicant(Optional.empty(), reason, /* isThrottled= */ false);
         }
     }
 

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;
@@ -162,7 +163,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
             }
         }
         var unused = probe();
-        if (isNotPermitted()) {
+        if (isRefused(ClientSessions.NOT_PERMITTED)) {
             client().orElseThrow().failUnconnected(Long.MAX_VALUE);
         }
         Duration next = Comparators.min(delay.multipliedBy(2), PROBE_DELAY_MAX);
@@ -211,7 +212,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     public void awaitConnected() {
         Duration left =
                 timeout.minusNanos(System.nanoTime() - CallScope.current().startNanos());
-        await(left, () -> firstFree > 0 || isClosed || isNotPermitted());
+        await(left, () -> firstFree > 0 || isClosed || isRefused(ClientSessions.NOT_PERMITTED));
         if (isClosed) {
             throw new GroupClosedException();
         } else if (firstFree == 0) {
@@ -224,8 +225,8 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     @Override
     public ClientException whyNotConnected() {
         Configuration newest = configurations().newest();
-        return isNotPermitted()
-                ? new ClientNotPermittedException(identity.id())
+        return isRefused(ClientSessions.NOT_PERMITTED)
+                ? new ClientNotPermittedException(identity.id(), isRefused(ClientSessions.SUSPENDED))
                 : new NotSentException(
                         "expected " + newest.size().quorum() + " ready replicas within " + timeout.toMillis() + " ms"
                                 + newest.voters().stream()
@@ -234,10 +235,10 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     }
 
     /** Up to 2f replicas may lack a permit that was just acknowledged, so n-f replicas must refuse the key. */
-    private boolean isNotPermitted() {
+    private boolean isRefused(String reason) {
         Configuration newest = configurations().newest();
         long refusals = newest.voters().stream()
-                .filter(replicaId -> transport.problem(replicaId).endsWith(ClientSessions.NOT_PERMITTED))
+                .filter(replicaId -> transport.problem(replicaId).endsWith(reason))
                 .count();
         return refusals >= newest.size().responsive();
     }
@@ -363,6 +364,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 report.getServicesList().stream().map(LinkCodec::service).toList(),
                 LinkCodec.storage(report),
                 LinkCodec.roundTrips(report),
+                Maps.transformValues(report.getThreadNanosMap(), Duration::ofNanos),
                 new Split.Trace(LinkCodec.prefixes(report.getHeads()), LinkCodec.prefixes(report.getStates())));
         return new MemberStatus(
                 replicaId,

@@ -55,6 +55,8 @@ final class ClientSessions {
     /** The refusal of a key that the client policy does not serve. */
     static final String NOT_PERMITTED = CoreStatus.CLIENT_NOT_PERMITTED + ": the group does not serve this key";
 
+    static final String SUSPENDED = "its party is suspended, so " + NOT_PERMITTED;
+
     /** Sends a replica's answers as frames. */
     record FrameSink(BiConsumer<FrameKind, ByteString> out) implements ReplySink {
         @Override
@@ -159,9 +161,6 @@ final class ClientSessions {
     private final Map<ClientId, ConnectedKey> keys = new HashMap<>();
     private final Multiset<ClientId> subscriptions = HashMultiset.create();
 
-    /** Each of these accounts has needed a change of the configuration, so they are few. */
-    private final Map<ClientId, Integer> queues = new HashMap<>();
-
     ClientSessions(RunningReplica replica, Supplier<ConfigurationChain> chain) {
         this.replica = replica;
         this.chain = chain;
@@ -172,7 +171,8 @@ final class ClientSessions {
         ClientId key = connection.key();
         if (!replica.afterInputs(node -> {
             connection.chargeTo(node.executor().turnOf(key));
-            verdict.accept(node.executor().permits(key) ? Optional.empty() : Optional.of(NOT_PERMITTED));
+            String refusal = node.executor().isSuspended(key) ? SUSPENDED : NOT_PERMITTED;
+            verdict.accept(node.executor().permits(key) ? Optional.empty() : Optional.of(refusal));
         })) {
             verdict.accept(Optional.empty());
         }
@@ -182,7 +182,7 @@ final class ClientSessions {
     int queueOf(Connection connection) {
         ClientId account = connection.account();
         return account.isKeyless() || chain.get().newest().parties().containsKey(account)
-                ? queues.computeIfAbsent(account, unused -> Inbox.OWN - 1 - queues.size())
+                ? replica.queueOf(account)
                 : Inbox.CLIENTS;
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
@@ -351,6 +352,9 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
     @Override
     public void fromClient(Connection connection, FrameKind kind, ByteString payload)
             throws InvalidProtocolBufferException {
+        if (replica.isSuspended(connection.key())) {
+            replica.budgets().chargeSuspended(connection.key(), payload.size(), RunningReplica.nowMicros());
+        }
         switch (kind) {
             case PROBE -> report(connection, LinkCodec.number(payload));
             case BACKUP -> serveBackup(connection, Wire.parse(BackupRequest.getDefaultInstance(), payload));
@@ -379,6 +383,8 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         } else if (replicaId < 0 && !newest.isAuthorityKey(connection.key())) {
             nothing.setRefusal("key " + connection.key().abbreviated()
                     + " belongs neither to the authority nor to a replica: use one that does");
+        } else if (replica.isSuspended(connection.key())) {
+            nothing.setRefusal("this key's party is suspended: copy the folder of its own replica instead");
         } else if (owner.isCleared()) {
             int queue = sessions.queueOf(connection);
             // Each party has a rate of its own, under the number of its queue.
@@ -406,6 +412,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         ClientId asker = connection.key();
         boolean isMonitor = connection.hello().getLane() == Lane.MONITOR_LANE;
         if (isMonitor) {
+            report.putAllThreadNanos(Maps.transformValues(replica.monitor().threadTime(), Duration::toNanos));
             Split.Trace trace = replica.monitor().trace();
             report.setHeads(LinkCodec.ofPrefixes(trace.heads())).setStates(LinkCodec.ofPrefixes(trace.states()));
             replica.monitor()

@@ -5,18 +5,19 @@ import static org.kingcobra.bft.model.Invariants.check;
 
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.replica.AnsweredReads.SentResult;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
@@ -31,6 +32,9 @@ import org.kingcobra.bft.state.TileException;
  *
  * <p>A read waits until the replica has executed the sequence that it demands, the round has work left, and its link has room. It is
  * dropped on overflow, or if it waits too long. Its client then asks again, or orders it.
+ *
+ * <p>One read can exceed a round by far. So a party keeps its work as a debt while other parties send reads or commands.
+ * Each of k active parties repays 1/k of the elapsed time, and its reads wait while it owes more than a round.
  */
 public final class PendingReads {
     static final int CLIENTS_MAX = 64;
@@ -41,7 +45,7 @@ public final class PendingReads {
      */
     static final long ROUND_STEPS = 1 << 18;
 
-    /** How soon a full link is checked again. */
+    /** How soon a full link or a debt is checked again. */
     static final long LINK_POLL_MICROS = 2_000;
 
     /** The fixed cost of a read. */
@@ -49,6 +53,8 @@ public final class PendingReads {
 
     /** Each byte of a result is copied, hashed and encrypted. */
     private static final int BYTES_PER_STEP = 4;
+
+    private static final long STEPS_PER_MICRO = 50;
 
     /** Identifies a read and its repeats. The shell knows the reader by its link. */
     public record ReadId(ClientInstance reader, long number) {}
@@ -72,12 +78,19 @@ public final class PendingReads {
         }
     }
 
+    private static final class Debt {
+        long steps;
+        long activeMicros;
+    }
+
     private static final class Held {
+        final Debt debt;
         ReadRequest request;
         long minimum;
         long untilMicros;
 
-        Held(ReadRequest request, long untilMicros) {
+        Held(ReadRequest request, Debt debt, long untilMicros) {
+            this.debt = debt;
             this.request = request;
             this.minimum = request.minimum();
             this.untilMicros = untilMicros;
@@ -94,8 +107,10 @@ public final class PendingReads {
 
     private final AnsweredReads sent = new AnsweredReads();
 
+    private final Map<ClientId, Debt> activeParties = new LinkedHashMap<>();
+    private long settledMicros;
     private long stepsLeft = ROUND_STEPS;
-    private boolean awaitsLink;
+    private boolean mustPoll;
 
     /** @param mark empty while the replica must not answer */
     PendingReads(Supplier<BatchExecutor> executor, Supplier<Optional<ReadMark>> mark, long holdMicros) {
@@ -109,9 +124,10 @@ public final class PendingReads {
         if (request.query().payload().size() > Limits.UNORDERED_QUERY_BYTES_MAX) {
             return;
         }
+        Debt debt = markActive(request.client(), nowMicros);
         Held read = byId.isEmpty() ? null : byId.get(request.id());
         if (read == null) {
-            read = new Held(request, nowMicros + holdMicros);
+            read = new Held(request, debt, nowMicros + holdMicros);
             if (!tryAnswer(read)) {
                 hold(read);
             }
@@ -122,6 +138,28 @@ public final class PendingReads {
                 read.untilMicros = nowMicros + holdMicros;
             }
         }
+    }
+
+    /** On an executed batch: its senders compete with the reads for the thread. */
+    void onExecuted(List<EnvelopeWork> work, long nowMicros) {
+        work.forEach(done -> markActive(done.account(), nowMicros));
+    }
+
+    /** A key without a party could make further keys, so no debt is kept for it. */
+    private Debt markActive(ClientId key, long nowMicros) {
+        ClientId account = executor.get().storage().accounts().of(key);
+        Debt debt = account.isKeyless() ? activeParties.computeIfAbsent(account, unused -> new Debt()) : new Debt();
+        debt.activeMicros = nowMicros;
+        return debt;
+    }
+
+    private void repay(long nowMicros) {
+        activeParties.values().removeIf(debt -> debt.steps == 0 && nowMicros > debt.activeMicros + holdMicros);
+        for (Debt debt : activeParties.values()) {
+            long repaid = (nowMicros - settledMicros) * STEPS_PER_MICRO / activeParties.size();
+            debt.steps = activeParties.size() == 1 ? 0 : Math.max(0, debt.steps - repaid);
+        }
+        settledMicros = nowMicros;
     }
 
     private boolean hasState(Held read) {
@@ -153,8 +191,9 @@ public final class PendingReads {
 
     /** Begins a round: answers the reads that the state now satisfies, within the round's budget of work. */
     void settle(long nowMicros) {
+        repay(nowMicros);
         stepsLeft = ROUND_STEPS;
-        awaitsLink = false;
+        mustPoll = false;
         for (int turns = byAccount.size(); turns > 0 && stepsLeft > 0; turns--) {
             ClientId account = byAccount.keySet().iterator().next();
             ArrayDeque<Held> held = requireNonNull(byAccount.remove(account));
@@ -180,17 +219,17 @@ public final class PendingReads {
         return stepsLeft <= 0 && !byAccount.isEmpty();
     }
 
-    /** When to settle again, because no event reports that a link has room. */
+    /** When to settle again, because no event reports that a link has room, or that a debt is repaid. */
     long nextWakeMicros(long nowMicros) {
-        return awaitsLink ? nowMicros + LINK_POLL_MICROS : Long.MAX_VALUE;
+        return mustPoll ? nowMicros + LINK_POLL_MICROS : Long.MAX_VALUE;
     }
 
     /** On a lost tile file: hold the read. It has changed nothing, and the file is fetched from the peers. */
     private boolean tryAnswer(Held read) {
         if (stepsLeft <= 0 || !hasState(read)) {
             return false;
-        } else if (!read.request.hasRoom().getAsBoolean()) {
-            awaitsLink = true;
+        } else if (read.debt.steps > ROUND_STEPS || !read.request.hasRoom().getAsBoolean()) {
+            mustPoll = true;
             return false;
         }
         try {
@@ -219,15 +258,16 @@ public final class PendingReads {
             read.minimum = at.accepted();
             response = ReadResponse.deferred(at);
         } else {
-            response = run(read.request, at);
+            response = run(read.request, read.debt, at);
         }
         stepsLeft -= READ_STEPS;
         read.request.reply().accept(response);
         return !response.isDeferred();
     }
 
-    private ReadResponse run(ReadRequest request, ReadMark at) {
+    private ReadResponse run(ReadRequest request, Debt debt, ReadMark at) {
         BatchExecutor state = executor.get();
+        state.threadTime().start();
         check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
         boolean isPermitted = state.tiles().guard(() -> state.permits(request.client()));
         Reply reply = isPermitted
@@ -235,10 +275,13 @@ public final class PendingReads {
                         request.client(),
                         request.query().service(),
                         request.query().payload())
-                : Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED);
-        stepsLeft -= (isPermitted ? state.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
+                : state.refusalOf(request.client());
+        long steps = (isPermitted ? state.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
+        stepsLeft -= steps;
+        debt.steps += steps;
         ReadResponse response = ReadResponse.of(at, ReadResults.encode(reply));
         sent.add(request.id().number(), new SentResult(request.id().reader(), at, response.digest()));
+        state.threadTime().charge(request.client());
         return response;
     }
 }

@@ -659,6 +659,7 @@ public final class ReplicaNode {
         answers.add(previousHead, execution, executor::services);
         io.chained(new Message.Decided(effect.decision(), effect.batch()), previousHead, execution);
         io.executed(batch, execution);
+        reads.onExecuted(execution.work(), clock.shellMicros());
         log.ifPresent(ReplicaLog::writeSlice);
         onStateChanged();
         boolean hasOrdered = Rosters.newestId(executor) > before;

@@ -5,6 +5,7 @@ import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -80,6 +81,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile StateTime time = StateTime.NONE;
     private volatile SortedMap<String, Usage> storage = ImmutableSortedMap.of();
     private volatile Map<String, PartyUsage> parties = Map.of();
+    private volatile Map<String, Duration> threadTime = Map.of();
     private volatile long readingMicros;
     private volatile int executingEnvelopes;
     private volatile boolean isClockWithheld;
@@ -206,7 +208,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     /** Any thread may call this. */
-    void used(List<PartyUsage> usage) {
+    void used(List<PartyUsage> usage, Map<String, Duration> byParty) {
+        threadTime = byParty;
         parties = Maps.uniqueIndex(usage, PartyUsage::party);
         listeners.forEach(listener -> parties.keySet().forEach(listener::partyKnown));
     }
@@ -214,6 +217,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     @Override
     public Map<String, PartyUsage> parties() {
         return parties;
+    }
+
+    @Override
+    public Map<String, Duration> threadTime() {
+        return threadTime;
     }
 
     void add(Count count, long amount) {

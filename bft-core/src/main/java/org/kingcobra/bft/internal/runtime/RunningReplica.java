@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
@@ -15,9 +16,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,6 +28,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
@@ -42,6 +46,7 @@ import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
+import org.kingcobra.bft.internal.execution.ThreadTime;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.HistoryKeeper;
 import org.kingcobra.bft.internal.log.FileDescriptors;
@@ -126,6 +131,12 @@ public final class RunningReplica implements ReplicaHandle {
     private final FailureLog failures;
     private final HandlerWatchdog watchdog;
     private final SenderBudgets budgets = new SenderBudgets();
+    private final ThreadTime threadTime = new ThreadTime(System::nanoTime);
+
+    /** The accounts with an inbox queue. Each has needed a change of the configuration, so they are few. */
+    private final CopyOnWriteArrayList<ClientId> accounts = new CopyOnWriteArrayList<>();
+
+    private volatile Set<ClientId> suspendedKeys = Set.of();
 
     private volatile ReplicaSetup setup;
     private volatile Optional<SharedProgress> process = Optional.empty();
@@ -301,6 +312,17 @@ public final class RunningReplica implements ReplicaHandle {
             monitor.add(Count.BUSY_ANSWERS, 1);
             replies.admitted(request.bytes(), Admission.busy("its inbox is full"));
         }
+    }
+
+    /** The inbox queue of a party's account, or of its own key. The party pays for the inputs in it. */
+    public int queueOf(ClientId account) {
+        accounts.addIfAbsent(account);
+        return Inbox.OWN - 1 - accounts.indexOf(account);
+    }
+
+    /** Whether this was the own key or a replica of a suspended party, at most about a second ago. */
+    public boolean isSuspended(ClientId key) {
+        return suspendedKeys.contains(key);
     }
 
     /** Reports that another replica can be reached again. */
@@ -516,6 +538,7 @@ public final class RunningReplica implements ReplicaHandle {
             Supplier<BatchExecutor> newExecutor = () -> BatchExecutor.upgradable(
                             genesis, envelopes.decided(), setup.mounts(), setup.limits(), setup.signatures())
                     .inHistory(membership.historyId())
+                    .timedBy(threadTime)
                     .observedBy(watchdog);
 
             config = new ReplicaConfig(
@@ -639,7 +662,11 @@ public final class RunningReplica implements ReplicaHandle {
                         .limitBlockCache(setup.heapCheck()
                                 .blockCacheBytes(node.executor().storage().usedBytes()));
                 monitor.stored(node.executor().storage(), disk.usage());
-                monitor.used(node.executor().partyUsage());
+                monitor.used(node.executor().partyUsage(), threadTime.totals(node.executor()));
+                Set<ClientId> ownKeys = node.configurations().newest().parties().keySet();
+                suspendedKeys = Stream.concat(ownKeys.stream(), peerKeys.values().stream())
+                        .filter(node.executor()::isSuspended)
+                        .collect(ImmutableSet.toImmutableSet());
             }
         }
 
@@ -759,6 +786,7 @@ public final class RunningReplica implements ReplicaHandle {
         }
 
         private void handle(Input input) {
+            threadTime.start();
             if (input instanceof Input.Request request) {
                 submit(request.bytes(), request.sender());
             } else if (input instanceof Input.Frame frame && frame.isStale(peerKeys)) {
@@ -785,6 +813,11 @@ public final class RunningReplica implements ReplicaHandle {
                 protocolLog.unlinked(link.from());
             } else if (input instanceof Input.Task task) {
                 task.action().run();
+            }
+            if (input.from() < Inbox.OWN) {
+                threadTime.charge(accounts.get(Inbox.OWN - 1 - input.from()));
+            } else if (input instanceof Input.Request) {
+                Optional.ofNullable(peerKeys.get(input.from())).ifPresent(threadTime::charge);
             }
         }
 
@@ -839,6 +872,7 @@ public final class RunningReplica implements ReplicaHandle {
         }
 
         private void refuse(Input.Frame frame, Refusal reason) {
+            frame.key().ifPresent(threadTime::charge); // Any other message of a peer serves all parties.
             peerLog.refused(frame.from(), reason);
             if (reason == Refusal.MALFORMED) {
                 frame.key().ifPresent(key -> budgets.malformed(key, nowMicros()));
@@ -953,6 +987,7 @@ public final class RunningReplica implements ReplicaHandle {
             logSwitches();
             long batchBytes =
                     batch.envelopes().stream().mapToLong(ByteString::size).sum();
+            monitor.add(Count.ORDERED_BYTES, batchBytes);
             budgets.executed(peerKeys.values(), batchBytes, nowMicros());
             ownOperation = node.executor().firstFreeOperation(replies.identity().id());
             envelopes.forget(batch.digests(), execution.waitingOn());

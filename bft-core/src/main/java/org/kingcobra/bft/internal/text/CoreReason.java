@@ -52,7 +52,9 @@ public enum CoreReason implements Reason {
     NET_EVENT("event {0}.{1}"),
     PARTY_HAS_NOT_LEFT("expected a party that has left the group"),
     NO_SUCH_MAP("expected a typed service and one of its maps [{0}]"),
-    INVALID_BUDGET("expected a budget from 1 MiB to 32 TiB"),
+    PARTY_SUSPENDED("this key's party is suspended: ask the other parties for 'kingcobra govern suspend --lift'"),
+    ALREADY_SUSPENDED("{0} is suspended already"),
+    NOT_SUSPENDED("{0} is not suspended"),
 
     // Settings and versions
     SETTING_FIXED("{0} is fixed: a later version of the service must declare it with a parser"),

@@ -18,8 +18,10 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.kingcobra.bft.Address;
@@ -30,6 +32,7 @@ import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.PartyUsage;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
@@ -50,6 +53,7 @@ import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Leases;
+import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 /** The party delta uses many keys against the other three. */
@@ -70,17 +74,27 @@ class HostilePartyTest {
 
     record Announce() implements Command<Answer.Done> {}
 
+    record Fetch() implements Command<ByteString> {}
+
+    record Repeat(long seconds) implements Command<Answer.Done> {}
+
+    record Runs(long seconds) implements Query<Long> {}
+
     private enum Reason {
         FULL
     }
 
-    private final ServiceHarness group = ServiceHarness.ofParties(
-            List.of("acme", "bolt", "cedar", "delta"),
-            3,
-            IdempotencyService.mount(Duration.ofHours(24), CAPACITY_BYTES),
-            Services.mount("shared", HostilePartyTest::define));
+    private final ServiceHarness group = newGroup();
     private final BatchExecutor executor = group.unwrap(BatchExecutor.class);
     private int keys;
+
+    private static ServiceHarness newGroup() {
+        return ServiceHarness.ofParties(
+                List.of("acme", "bolt", "cedar", "delta"),
+                3,
+                IdempotencyService.mount(Duration.ofHours(24), CAPACITY_BYTES),
+                Services.mount("shared", HostilePartyTest::define));
+    }
 
     private static LeasedMap<Long, String> define(Definition service) {
         service.capacity(CAPACITY_BYTES);
@@ -104,6 +118,14 @@ class HostilePartyTest {
                         places.open(call.nextId(), call.party().orElseThrow(), call, Reason.FULL, Reason.FULL));
         service.action(Compute.class, (compute, call) -> service.spend(compute.steps()));
         service.command(Whose.class, (whose, call) -> call.party().orElseThrow());
+        service.command(Fetch.class, (fetch, call) -> ByteString.copyFrom(new byte[100_000]));
+        ServiceMap<Long, Long> runs = service.map("runs", Long.class, Long.class);
+        service.action(Repeat.class, (repeat, call) -> call.every(Duration.ofSeconds(repeat.seconds()), repeat));
+        service.timer(
+                Repeat.class,
+                (repeat, call) ->
+                        runs.put(repeat.seconds(), runs.get(repeat.seconds()).orElse(0L) + 1));
+        service.query(Runs.class, asked -> runs.get(asked.seconds()).orElse(0L));
         service.event(Announce.class);
         service.retainEvents(20, 1 << 20, Duration.ofHours(1));
         service.action(Announce.class, (event, call) -> call.publish(event));
@@ -144,7 +166,10 @@ class HostilePartyTest {
     }
 
     private Validation.Applicant applicant(Identity key) {
-        ByteString envelope = envelope(key, new Whose());
+        return applicant(envelope(key, new Whose()));
+    }
+
+    private Validation.Applicant applicant(ByteString envelope) {
         return new BatchValidation(
                         new CheckedEnvelopes(
                                 new EnvelopeCheck(executor.configurations().groupId(), Ed25519.fastest())),
@@ -220,21 +245,114 @@ class HostilePartyTest {
     }
 
     @Test
-    void orderedBytesCountAgainstThePartyAndDrain() {
-        Identity other = newClient("delta");
-        decide(authority -> authority.limitOrderedBytes(1 << 20));
-        expect(
-                CoreStatus.UNKNOWN_SERVICE,
-                group.execute(newClient("delta"), 12_345, ByteString.copyFrom(new byte[2 << 20])));
-        assertEquals(Validation.Credit.GOOD, applicant(newClient("acme")).credit());
+    void eachCopyOfAnEnvelopeThatIsNeverSpentCountsForItsParty() {
+        RequestedOperation fetch = new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new Fetch()));
+        ByteString endless = new EnvelopeSigner(executor.configurations().groupId(), newClient("delta"))
+                .sign(1, 1, Collections.nCopies(44, fetch));
+        long before = usageOf("delta").orderedBytes();
+        IntStream.range(0, 3).forEach(copy -> group.orderTogether(List.of(endless)));
+        assertEquals(before + 3L * endless.size(), usageOf("delta").orderedBytes());
+    }
+
+    private PartyUsage usageOf(String party) {
+        return executor.partyUsage().stream()
+                .filter(usage -> usage.party().equals(party))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aLeaderCannotBlameARivalWithItsOldEnvelopesOrItsRevokedKey() {
+        Identity stolen = newClient("acme");
+        as("acme").revoke(stolen.id());
+        ByteString old = envelope(newClient("acme"), new Whose());
+        ByteString junk = envelope(stolen, new Whose());
+        ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
+        assertEquals(Map.of(), time.totals(executor.timedBy(time)));
+        long before = usageOf("acme").orderedBytes();
+        List.of(old, old, junk).forEach(each -> group.orderTogether(List.of(each)));
+        assertEquals(before + 2L * old.size() + junk.size(), usageOf("acme").orderedBytes());
+        assertEquals(old.size() + junk.size(), usageOf("acme").disputableBytes());
+        assertEquals(Map.of("acme", Duration.ofNanos(1)), time.totals(executor));
+    }
+
+    @Test
+    void aSuspendedPartyKeepsOnlyItsVoteUntilTheSuspensionIsLifted() {
+        Identity eve = newClient("delta");
+        group.client(eve).call(new Store("kept"));
+        long stored = usageOf("delta").storedBytes();
+        assertRefused("one of the parties", () -> as("acme").suspend("detla"));
+        assertRefused("delta is not suspended", () -> as("acme").liftSuspension("delta"));
+        decide(authority -> authority.suspend("delta"));
         assertEquals(
-                Validation.Credit.GOOD,
-                applicant(ServiceHarness.identity("delta")).credit());
-        for (Validation.Credit expected :
-                List.of(Validation.Credit.OVERDRAWN, Validation.Credit.SPENT, Validation.Credit.GOOD)) {
-            assertEquals(expected, applicant(other).credit());
-            group.advance(Duration.ofMinutes(31));
+                List.of(false, false, false, true), Lists.transform(as("delta").usage(), PartyUsage::isSuspended));
+        for (Identity key : List.of(eve, ServiceHarness.identity("delta"))) {
+            assertRefused("party is suspended", () -> group.client(key).call(new Whose()));
+            assertRefused("party is suspended", () -> group.client(key).call(new Runs(1)));
+            ByteString orderedRead = CoreCommands.read(NamedRequest.TAG, NamedRequest.payloadOf(new Runs(1)));
+            expect(CoreStatus.CLIENT_NOT_PERMITTED, group.execute(key, CoreCommands.TAG, orderedRead));
+            assertFalse(executor.mayRead(key.id(), "any topic"));
+            assertTrue(applicant(key).isThrottled());
         }
+        assertRefused("party is suspended", () -> newClient("delta"));
+        assertFalse(applicant(newClient("acme")).isThrottled());
+
+        List.of("delta", "acme")
+                .forEach(party -> assertThrows(
+                        MoreApprovalsNeededException.class, () -> as(party).liftSuspension("delta")));
+        as("bolt").liftSuspension("delta");
+        assertEquals("delta", group.client(eve).call(new Whose()));
+        assertEquals(stored, usageOf("delta").storedBytes());
+    }
+
+    @Test
+    void aSuspensionSurvivesAKeyRotationAndARecovery() throws MalformedStateException {
+        Identity eve = newClient("delta");
+        decide(authority -> authority.suspend("delta"));
+        decide(authority ->
+                authority.transferTo(with("delta", group.client("renewed").id())));
+        assertRefused("party is suspended", () -> group.client("renewed").call(new Whose()));
+
+        BatchExecutor successor = newGroup().unwrap(BatchExecutor.class);
+        successor.restore(
+                executor.handOver(successor.configurations().genesis(), executor.rules(), group.sequence() + 1, 1));
+        assertTrue(successor.isSuspended(eve.id()));
+    }
+
+    @Test
+    void theFrequentTimersOfASuspendedPartyRecurOnceAnHour() {
+        group.advance(Duration.ofSeconds(1));
+        group.client("acme").call(new Repeat(600));
+        group.client("delta").call(new Repeat(599));
+        group.client("delta").call(new Repeat(3_600));
+        decide(authority -> authority.suspend("delta"));
+        IntStream.range(0, 12).forEach(unused -> group.advance(Duration.ofMinutes(10)));
+        assertEquals(
+                List.of(12L, 2L, 2L),
+                Lists.transform(
+                        List.of(600, 599, 3_600), period -> group.client("acme").call(new Runs(period))));
+    }
+
+    @Test
+    void theReplicaOfASuspendedPartyPassesAdmissionFreelyOnlyWithRoutineCommands() {
+        Identity replica = ServiceHarness.identity("its replica");
+        PartyCard card = PartyCard.sign(
+                "echo", ServiceHarness.identity("echo"), replica, Address.parse("echo:1"), Instant.EPOCH);
+        decide(authority -> authority.admit(card, OptionalInt.of(3)));
+        decide(authority -> authority.suspend("echo"));
+        List<ByteString> envelopes = Stream.of(
+                        CoreCommands.clockReading(1),
+                        CoreCommands.endorse(ByteString.copyFrom(new byte[1_000])),
+                        CoreCommands.accuseOfVotes(ByteString.EMPTY))
+                .map(command -> new EnvelopeSigner(executor.configurations().groupId(), replica)
+                        .sign(9, 9, List.of(new RequestedOperation(CoreCommands.TAG, command))))
+                .toList();
+        assertEquals(
+                List.of(false, true, true),
+                Lists.transform(envelopes, each -> applicant(each).isThrottled()));
+        long before = usageOf("echo").orderedBytes();
+        group.orderTogether(envelopes.subList(1, 2));
+        assertEquals(before + envelopes.get(1).size(), usageOf("echo").orderedBytes());
     }
 
     @Test
@@ -366,7 +484,7 @@ class HostilePartyTest {
         long ofAcme = as("acme").usage().get(0).storedBytes();
         assertRefused("has left", () -> as("acme").freeStorage("delta", "shared", "texts"));
         decide(authority -> authority.expel("delta", OptionalInt.of(3), /* mayLowerF= */ false));
-        assertRefused("[texts]", () -> as("acme").freeStorage("delta", "shared", "places"));
+        assertRefused("texts", () -> as("acme").freeStorage("delta", "shared", "places"));
 
         decide(authority -> authority.freeStorage("delta", "shared", "texts"));
 
@@ -407,10 +525,13 @@ class HostilePartyTest {
                 NamedRequest.TAG, NamedRequest.payloadOf(new Compute(EnvelopeWork.CLIENT_STEPS_MAX / 10)));
         ByteString spread = new EnvelopeSigner(executor.configurations().groupId(), newClient("acme"))
                 .sign(1, 1, Collections.nCopies(30, tenth));
+        long before = usageOf("acme").orderedBytes();
         for (int batch = 0; batch < 31; batch++) {
             group.orderTogether(List.of(envelope(eve, new Compute(EnvelopeWork.CLIENT_STEPS_MAX - 1_000)), spread));
         }
-        assertEquals(spread.size(), as("bolt").usage().get(0).orderedBytes());
+        assertEquals(
+                before + spread.size(),
+                usageOf("acme").orderedBytes() - usageOf("acme").disputableBytes());
     }
 
     @Test

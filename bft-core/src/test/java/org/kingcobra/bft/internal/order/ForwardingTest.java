@@ -60,19 +60,21 @@ class ForwardingTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GOOD, TAKEN, false", "SPENT, BUSY, false", "OVERDRAWN, BUSY, true"})
-    void aLeaderTakesForwardsOfAPartyForLongerThanItsRequests(
-            Validation.Credit credit, Admission.Outcome outcome, boolean refusesForward) {
+    @CsvSource({"false, TAKEN", "true, BUSY"})
+    void aLeaderTakesFewRequestsAndNoForwardOfAThrottledKey(boolean isThrottled, Admission.Outcome outcome) {
         TestReplica leader = new TestReplica(0, Incarnation.first(4), SETTINGS, new TestReplica.Trust() {
             @Override
             public Applicant admits(ByteString envelope, Digest digest) {
-                return new Applicant(Optional.of(ClientId.keyless(Digest.ZERO)), "", credit);
+                return new Applicant(Optional.of(ClientId.keyless(Digest.ZERO)), "", isThrottled);
             }
         });
         assertEquals(
-                refusesForward,
+                isThrottled,
                 TestReplica.sent(leader.receive(2, new Message.Forward(ByteString.copyFromUtf8("forwarded"))))
                         .isEmpty());
+        for (int i = 0; i < Admitting.STRANGERS_PER_SECOND; i++) {
+            assertEquals(Admission.Outcome.TAKEN, submit(leader, "early " + i).outcome());
+        }
         assertEquals(outcome, submit(leader, "requested").outcome());
     }
 

@@ -4,15 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.Context;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Service;
@@ -23,13 +29,16 @@ import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.ThreadTime;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
+import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
 
 class PendingReadsTest {
@@ -215,5 +224,53 @@ class PendingReadsTest {
         held.settle(0);
 
         assertEquals(64, Collections.frequency(answered, 70));
+    }
+
+    record Count(long steps) implements Query<Long> {}
+
+    /** Each query of delta stands for 40 ms, and the test lasts a second. */
+    @ParameterizedTest
+    @CsvSource({"0, false, 25", "1, false, 13", "3, false, 7", "3, true, 7"})
+    void aPartysCostlyReadsTakeAnEqualPartOfTheTimeWhileOthersAreActive(
+            int others, boolean sendCommands, int expected) {
+        List<String> parties = List.of("acme", "bolt", "cedar", "delta");
+        ServiceHarness group = ServiceHarness.ofParties(parties, 3, Services.mount("costly", service -> {
+            service.query(Count.class, count -> {
+                service.spend(count.steps());
+                return 0L;
+            });
+            return service;
+        }));
+        ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
+        BatchExecutor state = group.unwrap(BatchExecutor.class).timedBy(time);
+        assertTrue(time.totals(state).isEmpty());
+        PendingReads held = new PendingReads(
+                () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), 500_000);
+        List<ClientId> keys =
+                parties.stream().map(party -> group.client(party).id()).toList();
+        for (long now = 0; now < 1_000_000; now += 40_000) {
+            for (ClientId key : keys.subList(0, others)) {
+                if (sendCommands) {
+                    held.onExecuted(List.of(new EnvelopeWork(Digest.ZERO, key, 1, 1, true, true)), now);
+                } else {
+                    held.add(count(key, 0), now);
+                }
+            }
+            held.add(count(keys.get(3), 2_000_000), now);
+            held.settle(now + 40_000);
+        }
+        assertEquals(expected, Collections.frequency(answered, 2_000_000), 1);
+        assertEquals(sendCommands ? 0 : 25 * others, Collections.frequency(answered, 0), others);
+        assertEquals(
+                Duration.ofNanos(Collections.frequency(answered, 2_000_000)),
+                time.totals(state).get("delta"));
+    }
+
+    private PendingReads.ReadRequest count(ClientId key, int steps) {
+        return new PendingReads.ReadRequest(
+                new PendingReads.ReadId(new ClientInstance(key, 0), ++numbers),
+                0,
+                new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(new Count(steps))),
+                answer -> answer.result().ifPresent(bytes -> answered.add(steps)));
     }
 }

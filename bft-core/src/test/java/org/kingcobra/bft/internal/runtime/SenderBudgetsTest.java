@@ -107,4 +107,14 @@ class SenderBudgetsTest {
         assertTrue(budgets.takeAwaited(PEER, answer, nowMicros));
         assertFalse(budgets.takeAwaited(PEER, answer, nowMicros));
     }
+
+    @Test
+    void aSuspendedKeyWaitsATenthOfASecondForEachFrameAndASecondForEach100Kilobytes() {
+        SenderBudgets own = new SenderBudgets();
+        ClientId key = ClientId.AUTHORITY;
+        own.chargeSuspended(key, 1 << 20, 0);
+        long before = own.pauseMicros(key, 0);
+        own.chargeSuspended(key, 100_000, 0);
+        assertEquals(before + 1_100_000, own.pauseMicros(key, 0));
+    }
 }

@@ -433,9 +433,12 @@ public final class GovernCommand implements Callable<Integer> {
         return run(authority -> "dropped permits: " + authority.dropPermitsSince(batch));
     }
 
-    @Command(name = "budget", description = "Sets how many MiB of envelopes each party may have ordered in a day.")
-    int budget(@Parameters(paramLabel = "MIB") int mebibytes) throws UsageException {
-        return perform(authority -> authority.limitOrderedBytes((long) mebibytes << 20));
+    @Command(name = "suspend", description = "Stops serving a party's clients. The party keeps its votes and its data.")
+    int suspend(
+            @Parameters(paramLabel = "PARTY") String party,
+            @Option(names = "--lift", description = "serve its clients again") boolean lifts)
+            throws UsageException {
+        return perform(lifts ? authority -> authority.liftSuspension(party) : authority -> authority.suspend(party));
     }
 
     @Command(name = "revoke", description = "Removes a client from the list. A party removes its own alone.")

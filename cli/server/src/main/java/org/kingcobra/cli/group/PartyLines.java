@@ -3,6 +3,7 @@ package org.kingcobra.cli.group;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.admin.GroupAuthority;
@@ -25,10 +27,18 @@ final class PartyLines {
 
     private PartyLines() {}
 
-    static String of(PartyUsage usage) {
-        return "party " + usage.party() + ": " + usage.keys() + " of " + usage.keysMax() + " client keys, "
-                + (usage.storedBytes() >> 10) + " KiB stored, " + (usage.orderedBytes() >> 20) + " of "
-                + (usage.orderedBytesPerDay() >> 20) + " MiB of its daily budget ordered";
+    /** The thread time is the median of the replicas' reports, so that a faulty replica cannot blame a rival. */
+    static String of(PartyUsage usage, GroupStatus status) {
+        long[] seconds = status.replicas().stream()
+                .filter(GroupStatus.MemberStatus::votes)
+                .map(replica -> replica.report().map(own -> own.threadTime().get(usage.party())))
+                .mapToLong(time -> time.map(Duration::toSeconds).orElse(0L))
+                .sorted()
+                .toArray();
+        return "party " + usage.party() + (usage.isSuspended() ? ", suspended: " : ": ") + usage.keys() + " of "
+                + usage.keysMax() + " client keys, " + (usage.storedBytes() >> 10) + " KiB stored, "
+                + (usage.orderedBytes() >> 20) + " MiB ordered (" + (usage.disputableBytes() >> 20) + " disputable), "
+                + seconds[seconds.length / 2] + " s of thread time";
     }
 
     /** The oldest permit comes first, so a thief's permits stand together. */

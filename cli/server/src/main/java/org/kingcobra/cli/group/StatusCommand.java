@@ -117,7 +117,7 @@ public final class StatusCommand implements Callable<Integer> {
         Optional<FaultRecord> record = status.faultsStillTolerated() < 0
                         || status.split().filter(Split::isOfTheService).isPresent()
                 ? Optional.empty()
-                : readRecord(config, notes);
+                : readRecord(config, status, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
         StatusAdvice advice = new StatusAdvice(status, config.historyId());
         notes.addAll(advice.lines());
@@ -181,7 +181,8 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     /** The record is advice here, so a failure to read it is a note. */
-    private Optional<FaultRecord> readRecord(GroupConfig config, List<String> notes) throws UsageException {
+    private Optional<FaultRecord> readRecord(GroupConfig config, GroupStatus status, List<String> notes)
+            throws UsageException {
         try (Client client = reader.connect(config, Duration.ofMillis(timeoutMillis))) {
             FaultRecord record = FaultRecord.read(client);
             record.convictions().stream()
@@ -190,7 +191,7 @@ public final class StatusCommand implements Callable<Integer> {
             record.advice().ifPresent(notes::add);
             notes.addAll(absences(record));
             if (config.chain().newest().parties().containsKey(client.id())) {
-                new GroupAuthority(client).usage().forEach(usage -> notes.add(PartyLines.of(usage)));
+                new GroupAuthority(client).usage().forEach(usage -> notes.add(PartyLines.of(usage, status)));
             }
             notes.addAll(WarningLines.read(client, config, Instant.now()));
             return Optional.of(record);

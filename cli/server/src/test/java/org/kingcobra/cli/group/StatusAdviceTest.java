@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -41,6 +42,7 @@ class StatusAdviceTest {
                             List.of(),
                             new TreeMap<>(),
                             new TreeMap<>(),
+                            Map.of(),
                             Split.Trace.NONE)));
         }
     }

@@ -57,10 +57,10 @@ final class AuthorityDraws {
                                 .addAllParties(present.parties().values()));
             }
             case DROP_PERMITS_SINCE -> command.setDropPermitsSince(group.sequence() - random.below(40));
-            case ORDERED_BYTES_PER_DAY ->
-                command.setOrderedBytesPerDay(random.pick(List.of(1L << 20, 1L << 45)) + random.below(3) - 1);
             case CLIENT_POLICY ->
                 command.setClientPolicy(ClientPolicyProto.newBuilder().setRestricted(onceIn(2)));
+            case SUSPEND -> command.setSuspend("party-" + random.below(4));
+            case LIFT_SUSPENSION -> command.setLiftSuspension("party-" + random.below(4));
             case PERMIT -> command.setPermit(cut(pieces.key(chain)));
             case REVOKE -> command.setRevoke(cut(pieces.key(chain)));
             case RETRACT -> command.setRetract(true);

@@ -144,6 +144,8 @@ final class Reexecution implements Check, Order {
         private int nextReply;
         private int command;
         /** Whether the client policy admits the sender of the present envelope. */
+        private boolean isSuspended;
+
         private boolean isServed;
 
         OneBatch(Executed event) {
@@ -231,6 +233,7 @@ final class Reexecution implements Check, Order {
                     services.clock().isFounder(envelope.client()),
                     services.core().partyOf(envelope.client()));
             isServed = services.core().serves(envelope.client());
+            isSuspended = services.core().isSuspended(envelope.client());
             int end = firstPutOff(reply);
             for (int i = 0; i < end && !stopped; i++) {
                 OperationResult result = reply.getResults(i);
@@ -271,7 +274,8 @@ final class Reexecution implements Check, Order {
         private Optional<Reply> execute(Envelope envelope, int index, Reply actual) {
             RequestedOperation operation = envelope.operations().get(index);
             int number = command++;
-            if (!isServed && !services.core().isDuty(event.sequence(), envelope.client(), operation)) {
+            boolean mayRun = isServed && (!isSuspended || CoreModel.survivesSuspension(operation, index));
+            if (!mayRun && !services.core().isDuty(event.sequence(), envelope.client(), operation)) {
                 expect(services.core().notServed(), envelope, index, actual);
                 return Optional.empty();
             }

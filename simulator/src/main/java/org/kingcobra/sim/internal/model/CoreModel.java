@@ -118,6 +118,18 @@ public final class CoreModel {
         return authority.serves(key);
     }
 
+    /** Whether the key's party is suspended now. */
+    public boolean isSuspended(ClientId key) {
+        return authority.isSuspended(key);
+    }
+
+    /** A suspended party may still govern, with the first operation of an envelope. It permits no client. */
+    public static boolean survivesSuspension(RequestedOperation operation, int index) {
+        return index == 0
+                && operation.service() == CoreCommands.TAG
+                && !parse(operation.payload()).getAuthority().hasPermit();
+    }
+
     /** Whether the operation passes any client policy: it is a recall, or a replica keeps the group running with it. */
     public boolean isDuty(long sequence, ClientId sender, RequestedOperation operation) {
         CoreCommandProto command = parse(operation.payload());
@@ -289,12 +301,8 @@ public final class CoreModel {
             case REVOKE -> authority.revoke(command.getRevoke());
             case UPGRADE -> versions.order(command.getUpgrade(), step.sequence());
             case LIFT -> convictions.lift(step, command.getLift());
-            case ORDERED_BYTES_PER_DAY -> {
-                require(
-                        command.getOrderedBytesPerDay() >= 1 << 20 && command.getOrderedBytesPerDay() <= 1L << 45,
-                        CoreRefusal.BUDGET_OUT_OF_RANGE);
-                yield () -> {};
-            }
+            case SUSPEND -> authority.setSuspended(command.getSuspend(), /* suspends= */ true);
+            case LIFT_SUSPENSION -> authority.setSuspended(command.getLiftSuspension(), /* suspends= */ false);
             case ERASE -> () -> {}; // The model of the client table forgets the results.
             case RESUME -> convictions::resume;
             default -> throw new CoreRefusal.BrokenRule(CoreRefusal.APPROVAL_OF_NOTHING);

@@ -39,6 +39,10 @@ final class ModelAuthority {
 
     private final Map<ClientId, Issue> issues = new TreeMap<>();
     private final Set<ClientId> dropped = new TreeSet<>();
+    private final Set<String> suspended = new TreeSet<>();
+
+    /** The party that has permitted each key last. A ban does not change it. */
+    private final Map<ClientId, String> payers = new TreeMap<>();
 
     private long lastProposal;
 
@@ -106,6 +110,7 @@ final class ModelAuthority {
         if (command.hasPermit() && (!party.equals(owners.get(client)) || dropped.contains(client))) {
             require(Collections.frequency(admissions, party) < keysPerPartyMax, CoreRefusal.PERMIT_BEYOND_THE_QUOTA);
             owners.put(client, party);
+            payers.put(client, party);
             admissions.add(party);
         }
         if (!party.equals(owners.get(client))) {
@@ -122,6 +127,9 @@ final class ModelAuthority {
     }
 
     boolean serves(ClientId key) {
+        if (isSuspended(key)) {
+            return holdsAuthority(key) || listed.contains(key) || members.isMember(key);
+        }
         return !policy.getRestricted()
                 || listed.contains(key)
                 || !partyOf(key).isEmpty()
@@ -211,6 +219,26 @@ final class ModelAuthority {
 
     Runnable serve(ClientPolicyProto wanted) {
         return () -> policy = wanted;
+    }
+
+    /** Whether the key is a replica, a client or an own key of a suspended party. */
+    boolean isSuspended(ClientId key) {
+        if (suspended.isEmpty() || members.newest().parties().isEmpty()) {
+            return false;
+        }
+        return suspended.contains(
+                members.isMember(key)
+                        ? members.newest()
+                                .holder(members.newest().replicaIdOf(key))
+                                .orElseThrow()
+                                .party()
+                        : members.allParties().getOrDefault(key, payers.getOrDefault(key, "")));
+    }
+
+    Runnable setSuspended(String party, boolean suspends) {
+        require(members.allParties().containsValue(party), CoreRefusal.SUSPENSION_OF_NO_PARTY);
+        require(suspends != suspended.contains(party), CoreRefusal.SUSPENSION_UNCHANGED);
+        return suspends ? () -> suspended.add(party) : () -> suspended.remove(party);
     }
 
     Runnable permit(ByteString key) {

@@ -385,6 +385,13 @@ final class ModelMembers {
         });
     }
 
+    /** The keys with which parties govern or have governed, with their names. */
+    Map<ClientId, String> allParties() {
+        Map<ClientId, String> all = new TreeMap<>();
+        chain.forEach(each -> all.putAll(each.parties()));
+        return all;
+    }
+
     boolean wasOfAParty(ClientId key) {
         return chain.stream().anyMatch(each -> each.parties().containsKey(key));
     }

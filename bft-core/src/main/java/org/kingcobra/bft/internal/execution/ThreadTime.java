@@ -1,0 +1,48 @@
+package org.kingcobra.bft.internal.execution;
+
+import com.google.common.collect.ImmutableSortedMap;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.kingcobra.bft.model.ClientId;
+
+/**
+ * Measures how long one replica's thread works for each party. It is no replicated state, and is not thread-safe.
+ * Only {@link #totals} looks up the party of a key, and a group without parties never reads the clock.
+ */
+public final class ThreadTime {
+    private final LongSupplier clockNanos;
+    private final Map<ClientId, Long> recentNanos = new LinkedHashMap<>();
+    private final Map<String, Duration> byParty = new TreeMap<>();
+    private boolean hasParties;
+    private long startNanos;
+
+    public ThreadTime(LongSupplier clockNanos) {
+        this.clockNanos = clockNanos;
+    }
+
+    /** Begins a piece of work. Nobody pays for the time since the last charge. */
+    public void start() {
+        startNanos = hasParties ? clockNanos.getAsLong() : 0;
+    }
+
+    /** Charges a key or an account for the time since the last start or charge. */
+    public void charge(ClientId key) {
+        if (hasParties) {
+            long sinceNanos = startNanos;
+            start();
+            recentNanos.merge(key, startNanos - sinceNanos, Long::sum);
+        }
+    }
+
+    /** The time of each party since the first call. The shell calls this regularly, between two pieces of work. */
+    public Map<String, Duration> totals(BatchExecutor state) {
+        hasParties = !state.configuration().parties().isEmpty();
+        recentNanos.forEach((key, nanos) ->
+                state.payerOf(key).ifPresent(party -> byParty.merge(party, Duration.ofNanos(nanos), Duration::plus)));
+        recentNanos.clear();
+        return ImmutableSortedMap.copyOf(byParty);
+    }
+}
