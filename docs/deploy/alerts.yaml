@@ -124,6 +124,32 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is 85 % full. Enlarge it."
+      # The rules on parties also work if you scrape only your own replica. They compare each party with the median party.
+      # While all p parties are active, a flood of queries gets 1/p of the thread.
+      - record: job_party:kingcobra_thread_seconds:rate2m
+        expr: quantile by (job, party) (0.5, rate(kingcobra_party_thread_seconds_total[2m]))
+      - alert: KingCobraPartyTakesThread
+        expr: >-
+          job_party:kingcobra_thread_seconds:rate2m > on (job) group_left () 2 * quantile by (job) (0.5, job_party:kingcobra_thread_seconds:rate2m)
+          and job_party:kingcobra_thread_seconds:rate2m > on (job) group_left () 0.75 / count by (job) (job_party:kingcobra_thread_seconds:rate2m)
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.party }} takes {{ $value | humanizePercentage }} of the replicas' time. Ask it why, or run kingcobra govern suspend."
+      # A rival's leader can cause the disputable bytes, so they name nobody. The gauges jump when a replica catches up, so "for" exceeds the range.
+      - record: job_party:kingcobra_ordered_bytes:rate2m
+        expr: quantile by (job, party) (0.5, delta(kingcobra_party_ordered_bytes[2m]) - delta(kingcobra_party_disputable_bytes[2m])) / 120
+      - alert: KingCobraPartyOrdersBytes
+        expr: job_party:kingcobra_ordered_bytes:rate2m > 200000 > on (job) group_left () 2 * quantile by (job) (0.5, job_party:kingcobra_ordered_bytes:rate2m)
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.party }} adds {{ $value | humanize }}B a second to each history. Ask it why, or run kingcobra govern suspend."
+      - alert: KingCobraUnattributedBytes
+        expr: quantile by (job) (0.5, rate(kingcobra_ordered_bytes_total[2m])) - 1.1 * sum by (job) (job_party:kingcobra_ordered_bytes:rate2m) > 200000
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The group orders repeats, or envelopes of keys without a party. Check on the dashboard who leads at those times."
       # The next rules need "kingcobra console --monitor" as one more target of the group's job.
       # Anybody can open a channel or define a type. So only those whose owner is named in group.yaml raise a warning.
       - alert: KingCobraStaleChannel

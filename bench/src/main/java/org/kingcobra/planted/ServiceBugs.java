@@ -127,6 +127,10 @@ final class ServiceBugs {
                         "each key of a party has its own turn in the queues",
                         in("PartyKeys", "partyOf(key).map(this::accountOf).orElse(key)", "key")),
                 bug(
+                        "suspended-party-keeps-its-own-key",
+                        "a suspended party still calls services with its own key",
+                        in("BatchExecution", "CoreCommands.survivesSuspension(operation)", "isPermitted")),
+                bug(
                         "party-edits-anothers-client",
                         "a party alone may permit the clients of other parties",
                         in("PartyKeys", "known.filter(permit -> permit.party().equals(party))", "known")),

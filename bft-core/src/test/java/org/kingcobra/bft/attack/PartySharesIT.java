@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -130,6 +131,11 @@ class PartySharesIT {
         await().atMost(LoopbackGroup.WAIT).until(() -> !connected.isServed());
         Intruder ownKey = connect(Identities.wellKnown("delta"));
         await().atMost(LoopbackGroup.WAIT).until(() -> answered(ownKey, 1) == 0);
+        await().atMost(LoopbackGroup.WAIT)
+                .until(() -> running.submitRead(1, ByteString.EMPTY)
+                        .handle((reply, failure) -> failure != null)
+                        .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+                        .join());
         try (Client late = Clients.connect(group.config, key)) {
             for (Client client : List.of(late, running)) {
                 String message = String.valueOf(assertThrows(RuntimeException.class, () -> FaultRecord.read(client)));

@@ -149,7 +149,7 @@ public final class Admitting {
     Batch nextBatch(long sequence) {
         while (true) {
             List<Request> taken = freshness.mayPropose()
-                    ? pool.take(sequence, state.roundTrips.toQuorumMicros())
+                    ? pool.take(sequence)
                     : pool.takeOfReplicas(sequence, state.membership::isOf);
             Batch batch = taken.isEmpty() ? Batch.EMPTY : state.validation.proposable(batchOf(taken));
 

@@ -1,7 +1,5 @@
 package org.kingcobra.bft.internal.pool;
 
-import com.google.common.collect.LinkedHashMultiset;
-import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +30,7 @@ public final class RequestPool {
      * @param isFirst whether the envelope begins its batch, so that it is sure to be executed
      * @param turn its virtual time in the fair queue
      */
-    private record Proposed(ClientId account, long sequence, boolean isFirst, long costSteps, long turn) {}
+    private record Proposed(long sequence, boolean isFirst, long costSteps, long turn) {}
 
     /** The pool's capacity for each envelope that it may hold. The total is at least four full batches. */
     public static final int ENVELOPE_BYTES = 4 << 10;
@@ -42,15 +40,6 @@ public final class RequestPool {
 
     /** A new key is expected to fill its share with 32 KiB. */
     private static final long NEW_KEY_STEPS_PER_KIB = EnvelopeWork.CLIENT_STEPS_MAX / 32;
-
-    /** The proposed envelopes of one account that keep a group busy without a distance between its replicas. */
-    static final int PIPELINE_ENVELOPES = 32;
-
-    /** The time that a replica needs for a small envelope. */
-    private static final long ENVELOPE_MICROS = 100;
-
-    /** Accounts compete if they have had turns within this many batches. */
-    static final int COMPETING_BATCHES = 32;
 
     private static final int KNOWN_KEYS_MAX = 4_096;
     private static final long NEVER = Long.MAX_VALUE;
@@ -71,10 +60,6 @@ public final class RequestPool {
 
     /** The steps for each KiB that the keys' envelopes have taken lately, the least recent key first. */
     private final Map<ClientId, Long> stepsPerKiB = new LinkedHashMap<>();
-
-    private final Multiset<ClientId> proposedByAccount = LinkedHashMultiset.create();
-    private Optional<ClientId> lastServed = Optional.empty();
-    private long competingUntil;
 
     private long bytes;
     private long arrivals;
@@ -148,7 +133,7 @@ public final class RequestPool {
      * the expected work of all unexecuted proposals would exceed that of one batch. One envelope of each replica is
      * appended.
      */
-    public List<Request> take(long sequence, long roundTripMicros) {
+    public List<Request> take(long sequence) {
         List<Request> batch = new ArrayList<>();
         Optional<Map.Entry<Integer, Request>> slot =
                 slotAfter(lastPeer).or(() -> queue.size() == 0 ? slotAfter(-1) : Optional.empty());
@@ -164,9 +149,7 @@ public final class RequestPool {
         long batchBytes = batch.isEmpty() ? 0 : batch.get(0).envelope().size();
         while (queue.size() > 0 && (batch.isEmpty() || batch.size() < positions)) {
             Request next = queue.first().request();
-            if (!fits(next)
-                    || (sequence < competingUntil && hasEnough(next.account(), roundTripMicros))
-                    || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
+            if (!fits(next) || (batchBytes + next.envelope().size() > batchBytesMax && !batch.isEmpty())) {
                 break;
             }
             batchBytes += next.envelope().size();
@@ -213,14 +196,6 @@ public final class RequestPool {
         return proposed.containsKey(envelope) && proposed.get(envelope).isFirst();
     }
 
-    /**
-     * Nothing overtakes a proposal. An account with many clients would fill the window whenever its rivals wait for answers, and
-     * their next envelopes would wait behind all of that. So its backlog stays in the fair queue, beyond what keeps the group busy.
-     */
-    private boolean hasEnough(ClientId account, long roundTripMicros) {
-        return proposedByAccount.count(account) >= Math.max(PIPELINE_ENVELOPES, roundTripMicros / ENVELOPE_MICROS);
-    }
-
     private boolean fits(Request request) {
         return proposed.isEmpty() || proposedSteps + costSteps(request) <= EnvelopeWork.BATCH_STEPS_MAX;
     }
@@ -239,15 +214,8 @@ public final class RequestPool {
 
     private void propose(List<Request> batch, Request request, long sequence, long turn) {
         long costSteps = costSteps(request);
-        proposed.put(request.digest(), new Proposed(request.account(), sequence, batch.isEmpty(), costSteps, turn));
+        proposed.put(request.digest(), new Proposed(sequence, batch.isEmpty(), costSteps, turn));
         proposedSteps += costSteps;
-        proposedByAccount.add(request.account());
-        if (!request.isReplica()) {
-            competingUntil = lastServed.orElse(request.account()).equals(request.account())
-                    ? competingUntil
-                    : sequence + COMPETING_BATCHES;
-            lastServed = Optional.of(request.account());
-        }
         batch.add(request);
     }
 
@@ -268,7 +236,6 @@ public final class RequestPool {
         Pending waiting = pending.get(envelope);
         if (was != null) {
             proposedSteps -= was.costSteps();
-            proposedByAccount.remove(was.account());
         }
         if (was != null && waiting != null && keepsTurn) {
             queue.add(waiting, was.turn(), was.costSteps());

@@ -89,6 +89,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     private volatile boolean isClosed;
 
+    /** As of the last heartbeat, so that a call need not examine the links. */
+    private volatile boolean wasSuspended;
+
     /** A backup has one request at each replica at a time. */
     private final Map<Integer, BackupCall> backupCalls = new ConcurrentHashMap<>();
 
@@ -232,6 +235,11 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                                 + newest.voters().stream()
                                         .map(replicaId -> "; replica " + replicaId + ": " + describe(replicaId))
                                         .collect(Collectors.joining()));
+    }
+
+    @Override
+    public boolean isSuspended() {
+        return wasSuspended && isRefused(ClientSessions.SUSPENDED);
     }
 
     /** Up to 2f replicas may lack a permit that was just acknowledged, so n-f replicas must refuse the key. */
@@ -506,6 +514,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public ByteString heartbeat() {
+        wasSuspended = isRefused(ClientSessions.SUSPENDED);
         searchIfLost(transport);
         return LinkCodec.encode(configurations().newest().number());
     }

@@ -156,4 +156,9 @@ public interface GroupAccess {
     interface EventSink extends ReplySink {
         ClientId reader();
     }
+
+    /** Whether the replicas refuse this client's connections, because its party is suspended. */
+    default boolean isSuspended() {
+        return false;
+    }
 }

@@ -453,6 +453,10 @@ public final class GroupClient implements Client, ReplySink, Relay.Source {
             budget.takeInTime(
                     caller.bytes(), TimeUnit.MICROSECONDS.toNanos(deadlineMicros - nowMicros()), () -> end != null);
         }
+        if (group.isSuspended()) {
+            completions.fail(List.of(caller), group.whyNotConnected());
+            return;
+        }
         act(() -> {
             if (end != null) {
                 budget.give(caller.bytes());

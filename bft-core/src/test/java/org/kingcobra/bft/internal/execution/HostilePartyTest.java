@@ -47,6 +47,7 @@ import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.LeasedMap;
@@ -314,8 +315,10 @@ class HostilePartyTest {
         assertRefused("party is suspended", () -> group.client("renewed").call(new Whose()));
 
         BatchExecutor successor = newGroup().unwrap(BatchExecutor.class);
-        successor.restore(
-                executor.handOver(successor.configurations().genesis(), executor.rules(), group.sequence() + 1, 1));
+        Authority parties = executor.configuration().authority().orElseThrow();
+        Genesis genesis = new Genesis(
+                ServiceHarness.genesis().nonce(), ServiceHarness.genesis().replicas(), parties.keys(), 3);
+        successor.restore(executor.handOver(genesis, executor.rules(), group.sequence() + 1, 1));
         assertTrue(successor.isSuspended(eve.id()));
     }
 

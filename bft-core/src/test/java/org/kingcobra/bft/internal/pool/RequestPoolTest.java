@@ -15,7 +15,6 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -70,7 +69,7 @@ class RequestPoolTest {
 
         void propose() {
             while (unexecuted.size() < WINDOW) {
-                List<Request> batch = pool.take(executed + unexecuted.size() + 1, 0);
+                List<Request> batch = pool.take(executed + unexecuted.size() + 1);
                 if (batch.isEmpty()) {
                     return;
                 }
@@ -115,7 +114,7 @@ class RequestPoolTest {
         RequestPool pool = new RequestPool(4, 64, 1_024);
         assertEquals(List.of("a 5"), add(pool, "a 1", "a 2", "a 3", "a 4", "a 5"));
         assertEquals(List.of("a 4", "a 3", "b 3"), add(pool, "b 1", "b 2", "b 3"));
-        assertEquals(List.of("a 1", "b 1", "a 2", "b 2"), texts(pool.take(1, 0)));
+        assertEquals(List.of("a 1", "b 1", "a 2", "b 2"), texts(pool.take(1)));
     }
 
     @Test
@@ -138,14 +137,14 @@ class RequestPoolTest {
     void keysTakeTurnsAndEachKeepsItsOrder() {
         RequestPool pool = new RequestPool(64, 2, 1_024);
         add(pool, "a 1", "a 2", "a 3", "a 4", "a 5");
-        assertEquals(List.of("a 1", "a 2"), texts(pool.take(1, 0)));
+        assertEquals(List.of("a 1", "a 2"), texts(pool.take(1)));
         add(pool, "b 1", "b 2");
-        assertEquals(List.of("a 3", "b 1"), texts(pool.take(2, 0)));
-        assertEquals(List.of("a 4", "b 2"), texts(pool.take(3, 0)));
-        assertEquals(List.of("a 5"), texts(pool.take(4, 0)));
-        assertEquals(List.of(), pool.take(5, 0));
+        assertEquals(List.of("a 3", "b 1"), texts(pool.take(2)));
+        assertEquals(List.of("a 4", "b 2"), texts(pool.take(3)));
+        assertEquals(List.of("a 5"), texts(pool.take(4)));
+        assertEquals(List.of(), pool.take(5));
         pool.reset();
-        assertEquals(List.of("a 1", "a 2"), texts(pool.take(1, 0)));
+        assertEquals(List.of("a 1", "a 2"), texts(pool.take(1)));
     }
 
     @Test
@@ -154,7 +153,7 @@ class RequestPoolTest {
         add(pool, "a 1", "a 2", "b 1", "b 2");
         List<String> served = new ArrayList<>();
         for (long sequence = 1; sequence <= 20; sequence++) {
-            Request next = pool.take(sequence, 0).get(0);
+            Request next = pool.take(sequence).get(0);
             served.add(texts(List.of(next)).get(0));
             EnvelopeWork part = new EnvelopeWork(next.digest(), next.account(), 3, CLIENT_STEPS_MAX, true, false);
             pool.executed(sequence, List.of(next.digest()), List.of(part), sequence);
@@ -167,9 +166,9 @@ class RequestPoolTest {
         RequestPool pool = new RequestPool(64, 8, 100);
         List<String> all = List.of("a " + "x".repeat(48), "a " + "y".repeat(48), "a z", "a " + "z".repeat(99));
         add(pool, all.toArray(String[]::new));
-        assertEquals(all.subList(0, 2), texts(pool.take(1, 0)));
-        assertEquals(all.subList(2, 3), texts(pool.take(2, 0)));
-        assertEquals(all.subList(3, 4), texts(pool.take(3, 0)));
+        assertEquals(all.subList(0, 2), texts(pool.take(1)));
+        assertEquals(all.subList(2, 3), texts(pool.take(2)));
+        assertEquals(all.subList(3, 4), texts(pool.take(3)));
     }
 
     @Test
@@ -294,24 +293,24 @@ class RequestPoolTest {
         add(pool, "replica second");
         pool.forward(1, request("replica first"));
         pool.forward(2, request("replica second"));
-        assertEquals(List.of("replica first", "replica second"), texts(pool.take(1, 0)));
+        assertEquals(List.of("replica first", "replica second"), texts(pool.take(1)));
         pool.putBack(request("replica second").digest());
         add(pool, "a 1");
 
-        assertEquals(List.of("replica second", "a 1"), texts(pool.take(2, 0)));
+        assertEquals(List.of("replica second", "a 1"), texts(pool.take(2)));
     }
 
     @Test
     void anEnvelopeThatDidNotFitKeepsItsTurnAlthoughALargeOneFollowsIt() {
         RequestPool pool = new RequestPool(64, 1, 1 << 20);
         add(pool, "a 1", "a " + "x".repeat(100_000), "b 1");
-        Request first = pool.take(1, 0).get(0);
+        Request first = pool.take(1).get(0);
         pool.executed(
                 1,
                 List.of(first.digest()),
                 List.of(new EnvelopeWork(first.digest(), first.account(), 3, 0, false, false)),
                 1);
-        assertEquals(List.of(first), pool.take(2, 0));
+        assertEquals(List.of(first), pool.take(2));
     }
 
     @Test
@@ -327,17 +326,5 @@ class RequestPoolTest {
             leader.executeOne();
         }
         assertTrue(leader.finishedOf("client") >= 100 / REPLICAS - 2, "got " + leader.finishedOf("client"));
-    }
-
-    @Test
-    void aBacklogStaysInTheQueueWhileAccountsCompete() {
-        RequestPool pool = new RequestPool(4_096, 400, 1 << 20);
-        IntStream.range(0, 200).forEach(number -> add(pool, "crowd " + number));
-        add(pool, "rival 1", "accomplice " + "x".repeat(30_000));
-
-        assertEquals(1 + RequestPool.PIPELINE_ENVELOPES, pool.take(1, 0).size());
-        assertEquals(List.of(), pool.take(2, 0));
-        assertEquals(100 - RequestPool.PIPELINE_ENVELOPES, pool.take(2, 10_000).size(), "a distance needs more");
-        assertEquals(100, pool.take(1L + RequestPool.COMPETING_BATCHES, 0).size(), "the rival is silent");
     }
 }

@@ -87,6 +87,7 @@ class AlertRulesTest {
         String samples = Splitter.on(' ')
                 .omitEmptyStrings()
                 .splitToStream(alerts)
+                .map(alert -> alert.replace(":", "\",party=\""))
                 .map(alert -> "{labels: '{alertname=\"KingCobra" + alert + "\"}', value: 1}")
                 .collect(Collectors.joining(", "));
         Files.copy(RULES, folder.resolve("alerts.yaml"));
@@ -96,7 +97,7 @@ class AlertRulesTest {
                   - interval: 1m
                     input_series: [%s]
                     promql_expr_test:
-                      - expr: group by (alertname) (ALERTS{severity=~"%s",alertstate="firing"})
+                      - expr: group by (alertname, party) (ALERTS{severity=~"%s",alertstate="firing"})
                         eval_time: 10m
                         exp_samples: [%s]
                 """.formatted(String.join(", ", series), severity, samples));
@@ -160,6 +161,53 @@ class AlertRulesTest {
         add("jvm_memory_used_bytes", replica + "area=\"heap\"", heapPercent + "x10");
         add("jvm_memory_max_bytes", replica + "area=\"heap\"", "100x10");
         assertFiring("warning", alerts);
+    }
+
+    /**
+     * The figures are those of one minute, for the parties p0, p1 and so on. A fifth amount of bytes is that of no party.
+     * Where four replicas are scraped, the last one blames p1.
+     */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | 3 1 0 0         | 6 1 0 0     | 0  | ''
+            4 | 15 12 12 12     | 90 60 60 60 | 0  | ''
+            1 | 15 3 3 3        | 1 1 1 1     | 0  | PartyTakesThread:p0
+            4 | 15 3 3 3        | 60 1 1 1    | 0  | PartyTakesThread:p0 PartyOrdersBytes:p0
+            1 | 9 9 2 2 2 2 2   | 1 1 1 1     | 0  | PartyTakesThread:p0 PartyTakesThread:p1
+            1 | 1 1 1 1         | 60 1 1 1    | 59 | UnattributedBytes
+            4 | 1 1 1 1         | 1 1 1 1 60  | 0  | UnattributedBytes
+            """)
+    void anAlertNamesAPartyOnlyForItsOwnExcess(
+            int replicas, String seconds, String megabytes, int disputable, String alerts) throws Exception {
+        for (int id = 0; id < replicas; id++) {
+            String replica = "job=\"kingcobra\",instance=\"r" + id + "\"";
+            addByParty("thread_seconds_total", replica, id == 3 ? "0 60 0 0" : seconds, "");
+            addByParty("ordered_bytes", replica, id == 3 ? "0 999 0 0" : megabytes, "e6");
+            addByParty("disputable_bytes", replica, disputable + " 0 0 0", "e6");
+            int total = Splitter.on(' ')
+                    .splitToStream(megabytes)
+                    .mapToInt(Integer::parseInt)
+                    .sum();
+            add("kingcobra_ordered_bytes_total", replica, "0+" + total + "e6x10");
+        }
+        assertFiring("warning", alerts);
+    }
+
+    private void addByParty(String name, String replica, String increases, String exponent) {
+        int party = 0;
+        for (String increase : Splitter.on(' ').split(increases)) {
+            add("kingcobra_party_" + name, replica + ",party=\"p" + party++ + "\"", "0+" + increase + exponent + "x10");
+        }
+    }
+
+    @Test
+    void aReplicaThatCatchesUpBlamesNoParty() throws Exception {
+        for (String party : List.of("acme", "bolt", "cedar", "delta")) {
+            String labels = "job=\"kingcobra\",party=\"" + party + "\"";
+            add("kingcobra_party_ordered_bytes", labels, party.equals("acme") ? "1e12x8 0 1e12" : "0x10");
+            add("kingcobra_party_disputable_bytes", labels, "0x10");
+        }
+        assertFiring("warning", "");
     }
 
     /** The series are those that the console really serves, as one more target of a healthy group. */

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.base.Splitter;
+import com.google.common.reflect.Reflection;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -36,6 +39,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
@@ -102,7 +106,7 @@ class RunningGroupIT {
                     Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));
             ServiceHealth services =
                     ConsoleSnapshot.unread(Digest.ZERO, Map.of()).health();
-            assertNamesAreReal(scraped + "\n" + ServiceMeters.scrape(Optional.of(services)));
+            assertNamesAreReal(scraped + scrapeOfAParty(metrics) + "\n" + ServiceMeters.scrape(Optional.of(services)));
 
             int leader = (int) metrics.level(ReplicaMetrics.Level.LEADER);
             assertEquals(0, metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS));
@@ -141,16 +145,32 @@ class RunningGroupIT {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
+    /** This group has one owner, so the test announces a party to the meters. */
+    private static String scrapeOfAParty(ReplicaMetrics metrics) {
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        new ReplicaMeters(Reflection.newProxy(ReplicaMetrics.class, (proxy, method, arguments) -> {
+                    if (method.getName().equals("listen")) {
+                        ((ReplicaMetrics.MetricsListener) arguments[0]).partyKnown("acme");
+                    }
+                    return method.invoke(metrics, arguments);
+                }))
+                .bindTo(registry);
+        return "\n" + registry.scrape();
+    }
+
     private static void assertNamesAreReal(String scraped) throws IOException {
         assertEquals(
                 found("# TYPE (kingcobra_\\w+?)(_max)? ", scraped),
                 found("`(kingcobra_\\w+)`", Files.readString(DOCS.resolve("reference/metrics.md"))));
-        List<String> queries = new ArrayList<>(
-                found("(?s)expr: (.*?)\n +(?:for|labels):", Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
+        List<String> queries = new ArrayList<>(found(
+                "(?s)expr: (.*?)\n +(?:for|labels|- alert):", Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
         queries.addAll(new ObjectMapper()
                 .readTree(DOCS.resolve("deploy/dashboard.json").toFile())
                 .findValuesAsText("expr"));
         assertTrue(queries.size() > 30);
+        Set<String> recorded = found("record: (\\S+)", Files.readString(DOCS.resolve("deploy/alerts.yaml")));
+        recorded.forEach(
+                name -> queries.replaceAll(query -> query.replace(name, "up{}").replace("group_left", "")));
         for (String query : queries) {
             Set<String> selectors = found("(?<![\\w\"])([a-z]+_\\w++(?!\\()(\\{.*?})?)", query);
             assertTrue(!selectors.isEmpty() || query.contains("up{"), query);
