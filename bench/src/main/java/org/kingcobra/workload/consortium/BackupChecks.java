@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,10 +65,10 @@ final class BackupChecks {
 
         @Override
         public CompletableFuture<BackupResponse> ask(int replica, BackupRequest.Builder request) {
-            if (unreachable.contains(replica)) {
+            if (unreachable.contains(replica) || group.machine(replica).isEmpty()) {
                 return CompletableFuture.failedFuture(new IOException("no link"));
             }
-            PartyMachine donor = group.machines.get(replica);
+            PartyMachine donor = group.machine(replica).orElseThrow();
             BackupResponse.Builder response = donor.answerBackup(request.build());
             if (group.forger.runs(donor)) {
                 return group.forger.backupResponse(request.build(), response);
@@ -114,7 +116,12 @@ final class BackupChecks {
                 backup,
                 answered);
         requireNoBackup(file, Set.of(), "over another file");
-        requireNoBackup(group.newPath(), Set.of(random.below(2), 2 + random.below(2)), "without a quorum");
+        List<Integer> voters = new ArrayList<>(group.configuration().voters());
+        Collections.rotate(voters, random.below(voters.size()));
+        requireNoBackup(
+                group.newPath(),
+                Set.copyOf(voters.subList(group.configuration().size().quorum() - 1, voters.size())),
+                "without a quorum");
         checkSource(file, backup.sequence());
         if (isQuiet) {
             checkOtherAnswers(file, answered);

@@ -41,7 +41,7 @@ final class Commons {
     Commons(Definition service) {
         service.capacity(CAPACITY_BYTES);
         service.event(Notice.class);
-        service.retainEvents(40, CAPACITY_BYTES, Duration.ofDays(1));
+        service.retainEvents(70, CAPACITY_BYTES, Duration.ofDays(1));
         GroupSetting<String> motto = service.groupSetting(MOTTO, "", text -> text);
         ServiceMap<FileId, String> files = service.map(FILES, FileId.class, String.class);
         ServiceMap<String, Long> rented = service.map("rented", String.class, Long.class);
@@ -49,7 +49,7 @@ final class Commons {
                 "stalls",
                 Long.class,
                 String.class,
-                new Leases.Terms(24, 24, TimeUnit.DAYS.toMicros(30), 1),
+                new Leases.Terms(56, 56, TimeUnit.DAYS.toMicros(30), 1),
                 (removed, call) -> rented.update(removed.value(), 0L, count -> count - 1));
         BiConsumer<String, Invocation> keep =
                 (text, call) -> files.put(new FileId(Factoring.party(call), call.nextId()), text);

@@ -1,51 +1,34 @@
 package org.kingcobra.workload.consortium;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.kingcobra.bft.Address;
-import org.kingcobra.bft.Backups;
-import org.kingcobra.bft.Consent;
-import org.kingcobra.bft.Consortium;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.GroupConfig;
-import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
-import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.log.FirstBoot;
-import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.membership.Authority;
-import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.fault.DiskOutcome;
-import org.kingcobra.sim.internal.kernel.Keys;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.workload.consortium.FactoringApi.Book;
@@ -53,29 +36,45 @@ import org.kingcobra.workload.consortium.FactoringApi.Compute;
 import org.kingcobra.workload.consortium.FactoringApi.Ending;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 import org.kingcobra.workload.consortium.FactoringApi.Offer;
-import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**
- * One life of a consortium. Four parties found a group from their cards. The {@link Milestone}s then happen in a drawn order,
- * with daily business before, within and after each. At the end an auditor replays the whole history.
+ * One life of a consortium. The parties found a group from their cards, and f of them are hostile. Some {@link Milestone}s then happen
+ * in a random order, with daily business before, within and after each. A recovery may interrupt each background job.
  */
 final class ConsortiumLife implements AutoCloseable {
-    private static final List<String> FOUNDERS = List.of("acme", "bolt", "cedar", "delta");
+    private static final List<String> FOUNDERS = List.of("acme", "bolt", "cedar", "delta", "fir", "gale", "heath");
     private static final String NEWCOMER = "ember";
-    private static final int THRESHOLD = 3;
     private static final int USUAL_KEYS = 6;
+    private static final int RECOVERIES_MAX = 2;
 
+    /** Few changes of the parties take more batches. */
+    private static final int CHANGE_BATCHES = 36;
+
+    /** A life with all of them would be slow, so each happens only in a percentage of the lives. */
     private enum Milestone {
-        UPGRADE,
-        SECOND_UPGRADE,
-        KEY_RENEWAL,
-        EXPULSION,
-        RECOVERY,
-        BACKUP,
-        CRASH,
-        LOST_DISK,
-        UNWRITABLE_HISTORY,
-        RELAY
+        UPGRADE(60),
+        SECOND_UPGRADE(50),
+        KEY_ROTATION(50),
+        SECOND_VOTE(15),
+        CONVICTION(25),
+        EXPULSION(25),
+        FLAWED_CHANGES(80),
+        DECISIONS(50),
+        SETTING(30),
+        ERASURE(35),
+        RECOVERY(15),
+        BACKUP(15),
+        CRASH(25),
+        LOST_DISK(25),
+        PARTITION(30),
+        UNWRITABLE_HISTORY(20),
+        RELAY(50);
+
+        final int percent;
+
+        Milestone(int percent) {
+            this.percent = percent;
+        }
     }
 
     final ConsortiumOracle oracle;
@@ -84,30 +83,39 @@ final class ConsortiumLife implements AutoCloseable {
     final List<String> story = new ArrayList<>();
 
     private final RandomStream random;
-    private final Keys keys;
-    private final String hostile;
     private final DailyBusiness business;
-    private final List<Path> lostHistories = new ArrayList<>();
-    private final SortedMap<String, Identity> replicaKeys = new TreeMap<>();
+    private final Recoveries recoveries;
+    private final DecisionChecks decisions;
+    private final SettingChecks settings;
+    private final ErasureChecks erasure;
+    private final List<String> convicted = new ArrayList<>();
     private final int rounds;
     private final int keysPerParty;
     private PartyGroup group;
     private int release = 1;
 
     /** @param rounds the most rounds of business between two events */
-    ConsortiumLife(long seed, int rounds, Path folder, SimReport.Marks marks) {
+    ConsortiumLife(long seed, int parties, int rounds, Path folder, SimReport.Marks marks) {
         this.rounds = rounds;
         random = RandomStream.named(seed, "consortium");
-        keys = new Keys.RealKeys(random);
-        hostile = random.pick(FOUNDERS);
-        keysPerParty = USUAL_KEYS + (random.below(6) == 0 ? 2 * Siege.KEYS : 0);
-        Map<String, Identity> founders = Maps.toMap(FOUNDERS, keys::identity);
-        GroupConfig config = cards(founders, PartyGroup.FOUNDED)
+        Cards cards = new Cards(random);
+        List<String> names = FOUNDERS.subList(0, parties);
+        List<String> hostile = Stream.generate(() -> random.pick(names))
+                .distinct()
+                .limit(new GroupSize(parties).f())
+                .toList();
+        keysPerParty = USUAL_KEYS + (random.below(8) == 0 ? 2 * Siege.KEYS : 0);
+        Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
+        GroupConfig config = cards.signAll(founders, PartyGroup.FOUNDED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
                 .withHistory(Digest.hasher().add(seed).digest());
         oracle = new ConsortiumOracle(config, marks);
         business = new DailyBusiness(founders, oracle, random);
-        group = new PartyGroup(config, hostile, keys, oracle, random);
+        recoveries = new Recoveries(business);
+        decisions = new DecisionChecks(business);
+        settings = new SettingChecks(business);
+        erasure = new ErasureChecks(business);
+        group = new PartyGroup(config, hostile, cards, oracle, random);
     }
 
     /** Pages are small, so that maps split and histories have many files. Each party may permit six keys. */
@@ -123,22 +131,6 @@ final class ConsortiumLife implements AutoCloseable {
                 1);
     }
 
-    /** Each party signs a card, with a new key for its replica. */
-    private Consortium cards(Map<String, Identity> parties, Instant now) {
-        replicaKeys.clear();
-        replicaKeys.putAll(Maps.toMap(parties.keySet(), keys::identity));
-        return new Consortium(
-                replicaKeys.entrySet().stream()
-                        .map(each -> PartyCard.sign(
-                                each.getKey(),
-                                requireNonNull(parties.get(each.getKey())),
-                                each.getValue(),
-                                Address.parse(each.getKey() + ".example:7000"),
-                                now))
-                        .toList(),
-                THRESHOLD);
-    }
-
     long nowMicros() {
         return group.queue.nowMicros();
     }
@@ -146,34 +138,27 @@ final class ConsortiumLife implements AutoCloseable {
     void live() throws IOException, InterruptedException, MalformedStateException {
         found();
         List<Milestone> left = new ArrayList<>(List.of(Milestone.values()));
+        left.removeIf(each -> random.below(100) >= each.percent);
+
         while (!left.isEmpty()) {
             trade();
             Milestone next = left.remove(random.below(left.size()));
             tell(Ascii.toLowerCase(next.name()).replace('_', ' '));
-            switch (next) {
-                case UPGRADE, SECOND_UPGRADE -> upgrade();
-                case KEY_RENEWAL -> renewKey();
-                case EXPULSION -> expel();
-                case RECOVERY -> recover();
-                case BACKUP -> new BackupChecks(group).takeBackup(honestKeys().get(0));
-                case CRASH ->
-                    outage(random.pick(List.of(DiskOutcome.KILLED, DiskOutcome.SYNCED_PREFIX, DiskOutcome.TORN)));
-                case LOST_DISK -> outage(DiskOutcome.LOST_DIRECTORY);
-                case UNWRITABLE_HISTORY -> unmountHistory();
-
-                case RELAY -> IntStream.range(0, 3).forEach(unused -> business.relay(group));
-            }
+            reach(next);
             awaitRest();
         }
         trade();
-        List<String> convicted =
-                Lists.transform(oracle.reference().faultRecord().convictions(), Conviction::party);
-        Breach.unless(
-                convicted.equals(List.of(hostile)), "I24", "the record convicts %s instead of %s", convicted, hostile);
+        List<String> recorded = Lists.transform(oracle.reference().faultRecord().convictions(), Conviction::party);
+        Breach.unless(recorded.equals(convicted), "I24", "the record convicts %s instead of %s", recorded, convicted);
+        decisions.check(group);
+        settings.check(group);
+        erasure.check(group);
         tryUnfitReleases();
-        tell("audit");
-        new HistoryChecks(group, lostHistories).audit();
-        if (random.below(3) == 0) {
+        if (random.below(2) == 0) {
+            tell("audit");
+            histories().audit();
+        }
+        if (random.below(5) == 0) {
             shortenHistory(random.pick(group.machines));
         }
         if (keysPerParty > Siege.KEYS) {
@@ -181,14 +166,52 @@ final class ConsortiumLife implements AutoCloseable {
         }
     }
 
+    /** A life with nothing but a planned key rotation. Returns whether the hostile parties fell silent before its end. */
+    boolean liveOneRotation(int silentFromStep) throws IOException {
+        found();
+        return changes()
+                .rotate(random.pick(business.honestParties(group)), PartyChanges.OldReplica.RUNS, silentFromStep);
+    }
+
+    private void reach(Milestone milestone) throws IOException, InterruptedException, MalformedStateException {
+        switch (milestone) {
+            case UPGRADE, SECOND_UPGRADE -> upgrade();
+            case KEY_ROTATION -> rotateKeys();
+            case SECOND_VOTE -> {
+                histories().awaitComplete();
+                changes().seekSecondVote(random.pick(group.voters()).party);
+            }
+            case CONVICTION -> convict();
+            case EXPULSION -> expel();
+            case FLAWED_CHANGES -> new ChangeChecks(group, business).proposeAll();
+            case DECISIONS -> decide();
+            case SETTING -> settings.change(group);
+            case ERASURE -> erase();
+            case RECOVERY -> recover();
+            case BACKUP -> new BackupChecks(group).takeBackup(business.operator(group));
+            case CRASH -> outage(random.pick(List.of(DiskOutcome.KILLED, DiskOutcome.SYNCED_PREFIX, DiskOutcome.TORN)));
+            case LOST_DISK -> outage(DiskOutcome.LOST_DIRECTORY);
+            case PARTITION -> partition();
+            case UNWRITABLE_HISTORY -> unmountHistory();
+            case RELAY -> IntStream.range(0, 3).forEach(unused -> business.relay(group));
+        }
+    }
+
+    private HistoryChecks histories() {
+        return new HistoryChecks(group, recoveries.lostHistories);
+    }
+
+    private PartyChanges changes() {
+        return new PartyChanges(group, business);
+    }
+
     private void shortenHistory(PartyMachine machine)
             throws IOException, InterruptedException, MalformedStateException {
         tell("cold storage");
-        BatchExecutor backup = new StoredGroup(
-                        new BackupChecks(group).takeBackup(honestKeys().get(0)))
+        BatchExecutor backup = new StoredGroup(new BackupChecks(group).takeBackup(business.operator(group)))
                 .restoreCertified(Factoring.release(Factoring.NEWEST))
                 .executor();
-        HistoryChecks histories = new HistoryChecks(group, lostHistories);
+        HistoryChecks histories = histories();
         histories.awaitComplete();
         machine.historyFrom = backup.sequence() + 1;
         restart(machine, release);
@@ -204,12 +227,7 @@ final class ConsortiumLife implements AutoCloseable {
         tell("siege by " + attacker.party);
         Siege siege = new Siege(group, business, attacker.party);
         siege.run();
-        business.partyKeys.remove(attacker.party);
-        approve(
-                business.changeTo(
-                        Authority.ofParties(Maps.transformValues(business.partyKeys, Identity::id), THRESHOLD),
-                        AuthorityCommands.remove(attacker.replicaId, /* mayLowerF= */ true)),
-                () -> {});
+        changes().expel(attacker.party, 0);
         siege.free();
     }
 
@@ -230,57 +248,45 @@ final class ConsortiumLife implements AutoCloseable {
         }
     }
 
-    private void addMachines() {
-        replicaKeys.forEach((party, key) ->
-                group.machines.add(new PartyMachine(group, group.machines.size(), party, key, release)));
-    }
-
-    private List<Identity> honestKeys() {
-        return List.copyOf(Maps.filterKeys(business.partyKeys, party -> !party.equals(hostile))
-                .values());
-    }
-
     private void found() throws IOException {
-        tell("founding, with " + hostile + " as the hostile party");
-        addMachines();
-        for (PartyMachine machine : group.machines) {
+        tell("founding by " + business.partyKeys.keySet() + ", with the hostile parties " + group.forger.parties);
+        for (PartyMachine machine : group.addMachines(group.founding().chain())) {
             FirstBoot.init(machine.disk);
             machine.disk.settle();
             machine.start();
         }
         group.awaitRest();
         group.advanceClocks(0);
-        business.partyKeys.values().forEach(this::permitClients);
+        business.partyKeys.values().forEach(party -> business.permitClients(group, party));
         // Each hotfix of the audit changes the outcome of one of these.
         group.call(
-                honestKeys().get(0),
+                business.operator(group),
                 RequestDraws.named(new Offer(Book.INVOICES, 0, 10, "bolt", "first", 1, "", false, Ending.SUCCEED)));
-        group.call(honestKeys().get(0), RequestDraws.named(new ListStamps()));
+        group.call(business.operator(group), RequestDraws.named(new ListStamps()));
         if (random.below(8) == 0) {
             RequestedOperation tooLarge = RequestDraws.named(new Compute(0, Limits.RESULT_BYTES_MAX));
-            group.call(honestKeys().get(0), tooLarge);
+            group.call(business.operator(group), tooLarge);
             group.awaitRest();
             oracle.checkRead(group.machines.get(0).state(), ClientId.AUTHORITY, tooLarge);
         }
         trade();
     }
 
-    private void permitClients(Identity party) {
-        group.order(List.of(group.sign(
-                party,
-                Stream.generate(() -> business.permit(group, party, business.newKey(group)))
-                        .limit(2)
-                        .toList())));
-    }
-
-    /** The parties restart one by one, and the first may go back for a while. A release may skip a version. */
-    private void upgrade() throws IOException {
+    /** The standbys and then the voters restart one by one, and the first may go back for a while. A release may skip a version. */
+    private void upgrade() throws IOException, InterruptedException, MalformedStateException {
         int next = Math.min(Factoring.NEWEST, release + (random.below(5) == 0 ? 2 : 1));
-        List<PartyMachine> left = new ArrayList<>(group.machines);
         if (random.below(3) == 0) {
-            restart(left.get(0), next);
-            restart(left.get(0), release);
+            restart(group.machines.get(0), next);
+            if (!mayRecover("a pending upgrade")) {
+                restart(group.machines.get(0), release);
+            }
         }
+        for (PartyMachine standby : group.machines) {
+            if (next > release && !group.voters().contains(standby)) {
+                restart(standby, next);
+            }
+        }
+        List<PartyMachine> left = new ArrayList<>(group.voters());
         while (next > release && !left.isEmpty()) {
             Breach.unless(
                     oracle.version() == release,
@@ -291,10 +297,13 @@ final class ConsortiumLife implements AutoCloseable {
         }
         group.await("version " + next, () -> oracle.version() == next, () -> group.advanceClocks(1));
         release = next;
+        mayRecover("the backfills and migrations");
     }
 
     private void tryUnfitReleases() throws MalformedStateException {
-        oracle.checkUnfit(group.config(), Factoring.release(release - 1), "an older release");
+        if (release > 1) {
+            oracle.checkUnfit(group.config(), Factoring.release(release - 1), "an older release");
+        }
         oracle.checkUnfit(group.config(), Factoring.release(release).subList(0, 2), "a release that lacks a service");
         for (Hotfix hotfix : Hotfix.values()) {
             if (hotfix.changesDeclarations() && random.below(3) == 0) {
@@ -324,7 +333,7 @@ final class ConsortiumLife implements AutoCloseable {
 
     /** A replica is down for a while, and finds its history damaged too. Its peers must have the batches that it loses. */
     private void outage(DiskOutcome found) throws IOException, InterruptedException {
-        HistoryChecks histories = new HistoryChecks(group, lostHistories);
+        HistoryChecks histories = histories();
         histories.awaitComplete();
         PartyMachine machine = random.pick(group.machines);
         group.queue.after(random.below(5_000), machine::crash);
@@ -337,163 +346,98 @@ final class ConsortiumLife implements AutoCloseable {
             histories.damage(machine.historyFolder);
         }
         machine.start();
-        awaitVoting(machine);
+        awaitRejoin(machine);
     }
 
     /** A replica may rejoin only once in some batches, so the clocks keep the group busy. */
-    private void awaitVoting(PartyMachine machine) {
-        group.await("a replica to rejoin", machine::isVoting, () -> group.advanceClocks(1));
+    private void awaitRejoin(PartyMachine machine) {
+        group.await("a replica to rejoin", machine::hasJoined, () -> group.advanceClocks(1));
     }
 
-    private void renewKey() throws IOException, InterruptedException {
-        HistoryChecks histories = new HistoryChecks(group, lostHistories);
-        Optional<Path> earlier = random.below(4) == 0 ? Optional.of(histories.completeCopy()) : Optional.empty();
-        SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
-        next.put(random.pick(List.copyOf(next.keySet())), keys.identity("party"));
-        handOver(next);
-        if (earlier.isPresent()) {
-            histories.auditOutdated(earlier.get());
-        }
-    }
-
-    private void handOver(SortedMap<String, Identity> next) {
-        decide(business.changeTo(Authority.ofParties(Maps.transformValues(next, Identity::id), THRESHOLD)));
-        business.follow(next);
-        Map<ClientId, String> parties = oracle.reference().configuration().parties();
-        Breach.unless(
-                parties.size() == next.size()
-                        && next.entrySet().stream()
-                                .allMatch(each -> each.getKey()
-                                        .equals(parties.get(each.getValue().id()))),
-                "I28",
-                "the authority has passed to %s",
-                parties);
-    }
-
-    /** Three honest parties approve a new configuration. Business goes on while the replicas endorse it. */
-    private void decide(AuthorityCommands.Command change) {
-        approve(change, () -> business.round(group));
-    }
-
-    private void approve(AuthorityCommands.Command change, Runnable meanwhile) {
-        long number = oracle.reference().configuration().number() + 1;
-        group.order(honestKeys().stream()
-                .skip(honestKeys().size() - (long) THRESHOLD)
-                .map(key -> group.sign(key, List.of(business.ofAuthority(change))))
-                .toList());
-        meanwhile.run();
-        group.await(
-                "configuration " + number,
-                () -> oracle.reference().configuration().number() == number,
-                () -> {});
-    }
-
-    /** The hostile replica is convicted of a false answer. A newcomer then takes its party's place, and its own. */
-    private void expel() throws IOException {
-        PartyMachine old =
-                group.machines.stream().filter(group.forger::runs).findFirst().orElseThrow();
-        group.call(honestKeys().get(0), RequestDraws.named(new Summarize()));
-        Execution batch = oracle.outcomes().descendingMap().values().stream()
-                .map(ConsortiumOracle.Outcome::execution)
-                .filter(each -> !each.leaves().isEmpty())
-                .findFirst()
-                .orElseThrow();
-        ByteString accusation = CoreCommands.accuseOfReply(
-                old.sign(group.forger.withFalseAnswer(batch, 0), 0), Limits.ACCUSATION_BYTES_MAX);
-        group.call(honestKeys().get(0), new RequestedOperation(CoreCommands.TAG, accusation));
-        SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
-        next.remove(hostile);
-        next.put(NEWCOMER, keys.identity("party"));
-        decide(AuthorityCommands.remove(old.replicaId, /* mayLowerF= */ true).runBy(hostile));
-        old.crash();
-        handOver(next);
-        permitClients(requireNonNull(next.get(NEWCOMER)));
-        PartyMachine newcomer = new PartyMachine(group, old.replicaId, NEWCOMER, keys.identity(NEWCOMER), release);
-        decide(AuthorityCommands.add(old.replicaId, newcomer.key.id(), "").runBy(NEWCOMER));
-        group.machines.set(old.replicaId, newcomer);
-        group.forger.keepKeyOf(old);
-        newcomer.start();
-        awaitVoting(newcomer);
-    }
-
-    /** The group is lost some time after a copy was made. The honest parties found its successor on that copy. */
-    private void recover() throws IOException, InterruptedException, MalformedStateException {
-        BackupChecks backups = new BackupChecks(group);
-        Path source = random.below(2) == 0
-                ? backups.takeBackup(honestKeys().get(0))
-                : backups.copyFolders(honestKeys().get(0), this::trade);
-        trade();
-        HistoryChecks histories = new HistoryChecks(group, lostHistories);
-        histories.awaitComplete();
-        if (random.below(3) == 0
-                && oracle.reference().sequence() > 2L * group.founding().rules().checkpointInterval()) {
-            histories.audit();
-        }
-        lostHistories.add(random.pick(group.machines).historyFolder);
-        group.close();
-        Instant now = Instant.EPOCH.plus(oracle.reference().agreedTimeMicros(), ChronoUnit.MICROS);
-        List<Path> later = random.below(3) == 0 ? List.of(lostHistories.get(lostHistories.size() - 1)) : List.of();
-        Backups.Rebuilt rebuilt = Backups.rebuild(
-                source,
-                Backups.OldGroup.of(group.founding()).withHistories(later),
-                cards(business.partyKeys, now),
-                drawRules(),
-                Factoring.release(release).toArray(Mount[]::new));
-        Breach.unless(
-                later.isEmpty()
-                        || rebuilt.recovery().sequence() == oracle.reference().sequence(),
-                "I30",
-                "a recovery loses batches that its history has");
-        List<Consent> consents = replicaKeys.entrySet().stream()
-                .filter(each -> !each.getKey().equals(hostile))
-                .map(each -> rebuilt.consent(requireNonNull(business.partyKeys.get(each.getKey())), each.getValue()))
-                .toList();
-        tryFalseConsents(rebuilt, consents);
-        List<GroupConfig> copies = new ArrayList<>();
-        for (Identity key : replicaKeys.values()) {
-            copies.add(rebuilt.complete(consents, key.id(), Files.createDirectory(group.newPath())));
-        }
-        group = new PartyGroup(
-                GroupConfig.load(copies.get(0).keyFolder().resolve(GroupConfig.FILE_NAME)),
-                hostile,
-                keys,
-                oracle,
-                random);
-        addMachines();
-        for (PartyMachine machine : group.machines) {
-            BackupChecks.load(
-                    GroupFolder.replica(copies.get(machine.replicaId).keyFolder(), machine.replicaId), machine.disk);
-            machine.start();
-        }
-        oracle.recovered(group.founding(), group.machines.get(0).state().snapshot());
-        if (Files.isDirectory(source) && later.isEmpty()) {
+    private void partition() {
+        for (int splits = 1 + random.below(3); splits > 0; splits--) {
+            group.queue.after(random.below(5_000), group.links::partition);
             business.round(group);
-            new BackupChecks(group).checkBeside(source);
+            trade();
+        }
+        group.links.endFaults();
+    }
+
+    private void rotateKeys() throws IOException, InterruptedException, MalformedStateException {
+        String party = random.pick(business.honestParties(group));
+        histories().awaitComplete();
+        if (random.below(8) == 0) {
+            changes().approveRotation(party);
+            // Without a recovery, a second card takes the place of one whose replica never ran.
+            mayRecover("a hand-over");
+        }
+        Optional<Path> earlier = random.below(6) == 0 ? Optional.of(histories().completeCopy()) : Optional.empty();
+        PartyChanges.OldReplica fate =
+                random.below(2) == 0 ? PartyChanges.OldReplica.RUNS : random.pick(PartyChanges.OldReplica.class);
+        int step = random.below(CHANGE_BATCHES);
+        tell(party + " rotates, with the old replica " + fate + ", and silence from step " + step);
+        if (random.below(4) == 0) {
+            group.links.partition();
+        }
+        changes().rotate(party, fate, step);
+        if (earlier.isPresent()) {
+            histories().auditOutdated(earlier.get());
         }
     }
 
-    /** Two true consents found nothing, whatever comes with them. */
-    private void tryFalseConsents(Backups.Rebuilt rebuilt, List<Consent> consents) throws IOException {
-        Consent third = consents.get(2);
-        List<Consent> given = new ArrayList<>(consents.subList(0, 2));
-        given.addAll(random.pick(List.of(
-                List.of(),
-                List.of(consents.get(0)),
-                List.of(new Consent(
-                        third.party(),
-                        third.successor(),
-                        third.sequence(),
-                        third.state(),
-                        third.key(),
-                        third.signature(),
-                        consents.get(0).vote())))));
-        try {
-            rebuilt.complete(
-                    given, requireNonNull(replicaKeys.get(third.party())).id(), Files.createDirectory(group.newPath()));
-        } catch (IllegalArgumentException e) {
-            return;
+    /** Each hostile party's voter is convicted, while that party or a rival has a standby. */
+    private void convict() throws IOException {
+        List<String> hostile = group.forger.parties.stream()
+                .filter(business.partyKeys::containsKey)
+                .toList();
+        for (String party : hostile) {
+            changes().addStandby(random.below(2) == 0 ? party : random.pick(business.honestParties(group)));
+            changes().convict(party);
+            convicted.add(party);
         }
-        throw new Breach("I28", "a group is recovered with only two true consents");
+    }
+
+    /** A newcomer joins, so that f stays. Then a hostile party must leave, and its storage is freed. */
+    private void expel() throws IOException, InterruptedException, MalformedStateException {
+        PartyMachine old = group.voterOf(random.pick(group.forger.parties));
+        SweepChecks sweep = new SweepChecks(business, old.party);
+        sweep.store(group);
+        changes().admit(NEWCOMER, random.below(CHANGE_BATCHES));
+        changes().expel(old.party, random.below(CHANGE_BATCHES / 2));
+        group.forger.keepKeyOf(old);
+        sweep.begin(group);
+        mayRecover("the freeing of storage");
+        sweep.finish(group);
+    }
+
+    private void decide() throws IOException, InterruptedException, MalformedStateException {
+        decisions.pay(group);
+        decisions.open(group);
+        mayRecover("an open proposal");
+        decisions.close(group);
+    }
+
+    private void erase() throws IOException, InterruptedException, MalformedStateException {
+        erasure.storeAndRemove(group);
+        if (random.below(2) == 0) {
+            erasure.begin(group);
+            mayRecover("an erasure");
+        }
+        erasure.erase(group);
+    }
+
+    /** Sometimes the group is lost during a job. Returns whether it was. */
+    private boolean mayRecover(String job) throws IOException, InterruptedException, MalformedStateException {
+        boolean isLost = recoveries.lostHistories.size() < RECOVERIES_MAX && random.below(4) == 0;
+        if (isLost) {
+            tell("recovery during " + job);
+            recover();
+        }
+        return isLost;
+    }
+
+    private void recover() throws IOException, InterruptedException, MalformedStateException {
+        group = recoveries.recover(group, drawRules(), this::trade);
     }
 
     @Override

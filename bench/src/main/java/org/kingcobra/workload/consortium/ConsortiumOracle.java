@@ -36,6 +36,7 @@ import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.internal.history.HistoryReplay;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.typed.ReadEvents;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
@@ -45,7 +46,6 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.service.StateEntry;
-import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.TileStore;
@@ -116,6 +116,10 @@ final class ConsortiumOracle {
     /** The number of answers that the models have predicted. */
     long answers() {
         return answers;
+    }
+
+    boolean isPredicting() {
+        return predicts;
     }
 
     /** From now on, the replicas are only compared with the reference. */
@@ -257,8 +261,35 @@ final class ConsortiumOracle {
                         /* isRead= */ true);
             case AUTHORITY -> model.govern(core.getAuthority(), call);
             case PROPOSALS_AFTER -> parties.list(core.getProposalsAfter(), call);
-            case ACCUSE -> Reply.done(Codec.LONG.encode(1L)); // A life has one accusation, and it is true.
+
             default -> throw new IllegalArgumentException("expected a command that the workload draws, got " + core);
+        };
+    }
+
+    /** As {@link #predict}, but it takes over those parts of the given reply that no model knows. */
+    private Reply expect(RequestedOperation operation, ModelCall call, Reply given) {
+        if (isCheckedElsewhere(operation, given)) {
+            return given;
+        }
+        if (operation.service() == CoreCommands.TAG) {
+            AuthorityCommandProto command = CoreModel.parse(operation.payload()).getAuthority();
+            if (Personnel.handles(command.getRequest())) {
+                return given.is(CoreStatus.MALFORMED_COMMAND) ? given : parties.govern(command, call, () -> given);
+            }
+        }
+        return predict(operation, call, /* isRead= */ false);
+    }
+
+    /** Whether the milestone that has sent the operation judges this reply. {@link ChangeChecks} knows which changes must be refused. */
+    private static boolean isCheckedElsewhere(RequestedOperation operation, Reply given) {
+        if (operation.service() != CoreCommands.TAG) {
+            return Personnel.handles(operation.payload());
+        }
+        CoreCommandProto core = CoreModel.parse(operation.payload());
+        return switch (core.getAuthority().getCommandCase()) {
+            case AUTHORITY, RECONFIGURE, FREE_STORAGE ->
+                given.is(CoreStatus.RECONFIGURATION_REFUSED) || given.is(CoreStatus.RECONFIGURATION_UNDER_WAY);
+            default -> core.hasAccuse() || core.hasMembershipStatus() || core.hasErasure();
         };
     }
 
@@ -357,9 +388,10 @@ final class ConsortiumOracle {
             if (version > 0) {
                 checkCharge(Factoring.NAME, model.storage.totalBytes());
                 checkCharge(Factoring.NAME + "/events", model.events.retainedBytes());
-                long dueMicros = reference.nextDueMicros();
+                long dueMicros = requireNonNull(reference.servicesInForce().get(Factoring.NAME))
+                        .nextDueMicros();
                 Breach.unless(
-                        dueMicros == model.nextDueMicros(version),
+                        dueMicros == model.nextDueMicros(version) && reference.nextDueMicros() <= dueMicros,
                         "I20",
                         "the next work is due at %s instead of %s",
                         dueMicros,
@@ -419,11 +451,8 @@ final class ConsortiumOracle {
                     compare(Reply.refused(CoreStatus.DEADLINE_EXCEEDED), given.get(i), operation, call);
                     record(envelope, i, given.get(i));
                 } else if (isPermitted) {
-                    compare(
-                            journal.atomically(() -> predict(operation, call, /* isRead= */ false)),
-                            given.get(i),
-                            operation,
-                            call);
+                    Reply actual = given.get(i);
+                    compare(journal.atomically(() -> expect(operation, call, actual)), actual, operation, call);
                     least += given.get(i).effective() ? 0 : EnvelopeWork.REFUSAL_STEPS;
                     record(envelope, i, given.get(i));
                 } else {

@@ -14,12 +14,14 @@ import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
+import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * Runs a {@link ConsortiumLife}. Its group always has four replicas and real signatures. Histories and backups are real files in
- * a temporary folder, because the shipped readers take paths.
+ * Runs a {@link ConsortiumLife}. Its group has real signatures, and seven parties if the scenario has at least seven replicas.
+ * Otherwise it has four, or seven in one life of six. Histories and backups are real files in a
+ * temporary folder, because the shipped readers take paths.
  */
 public final class ConsortiumWorkload implements StandaloneWorkload {
     public static final String NAME = "consortium";
@@ -65,8 +67,12 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
 
     private static SimReport runIn(Path folder, Scenario scenario) throws InterruptedException {
         SimReport.Marks marks = new SimReport.Marks();
+        int parties = scenario.replicas() >= 7
+                        || RandomStream.named(scenario.seed(), "parties").below(6) == 0
+                ? 7
+                : 4;
         try (ConsortiumLife life =
-                new ConsortiumLife(scenario.seed(), scenario.load().operationsPerClient(), folder, marks)) {
+                new ConsortiumLife(scenario.seed(), parties, scenario.load().operationsPerClient(), folder, marks)) {
             List<Violation> violations = firstBreach(life).stream()
                     .map(breach -> new Violation(
                             breach.invariant,

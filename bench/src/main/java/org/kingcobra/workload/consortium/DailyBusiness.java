@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -17,10 +19,13 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 
 /** The parties and their clients from day to day. Every key that has ever existed goes on sending, permitted or not. */
@@ -48,6 +53,29 @@ final class DailyBusiness {
         partyKeys.putAll(keys);
         everybody.addAll(
                 keys.values().stream().filter(key -> !everybody.contains(key)).toList());
+    }
+
+    Identity keyOf(String party) {
+        return requireNonNull(partyKeys.get(party));
+    }
+
+    List<String> honestParties(PartyGroup group) {
+        return partyKeys.keySet().stream()
+                .filter(party -> !group.forger.parties.contains(party) && !group.links.isSilent(party))
+                .toList();
+    }
+
+    /** The key of the first honest party. */
+    Identity operator(PartyGroup group) {
+        return keyOf(honestParties(group).get(0));
+    }
+
+    void permitClients(PartyGroup group, Identity party) {
+        group.order(List.of(group.sign(
+                party,
+                Stream.generate(() -> permit(group, party, newKey(group)))
+                        .limit(2)
+                        .toList())));
     }
 
     Identity newKey(PartyGroup group) {
@@ -91,7 +119,7 @@ final class DailyBusiness {
         Map<Identity, List<RequestedOperation>> sent = new LinkedHashMap<>();
         for (int senders = 1 + random.below(4); senders > 0; senders--) {
             Identity key = anybody();
-            boolean isGreedy = random.below(partyOf(key).equals(group.forger.party) ? 2 : 20) == 0;
+            boolean isGreedy = random.below(group.forger.parties.contains(partyOf(key)) ? 2 : 20) == 0;
             sent.put(
                     key,
                     Stream.generate(() -> isGreedy ? draws.greedy(partyOf(key)) : request(group, key))
@@ -128,12 +156,11 @@ final class DailyBusiness {
         };
     }
 
-    /** Honest parties approve decrees and bans. The hostile one also uses up its keys, and proposes to rule alone. */
+    /** Honest parties approve decrees and bans. The hostile one also uses up its keys, and proposes a veto for each party. */
     private RequestedOperation govern(PartyGroup group, Identity key) {
-        boolean isHostile = partyOf(key).equals(group.forger.party);
+        boolean isHostile = group.forger.parties.contains(partyOf(key));
         List<Proposal> open = oracle.parties.open(oracle.reference().agreedTimeMicros()).stream()
-                .filter(each ->
-                        each.command().request().isPresent() || !each.command().dismisses(ClientId.AUTHORITY))
+                .filter(DailyBusiness::isRoutine)
                 .sorted(Comparator.comparingInt(each -> -each.approvals().size()))
                 .limit(2)
                 .toList();
@@ -169,6 +196,18 @@ final class DailyBusiness {
                 yield ofAuthority(proposal.command().approving(random.below(8) == 0 ? 0 : proposal.number()));
             }
         };
+    }
+
+    /** Whether it is a decree or a ban. The other proposals belong to milestones, or to a hostile party. */
+    private static boolean isRoutine(Proposal proposal) {
+        AuthorityCommandProto command =
+                CoreModel.parse(proposal.command().in(0)).getAuthority();
+        return command.hasRevoke()
+                || NamedRequest.decode(command.getRequest())
+                        .filter(request -> request.name()
+                                .equals(RecordCodec.of(FactoringApi.Decree.class)
+                                        .name()))
+                        .isPresent();
     }
 
     /** A reader chooses its replica, so a read must leave no trace there. */

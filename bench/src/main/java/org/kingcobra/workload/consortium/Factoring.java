@@ -99,7 +99,8 @@ final class Factoring {
                 Services.mount(2, "stamps", service -> new StampOffice(service, hotfix)),
                 Services.mount(3, CarelessService.NAME, service -> new CarelessService(service, hotfix)),
                 Services.mount(4, Commons.NAME, Commons::new),
-                IdempotencyService.mount(Duration.ofDays(1), Commons.CAPACITY_BYTES));
+                IdempotencyService.mount(Duration.ofDays(1), Commons.CAPACITY_BYTES),
+                Services.mount(20, Personnel.NAME, Personnel::new));
     }
 
     static long capacityBytes(int version) {

@@ -1,7 +1,5 @@
 package org.kingcobra.workload.consortium;
 
-import static java.util.Objects.requireNonNull;
-
 import com.google.common.collect.LinkedListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
@@ -59,7 +57,8 @@ final class Forger {
         RETIRED_SIGNER
     }
 
-    final String party;
+    /** At most f parties, which act as one. */
+    final List<String> parties;
 
     private final PartyGroup group;
 
@@ -68,19 +67,20 @@ final class Forger {
 
     private Optional<PartyMachine> expelled = Optional.empty();
 
-    Forger(PartyGroup group, String party) {
+    Forger(PartyGroup group, List<String> parties) {
         this.group = group;
-        this.party = party;
+        this.parties = parties;
         this.random = RandomStream.named(group.random.nextLong(), "forger");
     }
 
     boolean runs(PartyMachine machine) {
-        return machine.party.equals(party);
+        return parties.contains(machine.party);
     }
 
     /** The party keeps the key of its replica after the expulsion. */
     void keepKeyOf(PartyMachine machine) {
-        expelled = Optional.of(machine);
+        expelled = Optional.of(machine)
+                .filter(old -> group.founding().genesis().replicas().contains(old.key.id()));
     }
 
     private Membership membership() {
@@ -91,7 +91,7 @@ final class Forger {
 
     /** A valid certificate, which only more than f faulty replicas could make. */
     private Certificate byQuorum(SignedKind kind, long sequence, Digest digest) {
-        return signed(membership(), kind, sequence, digest, group.machines);
+        return signed(membership(), kind, sequence, digest, group.voters());
     }
 
     private static Certificate signed(
@@ -114,7 +114,13 @@ final class Forger {
     private Certificate invalid(SignedKind kind, long sequence, Digest digest) {
         Certificate valid = byQuorum(kind, sequence, digest);
         return switch (random.pick(Flaw.class)) {
-            case TOO_FEW_SIGNERS -> signed(membership(), kind, sequence, digest, group.machines.subList(0, 2));
+            case TOO_FEW_SIGNERS ->
+                signed(
+                        membership(),
+                        kind,
+                        sequence,
+                        digest,
+                        group.voters().subList(1, membership().size().quorum()));
             case COPIED_SIGNATURE ->
                 new Certificate(
                         kind,
@@ -122,21 +128,21 @@ final class Forger {
                         digest,
                         Maps.transformValues(
                                 valid.signatures(),
-                                unused -> requireNonNull(valid.signatures().get(0))));
+                                unused -> valid.signatures().values().iterator().next()));
             case OTHER_KIND ->
                 signed(
                         random.below(2) == 0 ? membership() : membership().numbered(0),
                         SignedKind.WRITE,
                         sequence,
                         digest,
-                        group.machines);
+                        group.voters());
             case OTHER_HISTORY ->
                 signed(
                         membership().inHistory(Digest.of(group.historyId().bytes())),
                         kind,
                         sequence,
                         digest,
-                        group.machines);
+                        group.voters());
             case RETIRED_SIGNER ->
                 expelled.map(old -> signed(
                                 membership().numbered(0),
@@ -145,7 +151,7 @@ final class Forger {
                                 digest,
                                 Stream.concat(
                                                 Stream.of(old),
-                                                group.machines.stream().filter(each -> each.replicaId != old.replicaId))
+                                                group.voters().stream().filter(each -> each.replicaId != old.replicaId))
                                         .toList()))
                         .orElseGet(() -> invalid(kind, sequence, digest));
         };
@@ -261,7 +267,7 @@ final class Forger {
         int way = random.below(5);
         if (way == 0) {
             ByteString signed = group.sign(
-                            group.machines.get(0).key,
+                            group.voters().get(0).key,
                             Limits.operationMax(sequence + 1),
                             List.of(RequestDraws.named(new Summarize())))
                     .bytes();

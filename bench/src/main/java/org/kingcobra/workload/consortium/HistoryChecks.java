@@ -203,6 +203,9 @@ final class HistoryChecks {
                     "I30",
                     "a history keeps or fetches batches before %s",
                     machine.historyFrom);
+            if (!file.startsWith(cold)) {
+                ErasureChecks.requireClean(file);
+            }
         }
         long end = group.oracle.reference().sequence();
         replay(

@@ -57,9 +57,9 @@ final class ModelStorage {
                 .filter(each -> each.owner().equals(owner))
                 .mapToLong(Charge::bytes)
                 .sum();
-        // Each of the four parties has an eighth of the capacity, whatever the others hold. So has the authority.
+        // Half of the capacity is reserved for the parties in equal shares. The authority has such a share too.
         if (call.hasQuota()
-                && held > Factoring.capacityBytes(call.version()) / 8
+                && held > Factoring.capacityBytes(call.version()) / (2L * parties.count())
                 && held > Factoring.capacityBytes(call.version()) - totalBytes()) {
             journal.undoTo(mark);
             throw new RefusedException(CoreStatus.STORAGE_QUOTA_EXHAUSTED);

@@ -3,13 +3,18 @@ package org.kingcobra.workload.consortium;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.CheckedEnvelopes;
 import org.kingcobra.bft.internal.execution.CoreCommands;
@@ -17,13 +22,15 @@ import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.replica.ReplicaNode;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.kernel.EventQueue;
 import org.kingcobra.sim.internal.kernel.Keys;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The machines of one group, from its founding or recovery on, and the lossy links between them. */
+/** The machines of one group, from its founding or recovery on. */
 final class PartyGroup implements AutoCloseable {
     /** The wall clock at the founding: the beginning of 2020. A recovery refuses cards from the real future. */
     static final Instant FOUNDED = Instant.ofEpochSecond(1_577_836_800);
@@ -31,8 +38,6 @@ final class PartyGroup implements AutoCloseable {
     private static final long STEP_MICROS = 10_000;
     private static final long RETRY_MICROS = 200_000;
     private static final long DEADLINE_MICROS = 300_000_000;
-    private static final int DELAY_MICROS_MAX = 1_000;
-    private static final int ONE_IN_IS_LOST = 300;
 
     final EventQueue queue = new EventQueue();
     final RandomStream random;
@@ -41,15 +46,20 @@ final class PartyGroup implements AutoCloseable {
     final CheckedEnvelopes envelopes;
     final Forger forger;
 
-    /** By replica id. */
+    final Cards cards;
+    final PartyLinks links;
+
+    /** The voters, learners and standbys. During a change it also has the replicas that leave. */
     final List<PartyMachine> machines = new ArrayList<>();
 
     private final GroupConfig founding;
 
     /** @param founding its key folder takes all files of this group */
-    PartyGroup(GroupConfig founding, String hostile, Keys keys, ConsortiumOracle oracle, RandomStream random) {
+    PartyGroup(GroupConfig founding, List<String> hostile, Cards cards, ConsortiumOracle oracle, RandomStream random) {
         this.founding = founding;
-        this.keys = keys;
+        this.cards = cards;
+        this.keys = cards.keys;
+        this.links = new PartyLinks(queue, random, () -> oracle.reference().sequence());
         this.oracle = oracle;
         this.random = random;
         this.envelopes = new CheckedEnvelopes(
@@ -80,14 +90,60 @@ final class PartyGroup implements AutoCloseable {
         return founding.keyFolder().resolve(Long.toHexString(random.nextLong()));
     }
 
+    /** The newest configuration, which may not have begun yet. */
+    Configuration configuration() {
+        return oracle.reference().configurations().newest();
+    }
+
+    int freeReplicaId() {
+        return configuration().members().lastKey() + 1;
+    }
+
+    Instant agreedTime() {
+        return Instant.EPOCH.plus(oracle.reference().agreedTimeMicros(), ChronoUnit.MICROS);
+    }
+
+    Optional<PartyMachine> machine(int replicaId) {
+        return machines.stream().filter(each -> each.replicaId == replicaId).findFirst();
+    }
+
+    List<PartyMachine> voters() {
+        return machines.stream()
+                .filter(each -> configuration().votes(configuration().replicaIdOf(each.key.id())))
+                .toList();
+    }
+
+    PartyMachine voterOf(String party) {
+        return voters().stream()
+                .filter(each -> each.party.equals(party))
+                .findFirst()
+                .orElseThrow(() -> new Breach("I32", party + " has lost its vote"));
+    }
+
+    /** Sets up a machine for each member that has none, and returns these machines. The caller starts them. */
+    List<PartyMachine> addMachines(ConfigurationChain chain) {
+        List<PartyMachine> added = new ArrayList<>();
+        chain.newest().members().forEach((id, member) -> {
+            removeMachines(each -> each.replicaId == id && !each.key.id().equals(member.key()));
+            if (machine(id).isEmpty()) {
+                added.add(new PartyMachine(this, chain, cards.holderOf(member.key())));
+            }
+        });
+        machines.addAll(added);
+        return added;
+    }
+
+    void removeMachines(Predicate<PartyMachine> leaves) {
+        machines.stream().filter(leaves).forEach(PartyMachine::crash);
+        machines.removeIf(leaves);
+    }
+
     List<PartyMachine> running() {
         return machines.stream().filter(PartyMachine::isRunning).toList();
     }
 
     void send(PartyMachine from, int to, ObjLongConsumer<ReplicaNode> delivery) {
-        if (random.below(ONE_IN_IS_LOST) > 0) {
-            queue.after(random.below(DELAY_MICROS_MAX), () -> machines.get(to).receive(from, delivery));
-        }
+        links.send(from, to, () -> machine(to).ifPresent(peer -> peer.receive(from, delivery)));
     }
 
     Envelope read(ByteString envelope) {
@@ -124,12 +180,19 @@ final class PartyGroup implements AutoCloseable {
         return oracle.replyTo(envelope.operationId(0)).orElseThrow();
     }
 
-    /** Orders a clock reading of each replica that votes. The hostile one reports any time. */
+    /** The answer to a request that the group must accept. */
+    <R> R call(Identity key, Request<R> request) {
+        Reply reply = call(key, RequestDraws.named(request));
+        Breach.unless(reply.isDone(), "I6", "%s gets %s", request, reply);
+        return NamedRequest.answer(request, reply).orThrow();
+    }
+
+    /** Orders a clock reading of each replica that votes and is not silent. A hostile one reports any time. */
     void advanceClocks(long micros) {
         long now = micros
                 + Math.max(oracle.reference().agreedTimeMicros(), TimeUnit.SECONDS.toMicros(FOUNDED.getEpochSecond()));
-        order(machines.stream()
-                .filter(PartyMachine::isVoting)
+        order(voters().stream()
+                .filter(machine -> machine.isVoting() && !links.isSilent(machine.party))
                 .map(machine -> sign(
                         machine.key,
                         List.of(new RequestedOperation(
@@ -140,7 +203,7 @@ final class PartyGroup implements AutoCloseable {
                 .toList());
     }
 
-    /** Waits until all replicas vote and have the newest batch, and until no change is under way. */
+    /** Waits until all replicas have joined and have the newest batch, and until no change is under way. */
     void awaitRest() {
         await(
                 "all replicas to converge",

@@ -68,15 +68,20 @@ final class PartyMachine {
     long historyFrom = 1;
 
     private final PartyGroup group;
+
+    /** The configurations in its {@code group.yaml}. */
+    private final ConfigurationChain chain;
+
     private int release;
     private @Nullable Run run;
 
-    PartyMachine(PartyGroup group, int replicaId, String party, Identity key, int release) {
+    PartyMachine(PartyGroup group, ConfigurationChain chain, Cards.Holder holder) {
         this.group = group;
-        this.replicaId = replicaId;
-        this.party = party;
-        this.key = key;
-        this.release = release;
+        this.chain = chain;
+        this.party = holder.party();
+        this.key = holder.key();
+        this.replicaId = chain.newest().replicaIdOf(key.id());
+        this.release = Math.max(1, group.oracle.version());
         this.disk = new SimDisk(group.queue, RandomStream.named(group.random.nextLong(), "disk"));
         this.historyFolder = group.newPath();
     }
@@ -113,7 +118,7 @@ final class PartyMachine {
         List<Mount> mounts = Factoring.release(release);
         ReplicaConfig config = new ReplicaConfig(
                 new OrderingReplica.Replica(
-                        Membership.first(founding.chain(), group.keys).inHistory(group.historyId()), replicaId, key),
+                        Membership.first(chain, group.keys).inHistory(group.historyId()), replicaId, key),
                 OrderSettings.DEFAULT
                         .withWindow(rules.window(), rules.checkpointInterval())
                         .withBatchesUpTo(rules.batchEnvelopesMax(), rules.envelopeBytesMax())
@@ -187,6 +192,10 @@ final class PartyMachine {
         return isRunning() && run().node.takesPart();
     }
 
+    boolean hasJoined() {
+        return isVoting() || (isRunning() && run().node.isStandingBy());
+    }
+
     SignedReply sign(Execution batch, int leaf) {
         ByteString attestation =
                 SignedReplies.attestation(group.founding().genesis(), group.historyId(), replicaId, batch);
@@ -195,9 +204,9 @@ final class PartyMachine {
 
     boolean isAtRest() {
         return isCurrent()
-                && run().node.isDurableMember()
+                && ((run().node.isDurableMember() && run().node.isAnnounced())
+                        || run().node.isStandingBy())
                 && run().node.isAtRest()
-                && run().node.isAnnounced()
                 && run().node.holdings().pendingEnvelopes() == 0
                 && run().certified
                         >= Math.max(
@@ -232,7 +241,8 @@ final class PartyMachine {
 
     @Override
     public String toString() {
-        return party + " with release " + release + (run == null ? ", down" : ", " + run.node);
+        return party + (group.links.isSilent(party) ? " (silent)" : "") + " with release " + release
+                + (run == null ? ", down" : ", " + run.node);
     }
 
     /** One process of the replica, from its start to its crash. */
@@ -309,6 +319,7 @@ final class PartyMachine {
         public void executed(DecidedBatch batch, Execution execution) {
             group.oracle.executed(
                     "the replica of " + party + " with release " + release, batch, execution, group::read);
+            group.cards.checkVotes(group.configuration());
             listener.accept(execution);
         }
 
@@ -325,7 +336,7 @@ final class PartyMachine {
         @Override
         public void suspect(int peer, String reason) {
             Breach.unless(
-                    group.forger.runs(group.machines.get(peer)),
+                    group.machine(peer).stream().allMatch(group.forger::runs),
                     "I10",
                     "%s suspects the honest replica %s: %s",
                     party,
@@ -346,7 +357,15 @@ final class PartyMachine {
         @Override
         public void rejoin(ByteString command, long operation) {
             Envelope envelope = group.sign(key, operation, List.of(new RequestedOperation(CoreCommands.TAG, command)));
-            group.queue.after(0, () -> group.submit(List.of(envelope)));
+            if (!group.links.isSilent(party)) {
+                group.queue.after(0, () -> group.submit(List.of(envelope)));
+            }
+        }
+
+        /** Its operator stops it at once, so the group must really need it no longer. */
+        @Override
+        public void retired() {
+            group.queue.after(0, PartyMachine.this::crash);
         }
 
         @Override
@@ -366,8 +385,8 @@ final class PartyMachine {
 
         @Override
         public Future<ByteString> ask(int peer, HistoryRequestProto request) {
-            PartyMachine asked = group.machines.get(peer);
-            if (!asked.isRunning()) {
+            PartyMachine asked = group.machine(peer).orElse(null);
+            if (asked == null || !asked.isRunning()) {
                 return CompletableFuture.completedFuture(ByteString.EMPTY);
             }
             ByteString batches = asked.run().upkeep.answer(replicaId, request);

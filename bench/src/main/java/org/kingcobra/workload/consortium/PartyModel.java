@@ -2,6 +2,7 @@ package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +34,8 @@ import org.kingcobra.sim.internal.model.CoreModel;
  * workload {@code core} checks the endorsements that decide that.
  */
 final class PartyModel {
+    static final int OPEN_APPROVALS_MAX = 64;
+
     private static final int LISTED_PROPOSALS_MAX = 16;
 
     private enum Standing {
@@ -57,7 +60,7 @@ final class PartyModel {
     private final Map<Long, Executed> executed = new TreeMap<>();
     private final Map<String, Long> executedIds = new TreeMap<>();
     private final ModelJournal.Cell<Long> lastProposal;
-    private final ModelJournal.Cell<Long> proposedConfiguration;
+
     private ConfigurationChain chain;
 
     PartyModel(ModelJournal journal, GroupConfig group) {
@@ -65,7 +68,6 @@ final class PartyModel {
         this.chain = group.chain();
         this.keysPerPartyMax = group.rules().clientsMax() / Authority.KEYS_MAX;
         this.lastProposal = journal.cell(0L);
-        this.proposedConfiguration = journal.cell(0L);
     }
 
     void follow(ConfigurationChain ordered) {
@@ -82,8 +84,18 @@ final class PartyModel {
                 }));
         chain = first;
         List.copyOf(proposals.keySet()).forEach(number -> journal.remove(proposals, number));
+    }
 
-        proposedConfiguration.set(0L);
+    Optional<ClientId> boundClientOf(String party) {
+        return Maps.filterValues(
+                        permits, permit -> permit.isBound() && permit.party().equals(party))
+                .keySet()
+                .stream()
+                .findFirst();
+    }
+
+    int count() {
+        return chain.newest().parties().size();
     }
 
     Requester requester(ClientId key) {
@@ -224,7 +236,13 @@ final class PartyModel {
                 Stream.concat(
                         ofOthers(before, call),
                         Stream.of(new Proposal.Approval(call.client(), instant(call.nowMicros())))));
-        if (after.approvals().size() < chain.newest().authority().orElseThrow().threshold()) {
+        if (after.approvals().size() < chain.newest().authority().orElseThrow().threshold()
+                || lacksOwner(command, after)) {
+            long others = open(call.nowMicros()).stream()
+                    .filter(each ->
+                            each.number() != after.number() && each.approvers().contains(call.client()))
+                    .count();
+            RefusedException.unless(others < OPEN_APPROVALS_MAX, CoreStatus.PROPOSAL_REFUSED);
             RefusedException.unless(encoded.size() <= 8 << 10, CoreStatus.PROPOSAL_REFUSED);
             lastProposal.set(Math.max(lastProposal.get(), after.number()));
             journal.put(proposals, after.number(), after);
@@ -249,11 +267,22 @@ final class PartyModel {
         return reply;
     }
 
+    /** A party must approve its own new replica, unless it also gets a new key. */
+    private boolean lacksOwner(AuthorityCommandProto command, Proposal proposal) {
+        Map<String, ClientId> keys = chain.newest().authority().orElseThrow().keysByParty();
+        return Stream.concat(Stream.of(command.getReconfigure()), command.getReplicasList().stream())
+                .filter(change -> !change.getKey().isEmpty())
+                .flatMap(change -> Stream.ofNullable(keys.get(change.getParty())))
+                .filter(key -> !command.hasAuthority()
+                        || command.getAuthority().getKeysList().contains(key.key()))
+                .anyMatch(key -> !proposal.approvers().contains(key));
+    }
+
     private static AuthorityCommandProto decisionOf(AuthorityCommandProto command) {
         return command.toBuilder().clearProposal().clearConfiguration().build();
     }
 
-    /** Refuses a change that does not fit, or returns its effect. The workload draws only well-formed configurations. */
+    /** Refuses a ban that does not fit, or returns the effect of a change. */
     private Supplier<Reply> changeOf(AuthorityCommandProto command) {
         if (command.hasRevoke()) {
             ClientId key = new ClientId(command.getRevoke());
@@ -272,12 +301,10 @@ final class PartyModel {
                 return Reply.DONE;
             };
         }
-        long next = chain.newest().number() + 1;
-        RefusedException.unless(proposedConfiguration.get() < next, CoreStatus.RECONFIGURATION_UNDER_WAY);
-        return () -> {
-            proposedConfiguration.set(next);
-            return Reply.done(Codec.LONG.encode(next));
-        };
+
+        return command.hasAuthority() || command.hasReconfigure()
+                ? () -> Reply.done(Codec.LONG.encode(chain.newest().number() + 1))
+                : () -> Reply.DONE;
     }
 
     private static Stream<Proposal.Approval> ofOthers(Proposal proposal, ModelCall call) {

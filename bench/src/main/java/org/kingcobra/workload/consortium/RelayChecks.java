@@ -54,7 +54,7 @@ final class RelayChecks implements ReplicaKeys {
 
     private void offer() {
         LinkRelayOffer offer = relayed.beginRound();
-        for (PartyMachine machine : group.machines) {
+        for (PartyMachine machine : group.voters()) {
             LinkRelayReply.Verdict verdict = RelayOffers.judge(offer, machine.state());
             if (verdict == LinkRelayReply.Verdict.OPEN) {
                 machine.offers().add(RELAY, RELAY.client(), offer);
@@ -80,23 +80,25 @@ final class RelayChecks implements ReplicaKeys {
 
     private void expectReceipt() {
         Set<PartyMachine> witnesses = new LinkedHashSet<>();
-        group.machines.forEach(machine -> machine.onExecuted(batch -> {
-            answer(machine, batch);
-            if (batch.leaves().stream()
-                    .anyMatch(leaf -> leaf.request().equals(envelope.digest().bytes()))) {
-                witnesses.add(machine);
-            }
-        }));
+        group.voters()
+                .forEach(machine -> machine.onExecuted(batch -> {
+                    answer(machine, batch);
+                    if (batch.leaves().stream()
+                            .anyMatch(leaf ->
+                                    leaf.request().equals(envelope.digest().bytes()))) {
+                        witnesses.add(machine);
+                    }
+                }));
         group.await("a relayed envelope", () -> group.oracle.reference().isSpent(envelope), () -> {
             offer();
             relayed.takeReceivers().stream()
-                    .map(group.machines::get)
+                    .flatMap(id -> group.machine(id).stream())
                     .filter(machine -> machine.offers().expects(RELAY, envelope.bytes()))
                     .forEach(machine -> machine.input((node, now) -> node.submit(envelope.bytes(), now)));
         });
         group.awaitRest();
-        group.machines.forEach(machine -> machine.onExecuted(batch -> {}));
-        if (relayed.receipt().isEmpty() && witnesses.size() < group.machines.size()) {
+        group.voters().forEach(machine -> machine.onExecuted(batch -> {}));
+        if (relayed.receipt().isEmpty() && witnesses.size() < group.voters().size()) {
             return; // A replica has skipped the batch by a state transfer, so it cannot sign the answer.
         }
         Optional<Proven> proven = relayed.receipt()

@@ -108,16 +108,12 @@ final class Siege {
     }
 
     private void decide(AuthorityCommands.Command command) {
-        Reply last = Reply.DONE;
-        for (String party : Iterables.filter(business.partyKeys.keySet(), name -> !name.equals(attacker))) {
-            last = group.call(
-                    keyOf(party),
-                    business.ofAuthority(command.approving(last.proposal().orElse(0))));
-            if (last.isDone()) {
-                break;
-            }
-        }
-        Breach.unless(last.isDone(), "I31", "the other parties cannot %s: %s", command, last);
+        new Council(group, business)
+                .decide(
+                        command,
+                        business.partyKeys.keySet().stream()
+                                .filter(name -> !name.equals(attacker))
+                                .toList());
     }
 
     private static ExecuteOnce ticket(int number) {
@@ -216,11 +212,8 @@ final class Siege {
     /** The attacker's replica forwards junk, and the crowd sends reads that must wait. */
     private void fillReplicas() {
         group.awaitRest();
-        PartyMachine own = group.machines.stream()
-                .filter(machine -> machine.party.equals(attacker))
-                .findFirst()
-                .orElseThrow();
-        PartyMachine victim = group.machines.get((own.replicaId + 1) % group.machines.size());
+        PartyMachine own = group.voterOf(attacker);
+        PartyMachine victim = group.voterOf(group.random.pick(List.copyOf(clerks.keySet())));
         RequestedOperation query = RequestDraws.named(new Commons.HoldingsOf(attacker));
         long next = group.oracle.reference().sequence() + 1;
         List<ReadResponse> answers = new ArrayList<>();

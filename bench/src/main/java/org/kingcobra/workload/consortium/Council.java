@@ -1,0 +1,74 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Governance;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+
+/** The parties make a decision: one proposes, and the others approve that proposal in turn. A silent party approves nothing. */
+record Council(PartyGroup group, DailyBusiness business) {
+    /** The shipped facade, with the key of an honest party. */
+    GroupAuthority authority() {
+        return new GroupAuthority(new PartyClient(group, business.operator(group)));
+    }
+
+    /** The parties in a random order. */
+    List<String> parties() {
+        List<String> parties = new ArrayList<>();
+        business.partyKeys.keySet().forEach(party -> parties.add(group.random.below(parties.size() + 1), party));
+        return parties;
+    }
+
+    Reply send(String party, AuthorityCommands.Command command) {
+        return group.call(business.keyOf(party), business.ofAuthority(command));
+    }
+
+    /** Decides the command that the shipped facade computes. */
+    void decide(Consumer<GroupAuthority> change) {
+        try {
+            change.accept(authority());
+            throw new Breach("I28", "one party decides alone");
+        } catch (Governance.MoreApprovalsNeededException pending) {
+            Proposal proposal = authority().proposals().stream()
+                    .filter(each -> each.number() == pending.proposal())
+                    .findFirst()
+                    .orElseThrow();
+            decide(proposal.command().approving(proposal.number()));
+        }
+    }
+
+    Reply decide(AuthorityCommands.Command command) {
+        return decide(command, parties());
+    }
+
+    Reply decide(AuthorityCommands.Command command, List<String> approvers) {
+        Reply reply = tryToDecide(command, approvers);
+        Breach.unless(reply.isDone(), "I28", "%s cannot %s: %s", approvers, command, reply);
+        return reply;
+    }
+
+    /** Returns the last reply. The first refusal or outcome ends the round. */
+    Reply tryToDecide(AuthorityCommands.Command command, List<String> approvers) {
+        Reply reply = Reply.refused(CoreStatus.PROPOSAL_REFUSED);
+        AuthorityCommands.Command approval = command;
+        for (String party : Iterables.filter(approvers, each -> !group.links.isSilent(each))) {
+            reply = send(party, approval);
+            if (!reply.is(CoreStatus.APPROVAL_RECORDED)) {
+                break;
+            }
+            approval = command.approving(proposalOf(reply));
+        }
+        return reply;
+    }
+
+    /** The number of the proposal that has recorded an approval. */
+    static long proposalOf(Reply recorded) {
+        return recorded.proposal().orElseThrow(() -> new Breach("I28", "an early approval gets " + recorded));
+    }
+}

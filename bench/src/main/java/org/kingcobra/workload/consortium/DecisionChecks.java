@@ -1,0 +1,129 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.Lists;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Proposal;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.Identity;
+
+/** I3 for governed commands: the parties agree on equal payments, and each runs once, whoever approves late or approves all that is open. */
+final class DecisionChecks {
+    private static final AuthorityCommands.Command PAY =
+            AuthorityCommands.request(NamedRequest.payloadOf(new Personnel.PayBonus()));
+
+    private final DailyBusiness business;
+
+    /** The approval of each payment that the parties have agreed on. */
+    private final List<AuthorityCommands.Command> agreed = new ArrayList<>();
+
+    DecisionChecks(DailyBusiness business) {
+        this.business = business;
+    }
+
+    /** The parties name two payments, each by its number or by an id. Equal commands that name nothing are no agreement. */
+    void pay(PartyGroup group) {
+        Council council = new Council(group, business);
+        for (int payments = 2; payments > 0; payments--) {
+            agree(
+                    group,
+                    group.random.below(2) == 0
+                            ? nextById()
+                            : PAY.approving(Council.proposalOf(
+                                    council.send(council.parties().get(0), PAY))));
+        }
+        sendByAllHonest(group, PAY);
+        checkPayments(group);
+        fillShare(group);
+    }
+
+    private AuthorityCommands.Command nextById() {
+        return PAY.withId("bonus-" + agreed.size());
+    }
+
+    /** A payment gets all approvals but the last. Another command tries to occupy its id. */
+    void open(PartyGroup group) {
+        Council council = new Council(group, business);
+        List<String> parties = council.parties();
+        council.send(
+                parties.get(0), AuthorityCommands.resume().withId(nextById().id()));
+        council.tryToDecide(
+                nextById(), parties.subList(1, group.configuration().size().quorum()));
+        checkPayments(group);
+    }
+
+    /** All honest parties approve the open payment again, because a recovery may have dropped its approvals. */
+    void close(PartyGroup group) {
+        agree(group, nextById());
+    }
+
+    private void agree(PartyGroup group, AuthorityCommands.Command approval) {
+        agreed.add(approval);
+        Reply last = sendByAllHonest(group, approval);
+        checkPayments(group);
+        Breach.unless(
+                last.isDone()
+                        && NamedRequest.answer(new Personnel.PayBonus(), last).orThrow() == agreed.size(),
+                "I3",
+                "a late approval gets %s instead of the outcome",
+                last);
+    }
+
+    private Reply sendByAllHonest(PartyGroup group, AuthorityCommands.Command approval) {
+        Council council = new Council(group, business);
+        Reply last = Reply.DONE;
+        for (String party : business.honestParties(group)) {
+            last = council.send(party, approval);
+            approveAllOpen(council);
+        }
+        return last;
+    }
+
+    /** One party opens more proposals than it may, repeats one, and takes them back. The model knows each answer. */
+    private void fillShare(PartyGroup group) {
+        List<AuthorityCommands.Command> commands = new ArrayList<>();
+        IntStream.rangeClosed(0, PartyModel.OPEN_APPROVALS_MAX)
+                .forEach(number -> commands.add(PAY.withId("junk-" + number)));
+        commands.add(commands.get(0));
+        Identity key = business.operator(group);
+        group.order(List.of(group.sign(key, Lists.transform(commands, business::ofAuthority))));
+        group.call(key, new RequestedOperation(AuthorityCommands.TAG, AuthorityCommands.proposalsAfter(0)));
+        group.call(key, business.ofAuthority(AuthorityCommands.retract()));
+    }
+
+    private void approveAllOpen(Council council) {
+        PartyGroup group = council.group();
+        for (Proposal open : group.oracle.parties.open(group.oracle.reference().agreedTimeMicros())) {
+            group.forger.parties.stream()
+                    .filter(party -> business.partyKeys.containsKey(party)
+                            && open.command().request().equals(PAY.request())
+                            && !open.approvers().contains(business.keyOf(party).id()))
+                    .forEach(party -> council.send(party, open.command().approving(open.number())));
+        }
+    }
+
+    /** All parties repeat all approvals, after whatever erasures, rotations and recoveries the life has had. */
+    void check(PartyGroup group) {
+        if (!agreed.isEmpty()) {
+            group.order(business.partyKeys.values().stream()
+                    .map(key -> group.sign(key, Lists.transform(agreed, business::ofAuthority)))
+                    .toList());
+            checkPayments(group);
+        }
+    }
+
+    private void checkPayments(PartyGroup group) {
+        long paid = group.call(business.operator(group), new Personnel.ShowBonuses())
+                .payments();
+        Breach.unless(
+                paid == agreed.size(),
+                "I3",
+                "the parties have agreed on %s payments, and the group has made %s",
+                agreed.size(),
+                paid);
+    }
+}

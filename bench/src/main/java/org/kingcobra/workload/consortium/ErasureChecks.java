@@ -1,0 +1,169 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Answer;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.idempotency.IdempotencyService;
+import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.idempotency.IdempotencyStatus;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.state.MalformedStateException;
+
+/** I33: stores a secret in keys, values, an index, results and a request id, and removes it. After an erasure no file may have its bytes. */
+final class ErasureChecks {
+    private static final String SECRET = "Rumpelstiltskin";
+
+    /** A stored key has each letter as the next one. */
+    private static final String SECRET_AS_KEY = "Svnqfmtujmutljo";
+
+    private static final String PREFIX = "person ";
+    private static final long GRACE_MICROS = 30_000_000;
+    private static final ExecuteOnce OLD_REQUEST = underId("old", new Personnel.Enrol(PREFIX, SECRET));
+    private static final ExecuteOnce YOUNG_REQUEST = underId("young", new Personnel.Enrol(PREFIX, "anonymous"));
+
+    private final DailyBusiness business;
+    private final Map<String, String> kept = new TreeMap<>();
+
+    ErasureChecks(DailyBusiness business) {
+        this.business = business;
+    }
+
+    private static ExecuteOnce underId(String id, Personnel.Enrol request) {
+        return new ExecuteOnce(id, NamedRequest.TAG, NamedRequest.payloadOf(request));
+    }
+
+    /** Few entries have the secret, so that no ordinary merge removes it. */
+    void storeAndRemove(PartyGroup group) {
+        List<Request<?>> writes = new ArrayList<>(List.of(OLD_REQUEST));
+        List<Request<?>> removals = new ArrayList<>(List.of(new Personnel.Strike(PREFIX)));
+        for (int i = 20 + group.random.below(100); i >= 0; i--) {
+            String id = PREFIX + i;
+            kept.put(id, "name " + group.random.nextLong());
+            writes.add(new Personnel.Enrol(id, i % 32 == 0 ? SECRET : requireNonNull(kept.get(id))));
+            if (i % 32 == 0) {
+                removals.add(new Personnel.Enrol(id, requireNonNull(kept.get(id))));
+            } else if (i % 32 == 16) {
+                writes.add(new Personnel.Enrol(id + SECRET, SECRET));
+                removals.add(new Personnel.Strike(id + SECRET));
+            }
+        }
+        group.order(List.of(group.sign(business.operator(group), Lists.transform(writes, RequestDraws::named))));
+        group.advanceClocks(TimeUnit.HOURS.toMicros(26));
+        // This key may send nothing more, so that only the erasure makes the group forget its results.
+        Identity remover = business.keyOf(group.random.pick(business.honestParties(group)));
+        group.order(List.of(group.sign(remover, Lists.transform(removals, RequestDraws::named))));
+        group.awaitRest();
+        Breach.unless(
+                group.machines.stream()
+                        .anyMatch(machine -> !filesWithSecret(machine).isEmpty()),
+                "I33",
+                "the search finds no secret before the erasure");
+    }
+
+    /** The parties order an erasure, and it runs for a few batches. */
+    void begin(PartyGroup group) {
+        order(group);
+        group.advanceClocks(group.random.below(2) * GRACE_MICROS);
+        IntStream.range(0, group.random.below(6)).forEach(unused -> group.advanceClocks(1));
+    }
+
+    private void order(PartyGroup group) {
+        new Council(group, business).decide(GroupAuthority::erase);
+        Breach.unless(isErasing(group), "I33", "an ordered erasure is not under way");
+    }
+
+    /** Runs a whole erasure. It takes the place of one that is under way, or that a recovery has ended. */
+    void erase(PartyGroup group) throws IOException, InterruptedException, MalformedStateException {
+        Identity operator = business.operator(group);
+        IdempotencyService.Outcome young = group.call(operator, YOUNG_REQUEST);
+        kept.put(PREFIX, "anonymous");
+        order(group);
+        group.advanceClocks(GRACE_MICROS);
+        BatchExecutor reference = group.oracle.reference();
+        for (int batches = 0; isErasing(group); batches++) {
+            Breach.unless(batches < 8 * reference.rules().checkpointInterval(), "I33", "an erasure never ends");
+            Breach.unless(
+                    reference.nextDueMicros() <= reference.agreedTimeMicros(),
+                    "I33",
+                    "an idle group would not continue its erasure");
+            group.advanceClocks(1);
+        }
+        for (PartyMachine machine : group.machines) {
+            Breach.unless(
+                    filesWithSecret(machine).isEmpty(),
+                    "I33",
+                    "the replica of %s keeps erased data in %s",
+                    machine.party,
+                    filesWithSecret(machine));
+        }
+        requireClean(new BackupChecks(group).takeBackup(operator));
+        Breach.unless(
+                group.call(operator, YOUNG_REQUEST).equals(young),
+                "I33",
+                "an erasure changes the outcome of a young request id");
+        Breach.unless(
+                NamedRequest.answer(OLD_REQUEST, group.call(operator, RequestDraws.named(OLD_REQUEST)))
+                        .is(IdempotencyStatus.ID_TOO_OLD),
+                "I33",
+                "a request with an erased outcome is not refused");
+        check(group);
+    }
+
+    /** It waits for all replicas, because one that lags may keep its old files for longer. */
+    private static boolean isErasing(PartyGroup group) {
+        group.awaitRest();
+        Reply reply = group.machines
+                .get(0)
+                .state()
+                .read(group.configuration().parties().firstKey(), AuthorityCommands.TAG, AuthorityCommands.erasure());
+        return Answer.of(reply, RecordCodec.of(Boolean.class)).orThrow();
+    }
+
+    void check(PartyGroup group) {
+        Breach.unless(
+                group.call(business.operator(group), new Personnel.ListPeople(PREFIX))
+                        .names()
+                        .equals(kept),
+                "I33",
+                "an erasure has lost or revived an entry");
+    }
+
+    static void requireClean(Path file) throws IOException {
+        Breach.unless(
+                !hasSecret(ByteString.copyFrom(Files.readAllBytes(file))),
+                "I33",
+                "a later backup or a shortened history has erased data");
+    }
+
+    private static Set<String> filesWithSecret(PartyMachine machine) {
+        Map<String, ByteString> files = new TreeMap<>(machine.disk.tileFiles());
+        machine.disk.files().forEach(name -> files.putIfAbsent(name, machine.disk.read(name)));
+        return Maps.filterValues(files, ErasureChecks::hasSecret).keySet();
+    }
+
+    private static boolean hasSecret(ByteString bytes) {
+        return Stream.of(SECRET, SECRET_AS_KEY).anyMatch(bytes.toString(StandardCharsets.ISO_8859_1)::contains);
+    }
+}

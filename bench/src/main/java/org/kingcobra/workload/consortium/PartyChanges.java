@@ -1,0 +1,238 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.internal.execution.CoreCommands;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.workload.consortium.FactoringApi.Summarize;
+
+/**
+ * Rotates keys, and admits and expels parties, with the commands that {@code GroupAuthority} computes from cards. Each change must
+ * complete, and each call during it must be answered (I9), although the hostile parties fall silent at some step.
+ */
+final class PartyChanges {
+    /** The fate of a party's old replica. Unless it runs, it counts as one of the f faults. */
+    enum OldReplica {
+        RUNS,
+        LOST,
+        STOLEN
+    }
+
+    private final PartyGroup group;
+    private final DailyBusiness business;
+    private final Council council;
+
+    PartyChanges(PartyGroup group, DailyBusiness business) {
+        this.group = group;
+        this.business = business;
+        this.council = new Council(group, business);
+    }
+
+    /**
+     * An honest party rotates the keys of its replicas, and mostly its own key too. Returns whether a hostile party has fallen silent before the end.
+     *
+     * @param step the number of batches after which the hostile parties are silent
+     */
+    boolean rotate(String party, OldReplica fate, int step) throws IOException {
+        PartyMachine old = group.voterOf(party);
+        int faults = group.configuration().size().f() - (fate == OldReplica.RUNS ? 0 : 1);
+        group.links.silence(group.forger.parties.stream().limit(faults).toList(), step);
+        if (fate != OldReplica.RUNS) {
+            old.crash();
+        }
+        PartyCard card = approveRotation(party);
+        awaitVote(card.replicaKey(), () -> {
+            if (fate == OldReplica.STOLEN) {
+                rejoinAs(old);
+            }
+        });
+        boolean wasSilent = group.forger.parties.stream().anyMatch(group.links::isSilent);
+        finish();
+        requireReplicasOf(card);
+        return wasSilent;
+    }
+
+    /** The first half of a rotation: the parties approve the new card, but its replicas do not run yet. */
+    PartyCard approveRotation(String party) {
+        Identity key = group.random.below(4) == 0 ? business.keyOf(party) : group.keys.identity("party");
+        PartyCard card = group.cards.sign(party, key, group.agreedTime());
+        changeParties(authority -> authority.renew(card), keys -> keys.put(party, key));
+        return card;
+    }
+
+    /** A thief tries to keep the membership busy with new incarnations. */
+    private void rejoinAs(PartyMachine stolen) {
+        ByteString nonce = Digest.hasher().add(group.random.nextLong()).digest().bytes();
+        group.submit(List.of(
+                group.sign(stolen.key, List.of(new RequestedOperation(CoreCommands.TAG, CoreCommands.rejoin(nonce))))));
+    }
+
+    void admit(String party, int step) throws IOException {
+        group.links.silence(
+                group.forger.parties.stream()
+                        .filter(business.partyKeys::containsKey)
+                        .toList(),
+                step);
+        Identity key = group.keys.identity("party");
+        PartyCard card = group.cards.sign(party, key, group.agreedTime());
+        changeParties(authority -> authority.admit(card, OptionalInt.empty()), keys -> keys.put(party, key));
+        awaitVote(card.replicaKey(), () -> {});
+        finish();
+        requireReplicasOf(card);
+        business.permitClients(group, key);
+    }
+
+    /** The party does not help with its own expulsion. */
+    void expel(String party, int step) {
+        group.links.silence(List.of(party), step);
+        boolean lowersF = new GroupSize(business.partyKeys.size() - 1).f()
+                < group.configuration().size().f();
+        changeParties(authority -> authority.expel(party, OptionalInt.empty(), lowersF), keys -> keys.remove(party));
+        finish();
+        Breach.unless(replicasOf(party).isEmpty(), "I32", "%s keeps a replica after its expulsion", party);
+    }
+
+    /** The other parties approve a further replica without a thought. The group may refuse it, or let it take its party's vote. */
+    void seekSecondVote(String party) throws IOException {
+        ClientId key = group.cards.newReplicaKey(party).id();
+        String address = group.cards.newAddress().toString();
+        AuthorityCommands.Command add = group.random.below(2) == 0
+                ? AuthorityCommands.add(group.freeReplicaId(), key, address)
+                : AuthorityCommands.addSuccessor(
+                        group.freeReplicaId(), group.random.pick(group.voters()).replicaId, key, address);
+        if (council.tryToDecide(add.runBy(group.random.below(4) == 0 ? "" : party), council.parties())
+                .isDone()) {
+            awaitVote(key, () -> {});
+            finish();
+        }
+    }
+
+    void addStandby(String party) throws IOException {
+        ClientId key = group.cards.newReplicaKey(party).id();
+        council.decide(authority -> authority
+                .runBy(party)
+                .addStandby(group.freeReplicaId(), key, group.cards.newAddress().toString()));
+        start(key);
+        finish();
+    }
+
+    /** The party's voter signs a false answer. A standby of that party must replace it, and no other may. */
+    void convict(String party) {
+        PartyMachine old = group.voterOf(party);
+        boolean hasStandby = replicasOf(party).size() > 1;
+        group.call(business.operator(group), new Summarize());
+        Execution batch = group.oracle.outcomes().descendingMap().values().stream()
+                .map(ConsortiumOracle.Outcome::execution)
+                .filter(each -> !each.leaves().isEmpty())
+                .findFirst()
+                .orElseThrow();
+        ByteString accusation = CoreCommands.accuseOfReply(
+                old.sign(group.forger.withFalseAnswer(batch, 0), 0), Limits.ACCUSATION_BYTES_MAX);
+        group.call(business.operator(group), new RequestedOperation(CoreCommands.TAG, accusation));
+        group.pass(TimeUnit.SECONDS.toMicros(1));
+        group.await(
+                "a standby to take over",
+                () -> !hasStandby || !group.voters().contains(old),
+                () -> group.advanceClocks(1));
+        finish();
+    }
+
+    private void changeParties(Consumer<GroupAuthority> change, Consumer<Map<String, Identity>> effect) {
+        long number = group.configuration().number() + 1;
+        council.decide(change);
+        if (group.oracle.isPredicting()) {
+            business.round(group);
+        }
+        group.await(
+                "configuration " + number,
+                () -> group.oracle.reference().configuration().number() >= number,
+                () -> {});
+        SortedMap<String, Identity> next = new TreeMap<>(business.partyKeys);
+        effect.accept(next);
+        business.follow(next);
+        Authority actual = group.configuration().authority().orElseThrow();
+        Breach.unless(
+                actual.keysByParty().equals(Maps.transformValues(next, Identity::id))
+                        && actual.threshold() == new GroupSize(next.size()).quorum(),
+                "I28",
+                "the authority has passed to %s",
+                actual);
+    }
+
+    private PartyMachine start(ClientId key) throws IOException {
+        group.await(
+                "a new member", () -> group.oracle.reference().configuration().replicaIdOf(key) >= 0, () -> {});
+        for (PartyMachine added : group.addMachines(group.config().chain())) {
+            added.start();
+        }
+        return group.machine(group.configuration().replicaIdOf(key)).orElseThrow();
+    }
+
+    /** Starts a new replica. A client keeps calling until that replica votes, and once more afterwards. */
+    private void awaitVote(ClientId key, Runnable meanwhile) throws IOException {
+        PartyMachine successor = start(key);
+        group.await(
+                "the new replica of " + successor.party + " to vote",
+                () -> successor.isVoting()
+                        && group.oracle.reference().configuration().votes(successor.replicaId),
+                () -> {
+                    meanwhile.run();
+                    group.call(business.operator(group), new Summarize());
+                });
+        group.call(business.operator(group), new Summarize());
+    }
+
+    /** The silent parties return. Once the members are at rest, the former replicas are switched off. */
+    private void finish() {
+        Predicate<PartyMachine> hasLeft = machine -> group.configuration().replicaIdOf(machine.key.id()) < 0;
+        group.links.endFaults();
+        group.await(
+                "the members to converge",
+                () -> group.machines.stream().allMatch(hasLeft.or(PartyMachine::isAtRest)),
+                () -> {});
+        group.removeMachines(hasLeft);
+        group.awaitRest();
+        Breach.unless(
+                group.voters().size() == business.partyKeys.size(),
+                "I32",
+                "a party has no vote among %s",
+                group.voters());
+    }
+
+    private Set<ClientId> replicasOf(String party) {
+        return group.configuration().members().values().stream()
+                .map(Configuration.Member::key)
+                .filter(key -> group.cards.holderOf(key).party().equals(party))
+                .collect(ImmutableSet.toImmutableSet());
+    }
+
+    private void requireReplicasOf(PartyCard card) {
+        Set<ClientId> expected = new TreeSet<>(List.of(card.replicaKey()));
+        card.standby().ifPresent(standby -> expected.add(standby.key()));
+        Breach.unless(
+                replicasOf(card.party()).equals(expected), "I28", "%s has other replicas than its card", card.party());
+    }
+}

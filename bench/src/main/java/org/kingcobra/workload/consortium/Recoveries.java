@@ -1,0 +1,130 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.kingcobra.bft.Backups;
+import org.kingcobra.bft.Consent;
+import org.kingcobra.bft.Consortium;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.PartyCard;
+import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.random.RandomStream;
+
+/** The group is lost some time after a copy was made. The honest parties found its successor on that copy, with new cards. */
+final class Recoveries {
+    /** A history folder of each lost group. */
+    final List<Path> lostHistories = new ArrayList<>();
+
+    private final DailyBusiness business;
+
+    Recoveries(DailyBusiness business) {
+        this.business = business;
+    }
+
+    /**
+     * Returns the successor. It has every command from before this call.
+     *
+     * @param trade the business of the lost group, of which the successor may lack some
+     */
+    PartyGroup recover(PartyGroup lost, GroupConfig.Rules rules, Runnable trade)
+            throws IOException, InterruptedException, MalformedStateException {
+        RandomStream random = lost.random;
+        BackupChecks backups = new BackupChecks(lost);
+        Path source = random.below(2) == 0
+                ? backups.takeBackup(business.operator(lost))
+                : backups.copyFolders(business.operator(lost), trade);
+        trade.run();
+        HistoryChecks histories = new HistoryChecks(lost, lostHistories);
+        histories.awaitComplete();
+        if (random.below(6) == 0
+                && lost.oracle.reference().sequence()
+                        > 2L * lost.founding().rules().checkpointInterval()) {
+            histories.audit();
+        }
+        Path history = random.pick(lost.machines).historyFolder;
+        lostHistories.add(history);
+        lost.close();
+        List<Path> later = random.below(3) == 0 ? List.of(history) : List.of();
+        Consortium parties = lost.cards.signAll(business.partyKeys, lost.agreedTime());
+        Backups.Rebuilt rebuilt = Backups.rebuild(
+                source,
+                Backups.OldGroup.of(lost.founding()).withHistories(later),
+                parties,
+                rules,
+                Factoring.release(lost.oracle.version()).toArray(Mount[]::new));
+        Breach.unless(
+                later.isEmpty()
+                        || rebuilt.recovery().sequence()
+                                == lost.oracle.reference().sequence(),
+                "I30",
+                "a recovery loses batches that its history has");
+        PartyGroup successor = found(lost, parties, rebuilt);
+        if (Files.isDirectory(source) && later.isEmpty()) {
+            business.round(successor);
+            new BackupChecks(successor).checkBeside(source);
+        }
+        successor.awaitRest();
+        return successor;
+    }
+
+    private PartyGroup found(PartyGroup lost, Consortium parties, Backups.Rebuilt rebuilt)
+            throws IOException, MalformedStateException {
+        List<Consent> consents = parties.cards().stream()
+                .filter(card -> !lost.forger.parties.contains(card.party()))
+                .limit(parties.threshold())
+                .map(card -> rebuilt.consent(
+                        business.keyOf(card.party()),
+                        lost.cards.holderOf(card.replicaKey()).key()))
+                .toList();
+        tryFalseConsents(lost, rebuilt, consents, parties.cards().get(0));
+        SortedMap<String, Path> folders = new TreeMap<>();
+        for (PartyCard card : parties.cards()) {
+            folders.put(
+                    card.party(),
+                    rebuilt.complete(consents, card.replicaKey(), Files.createDirectory(lost.newPath()))
+                            .keyFolder());
+        }
+        GroupConfig config = GroupConfig.load(folders.values().iterator().next().resolve(GroupConfig.FILE_NAME));
+        PartyGroup successor = new PartyGroup(config, lost.forger.parties, lost.cards, lost.oracle, lost.random);
+        for (PartyMachine machine : successor.addMachines(config.chain())) {
+            BackupChecks.load(
+                    GroupFolder.replica(requireNonNull(folders.get(machine.party)), machine.replicaId), machine.disk);
+            machine.start();
+        }
+        lost.oracle.recovered(config, successor.machines.get(0).state().snapshot());
+        return successor;
+    }
+
+    /** With one true consent too few, the parties found nothing, whatever comes in its place. */
+    private static void tryFalseConsents(
+            PartyGroup lost, Backups.Rebuilt rebuilt, List<Consent> consents, PartyCard own) throws IOException {
+        List<Consent> given = new ArrayList<>(consents);
+        Consent missing = given.remove(0);
+        given.addAll(lost.random.pick(List.of(
+                List.of(),
+                List.of(given.get(0)),
+                List.of(new Consent(
+                        missing.party(),
+                        missing.successor(),
+                        missing.sequence(),
+                        missing.state(),
+                        missing.key(),
+                        missing.signature(),
+                        given.get(0).vote())))));
+        try {
+            rebuilt.complete(given, own.replicaKey(), Files.createDirectory(lost.newPath()));
+        } catch (IllegalArgumentException e) {
+            return;
+        }
+        throw new Breach("I28", "a group is recovered with too few true consents");
+    }
+}
