@@ -2,18 +2,18 @@ package org.kingcobra.court;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
-import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.request.ServiceRequest;
 
 /**
  * Chooses the trades that the test for poor goods observes. Keys and free trades cost nothing, so it takes only paid trades of
- * members, one of each buyer and seller at a time. The next comes a day later, or 30 days after a bad one.
+ * members, one of each buying account and seller at a time. The next comes a day later, or 30 days after a bad one.
  * The choice never depends on the goods, so the test keeps its bound.
  */
 final class TradeSamples {
@@ -24,7 +24,11 @@ final class TradeSamples {
     private record OrderForgotten(Digest order) {}
 
     private final Members members;
-    private final ServiceMap<SampledPair, Done> pausing;
+
+    /** The value has the buyer's account in place of its key. */
+    private final ServiceMap<SampledPair, SampledPair> pausing;
+
+    private final ServiceIndex<SampledPair, SampledPair, SampledPair> byAccount;
 
     /** For each paid order that had a case, whether the seller has lost one. A buyer can order one defect again and again. */
     private final ServiceMap<Digest, Boolean> disputedOrders;
@@ -33,17 +37,22 @@ final class TradeSamples {
         disputedOrders = service.map("disputed-orders", Digest.class, Boolean.class);
         service.timer(OrderForgotten.class, (end, call) -> disputedOrders.remove(end.order));
         this.members = members;
-        pausing = service.map("sampled-pairs", SampledPair.class, Done.class);
+        pausing = service.map("sampled-pairs", SampledPair.class, SampledPair.class);
+        byAccount = pausing.index("sampled-accounts", SampledPair.class, pair -> pair);
         service.timer(SampledPair.class, (pair, call) -> pausing.remove(pair));
     }
 
     /** Returns whether the test observes this reply. If so, {@link #settled} must follow. */
     boolean take(ServiceRequest request) {
         SampledPair pair = new SampledPair(request.provider(), request.buyer());
-        if (request.terms().price() == 0 || members.standing(pair.buyer) != Standing.GOOD || pausing.contains(pair)) {
+        SampledPair ofAccount = new SampledPair(pair.seller, members.account(pair.buyer));
+        if (request.terms().price() == 0
+                || members.standing(pair.buyer) != Standing.GOOD
+                || pausing.contains(pair)
+                || byAccount.withKey(ofAccount).size() > 0) {
             return false;
         }
-        pausing.put(pair, Done.DONE);
+        pausing.put(pair, ofAccount);
         return true;
     }
 

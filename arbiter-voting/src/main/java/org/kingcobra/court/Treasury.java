@@ -6,7 +6,6 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
-import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.mac.Money;
 
 /**
@@ -24,10 +23,7 @@ final class Treasury {
     /** By payee. The debt to the account itself is burnt. */
     private final ServiceMap<ClientId, Long> debts;
 
-    private final WorkMeter work;
-
     Treasury(Definition service) {
-        work = service.space().work();
         debts = service.map("debts", ClientId.class, Long.class);
         service.timer(DebtDue.class, this::payOut);
     }
@@ -50,11 +46,8 @@ final class Treasury {
         pay(ACCOUNT, amount, call);
     }
 
-    /** The change counts against the payee. Otherwise the sender of a verdict, with a full share, could hold the debt up. */
     private void payOut(DebtDue due, Invocation call) {
         long amount = debts.get(due.payee).orElseThrow();
-        WorkMeter.Payer sender = work.payer().orElseThrow();
-        work.chargeTo(due.payee, /* hasQuota= */ false);
         try {
             long paid =
                     call.call(due.payee.equals(ACCOUNT) ? new Money.Burn(amount) : new Money.Payout(due.payee, amount));
@@ -62,8 +55,6 @@ final class Treasury {
             pay(due.payee, amount - paid, call);
         } catch (RefusedException notNow) {
             call.after(RETRY, due);
-        } finally {
-            work.chargeTo(sender.client(), sender.hasQuota());
         }
     }
 

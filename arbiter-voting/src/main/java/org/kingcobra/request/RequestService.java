@@ -113,7 +113,7 @@ public final class RequestService {
      */
     public void lost(TypeId type, ClientId buyer, ClientId seller, long warranty, Invocation call) {
         registry.lose(type, seller, warranty);
-        onAccountOf(buyer, () -> router.add(new Router.Setback(type, buyer, seller), call));
+        onAccountOf(buyer, () -> router.addSetback(type, buyer, seller, call));
     }
 
     /** Takes a step of a trade that is under way. Its buyer's account gets the bytes, and no quota refuses them. */

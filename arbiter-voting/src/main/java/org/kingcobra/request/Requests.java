@@ -39,7 +39,7 @@ final class Requests {
 
     private record RequestDeadline(RequestId request) {}
 
-    /** An open order that may still go to another seller. */
+    /** An open order that may still go to a seller of another account. */
     private record Route(PurchaseOrder order, List<ClientId> tried) {}
 
     private final RequestBook book;
@@ -110,7 +110,7 @@ final class Requests {
         book.open(request, deadline(request, call));
         payments.hold(request, order.coins(), call);
         if (order.provider().isEmpty() && order.coins().isEmpty()) {
-            routes.put(id, new Route(order, List.of(offer.provider())));
+            routes.put(id, new Route(order, List.of(router.account(offer.provider()))));
         }
         announce(request, offer, call);
         return request;
@@ -239,7 +239,7 @@ final class Requests {
         payments.refund(request.id(), call);
         Optional<Route> route = routes.get(request.id());
         if (route.isPresent()) {
-            router.add(new Router.Setback(request.terms().type(), request.buyer(), request.provider()), call);
+            router.addSetback(request.terms().type(), request.buyer(), request.provider(), call);
             if (route.get().tried.size() < MarketLimits.SELLERS_PER_ORDER && passOn(request, end, route.get(), call)) {
                 return request.ended(end);
             }
@@ -264,7 +264,7 @@ final class Requests {
                 next.id(),
                 new Route(
                         route.order,
-                        Stream.concat(route.tried.stream(), Stream.of(offer.provider()))
+                        Stream.concat(route.tried.stream(), Stream.of(router.account(offer.provider())))
                                 .toList()));
         call.broadcast(new RequestEnded(failed.ended(end), failed.body(), /* isPassedOn= */ true));
         announce(next, offer, call);

@@ -22,19 +22,21 @@ import org.kingcobra.request.RequestService.MarketCourt;
  * Chooses the seller of an order that names none. Of those that can take it now, it prefers, in this order:
  *
  * <ol>
- *   <li>one without a recent setback with this buyer;
+ *   <li>one without a recent setback of its account with this buyer;
  *   <li>one that promises a reply within an hour, unless the order sets a time frame, or an exact price by its coins;
  *   <li>the lowest price;
  *   <li>the best quality of service per open request;
  *   <li>the oldest offer.
  * </ol>
+ *
+ * <p>A party can run many sellers, so an order tries each account once.
  */
 final class Router {
     /** The cost of looking up one provider's sanction and load. A type with all offers still fits one command. */
     private static final int CANDIDATE_STEPS = 64;
 
     /** It counts for one buyer only, because that buyer may have chosen an order that fails. */
-    record Setback(TypeId type, ClientId buyer, ClientId seller) {}
+    private record Setback(TypeId type, ClientId buyer, ClientId account) {}
 
     private record Candidate(boolean hasSetback, boolean isSlow, Rational preference, ServiceOffer offer) {}
 
@@ -59,16 +61,17 @@ final class Router {
         setbacksByEnd = setbackEndsMicros.index("setbacks-by-end", Long.class, end -> end);
     }
 
-    /** Ranks a seller last for a while. Each new setback removes the oldest one if that has ended. */
-    void add(Setback setback, Invocation call) {
+    /** Ranks a seller's account last for a while. Each new setback removes the oldest one if that has ended. */
+    void addSetback(TypeId type, ClientId buyer, ClientId seller, Invocation call) {
         setbacksByEnd
                 .first()
                 .filter(oldest -> oldest.getKey() <= call.nowMicros())
                 .ifPresent(oldest -> setbackEndsMicros.remove(oldest.getValue().getKey()));
-        setbackEndsMicros.put(setback, call.nowMicros() + MarketLimits.SETBACK_MICROS);
+        setbackEndsMicros.put(
+                new Setback(type, buyer, account(seller)), call.nowMicros() + MarketLimits.SETBACK_MICROS);
     }
 
-    /** The best offer for an order. Refuses if there is none, or if no seller covers its warranty. */
+    /** The best offer of an account that the order has not tried. Refuses if there is none, or if no seller covers its warranty. */
     ServiceOffer choose(ClientId buyer, PurchaseOrder order, List<ClientId> tried, Invocation call) {
         Optional<MarketCourt> court = call.context().findService(MarketCourt.class);
         TypeTerms terms =
@@ -77,7 +80,7 @@ final class Router {
                 .filter(offer -> order.allowsPrice(offer.price())
                         && order.signed().allowsWarranty(offer, terms)
                         && !offer.provider().equals(buyer)
-                        && !tried.contains(offer.provider()))
+                        && !tried.contains(account(offer.provider())))
                 .filter(offer -> order.timeFrameMicros() == 0 || order.timeFrameMicros() >= offer.timeFrameMicros())
                 .toList();
         service.spend((long) CANDIDATE_STEPS * fitting.size());
@@ -85,7 +88,7 @@ final class Router {
         Queue<Candidate> best = fitting.stream()
                 .filter(offer -> maySell(offer.provider(), call))
                 .map(offer -> new Candidate(
-                        setBack.contains(offer.provider()),
+                        setBack.contains(account(offer.provider())),
                         order.coins().isEmpty()
                                 && order.timeFrameMicros() == 0
                                 && offer.leastTimeFrameMicros() > MarketLimits.HOUR_MICROS,
@@ -106,12 +109,16 @@ final class Router {
         throw uncovered();
     }
 
+    ClientId account(ClientId key) {
+        return service.space().journal().storage().accounts().of(key);
+    }
+
     private Set<ClientId> setBack(TypeId type, ClientId buyer, Invocation call) {
         return setbackEndsMicros
                 .withPrefix(type, buyer)
                 .entries()
                 .filter(setback -> setback.getValue() > call.nowMicros())
-                .map(setback -> setback.getKey().seller)
+                .map(setback -> setback.getKey().account)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

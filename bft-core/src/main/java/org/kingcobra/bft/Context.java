@@ -108,6 +108,11 @@ public interface Context {
         return false;
     }
 
+    /** Whether a key has been one of the authority's, and is not now. */
+    default boolean hasLeftAuthority(ClientId key) {
+        return false;
+    }
+
     /** The party that has held a key, or has permitted it with its consent. That stays so after a revocation, and after the party has left. */
     default Optional<String> ownerOf(ClientId key) {
         return Optional.empty();

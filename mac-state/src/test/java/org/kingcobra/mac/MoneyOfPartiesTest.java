@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +17,9 @@ import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
+import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.ClientPolicy;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Services;
@@ -125,5 +128,23 @@ class MoneyOfPartiesTest {
         assertEquals(10, bolt.call(new Take(CLERK.id())).amount());
         decide(new Money.Grant(TAG, false)).orThrow();
         assertRefused(LedgerStatus.NOT_GRANTED, bolt, new Take(CLERK.id()));
+    }
+
+    @Test
+    void aOneKeyMintPassesToTheAuthorityWhenItsKeyLeavesIt() {
+        ServiceHarness owned = ServiceHarness.ofParties(
+                List.of("acme"),
+                1,
+                Ledger.mount(LedgerConfiguration.usual(
+                        ServiceHarness.identity("acme").id(), 1_000)));
+        LedgerCommands.MintAmount mint = new LedgerCommands.MintAmount(10, CLERK.id());
+        Client old = owned.client("acme");
+        Client next = owned.client("renewed");
+        old.call(mint);
+        new GroupAuthority(old).serve(ClientPolicy.OPEN);
+        new GroupAuthority(old).transferTo(Authority.ofParties(Map.of("acme", next.id()), 1));
+        assertRefused(LedgerStatus.NOT_THE_MINT, old, mint);
+        new GroupAuthority(next).proposeRequest(NamedRequest.payloadOf(mint));
+        assertEquals(20, owned.service(Ledger.class).balance(CLERK.id()));
     }
 }

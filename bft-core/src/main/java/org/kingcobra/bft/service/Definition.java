@@ -113,13 +113,16 @@ public final class Definition {
 
     /**
      * As {@link #governed} for {@link ClientId#AUTHORITY}. Any other key gives the commands alone, which suits an embedded group.
+     * If that key leaves the group's authority, the commands pass to the authority, which proposes them.
      *
      * @param refusal the reason for all clients but such a key
      */
     public Definition governedBy(ClientId key, Enum<?> refusal) {
         return key.equals(ClientId.AUTHORITY)
                 ? governed()
-                : guardedBy(call -> call.require(call.client().equals(key), refusal));
+                : guardedBy(call -> call.require(
+                        call.client().equals(call.context().hasLeftAuthority(key) ? ClientId.AUTHORITY : key),
+                        refusal));
     }
 
     /** The same definition, for commands that only other services may call. The clients' schema omits them. */

@@ -65,13 +65,19 @@ public final class ServiceOptions {
                     + "FOLDER/* names all jars in a folder. A jar of Spring Boot brings its libraries")
     private List<String> classPath = new ArrayList<>();
 
+    @Option(
+            names = "--add-standard-services",
+            paramLabel = "NAMES",
+            description = "standard services that the group was founded without, such as ledger,market")
+    private String added = "none";
+
     private final List<Mount> typed = new ArrayList<>();
     private final List<Mount> others = new ArrayList<>();
     private Map<String, String> groupSettings = Map.of();
 
-    /** Whether no class is named. */
+    /** Whether no service is named. */
     public boolean isEmpty() {
-        return classes.isEmpty();
+        return classes.isEmpty() && added.equals("none");
     }
 
     /** All services of a group with these settings. A group without settings has no standard services. */
@@ -86,7 +92,10 @@ public final class ServiceOptions {
         if (!others.isEmpty()) {
             all.addAll(0, StandardServices.withRequestIds(others, settings));
         } else if (typed.isEmpty() || !settings.isEmpty()) {
-            all.addAll(0, StandardServices.mounts(settings));
+            all.addAll(
+                    0,
+                    StandardServices.mounts(
+                            added.equals("none") ? settings : StandardServices.extend(settings, added)));
         }
         return all;
     }
@@ -103,7 +112,7 @@ public final class ServiceOptions {
                 for (Mount mount : typed) {
                     checkArgument(
                             !usesMoney(Services.implementationClass(mount)),
-                            "the service %s uses Money, but the group has no ledger: found it with kingcobra init --standard-services=ledger",
+                            "the service %s uses Money, but the group has no ledger: found it with kingcobra init --standard-services=ledger, or use --add-standard-services=ledger",
                             mount.name());
                 }
             }

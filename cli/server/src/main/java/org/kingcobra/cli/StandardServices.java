@@ -149,6 +149,15 @@ public final class StandardServices {
         return settings;
     }
 
+    /** The settings with further services, which get their defaults. */
+    static Map<String, String> extend(Map<String, String> settings, String added) throws UsageException {
+        Set<Standard> wanted = Sets.union(chosen(settings), parse(added));
+        Map<String, String> extended = new LinkedHashMap<>(settings);
+        select(added, settings(List.of())).forEach(extended::putIfAbsent);
+        extended.put(CHOICE, Joiner.on(',').join(wanted));
+        return extended;
+    }
+
     private static Set<Standard> parse(String choice) throws UsageException {
         Set<Standard> all = EnumSet.allOf(Standard.class);
         Set<Standard> chosen = EnumSet.noneOf(Standard.class);

@@ -193,11 +193,7 @@ public final class HttpApi extends GatewayApi {
     @Override
     void handle(HttpRequest request, ByteString body, Exchange exchange) {
         try {
-            if (isRenewal(request)) {
-                exchange.respond(renew(client, body));
-            } else {
-                route(request, body, exchange);
-            }
+            route(request, body, exchange);
         } catch (HttpProblem problem) {
             exchange.respond(problem.response());
         } catch (IllegalArgumentException e) {

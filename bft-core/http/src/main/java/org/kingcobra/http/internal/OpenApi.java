@@ -122,7 +122,6 @@ public final class OpenApi {
                                         TEXT)));
         schemas.putAll(GATEWAY_EVENTS);
         Map<String, Object> paths = new TreeMap<>();
-        paths.put(GatewayApi.RENEWAL_PATH, ImmutableMap.of("post", renewal()));
         routes.byPath()
                 .forEach((path, entry) -> paths.put(
                         path, ImmutableMap.of(routes.takesGet(entry) ? "get" : "post", operation(path, entry))));
@@ -145,25 +144,6 @@ public final class OpenApi {
                         schemas,
                         "securitySchemes",
                         ImmutableMap.of("token", ImmutableMap.of("type", "http", "scheme", "bearer"))));
-    }
-
-    private static Map<String, Object> renewal() {
-        Map<String, Object> file = typed("string", "binary");
-        return ImmutableMap.of(
-                "operationId",
-                "renewReceipt",
-                "requestBody",
-                ImmutableMap.of("required", true, "content", content(HttpApi.RECEIPT, file)),
-                "responses",
-                ImmutableMap.of(
-                        "200",
-                        body("The receipt with the signatures of today's voters.", HttpApi.RECEIPT, file),
-                        "400",
-                        problem("The file is no receipt of this group."),
-                        "409",
-                        problem("Too few replicas have signed."),
-                        "default",
-                        problem(FAILED)));
     }
 
     private static Map<String, Object> gatewayEvent(String description, String... fields) {

@@ -89,7 +89,7 @@ public final class RelayApi extends GatewayApi {
     @Override
     void handle(HttpRequest request, ByteString body, HttpApi.Exchange exchange) {
         try {
-            exchange.respond(isRenewal(request) ? renew(client, body) : route(request, body));
+            exchange.respond(route(request, body));
         } catch (HttpProblem problem) {
             exchange.respond(problem.response());
         } catch (ClientException | UncheckedExecutionException e) {
@@ -97,8 +97,8 @@ public final class RelayApi extends GatewayApi {
             if (cause instanceof GroupStoppedException || cause instanceof GroupClosedException) {
                 onEnded.accept((ClientException) cause);
             }
-            String detail = "The group is down or busy, or this key has " + Relay.ENVELOPES_PER_KEY_MAX
-                    + " calls under way. Try again.";
+            String detail =
+                    "The group is down or busy, or this key or its party has too many calls under way. Try again.";
             exchange.respond(new HttpProblem(HttpResponseStatus.SERVICE_UNAVAILABLE, "NOT_SENT", detail).response());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

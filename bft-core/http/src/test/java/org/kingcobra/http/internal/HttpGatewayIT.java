@@ -463,7 +463,7 @@ class HttpGatewayIT {
         JsonNode api = JSON.readTree(http.send(get("/openapi.json").build(), HttpResponse.BodyHandlers.ofString())
                 .body());
         assertEquals(
-                List.of("/renew-receipt", "/shelf/Add", "/shelf/CountOf", "/shelf/events", "/shelf/events/Added"),
+                List.of("/shelf/Add", "/shelf/CountOf", "/shelf/events", "/shelf/events/Added"),
                 ImmutableList.copyOf(api.get("paths").fieldNames()));
         api.findValuesAsText("$ref")
                 .forEach(reference -> assertTrue(api.at(reference.substring(1)).isObject(), reference));

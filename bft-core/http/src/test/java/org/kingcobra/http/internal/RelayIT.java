@@ -183,6 +183,17 @@ class RelayIT {
     }
 
     @Test
+    void aRelayRenewsNoReceipt() {
+        byte[] receipt =
+                post(relay, signed(bank, command(new Notes.Put("old", "text")))).body();
+        assertResponse(
+                404,
+                "UNKNOWN_PATH",
+                send(HttpRequest.newBuilder(URI.create(relay + "/renew-receipt"))
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(receipt))));
+    }
+
+    @Test
     void strangersForgeriesAndReplaysAreRefusedAndTheRelayGoesOn() {
         Notes.Put put = new Notes.Put("replayed", "text");
         ByteString spent = signed(bank, command(put));

@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.client;
 
 import com.google.protobuf.ByteString;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,7 @@ public final class RelayedEnvelope {
     private final ReplicaKeys io;
     private final ReceiptCollector<Digest> collector;
     private final Map<Integer, Verdict> verdicts = new TreeMap<>();
+    private final Map<Integer, ByteString> accounts = new TreeMap<>();
     private final Set<Integer> servedInRound = new TreeSet<>();
     private Optional<List<ByteString>> receipt = Optional.empty();
     private boolean isAdmitted;
@@ -50,6 +53,7 @@ public final class RelayedEnvelope {
     public void receive(int replica, LinkRelayReply reply) {
         if (!reply.hasAnswer()) {
             verdicts.put(replica, reply.getVerdict());
+            accounts.put(replica, reply.getAccount());
             isAdmitted |= isOfQuorum(Verdict.OPEN);
         } else if (receipt.isEmpty()) {
             receipt = EnvelopeAnswer.parse(reply.getAnswer().getLeaf())
@@ -73,6 +77,13 @@ public final class RelayedEnvelope {
         return isAdmitted
                 ? votersWith(Verdict.OPEN).stream().filter(servedInRound::add).toList()
                 : List.of();
+    }
+
+    /** The signer's account, once the envelope has receivers. Correct replicas are the majority of the quorum that names it. */
+    public ByteString account() {
+        List<ByteString> named =
+                votersWith(Verdict.OPEN).stream().map(accounts::get).toList();
+        return Collections.max(named, Comparator.comparingInt(account -> Collections.frequency(named, account)));
     }
 
     /** A quorum's reason against the envelope. After the envelope has left, its own execution may be the cause. */

@@ -362,6 +362,11 @@ final class CommandContext {
         }
 
         @Override
+        public boolean hasLeftAuthority(ClientId key) {
+            return env.state().permitted.hasLeftAuthority(key);
+        }
+
+        @Override
         public boolean isRevoked(ClientId key) {
             return env.state().permitted.isRevoked(key);
         }

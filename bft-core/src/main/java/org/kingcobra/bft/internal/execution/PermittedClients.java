@@ -27,6 +27,9 @@ final class PermittedClients {
     /** The sequence of each key's permit. */
     private final ReplicatedMap<ClientId, Long> listed;
 
+    /** The keys of the authorities before a recovery, each with a configuration that had it. */
+    private final ReplicatedMap<ClientId, Long> formerAuthority;
+
     private final PartyKeys parties;
 
     PermittedClients(StateSpace space, Configurations configurations, PartyKeys parties) {
@@ -40,12 +43,26 @@ final class PermittedClients {
                                 !configurations.chain().newest().parties().isEmpty())
                         .build());
         this.listed = space.map("permitted-clients", Codec.CLIENT, Codec.LONG);
+        this.formerAuthority = space.map("former-authority", Codec.CLIENT, Codec.LONG);
     }
 
     /** Takes over the policy and the list of a recovered group. */
     void inherit(PermittedClients old) {
         policy.set(old.policy.get());
         old.listed.view().forEach(listed::put);
+        old.formerAuthority.view().forEach(formerAuthority::put);
+        old.configurations
+                .chain()
+                .newestFirst()
+                .forEach(each -> each.authority()
+                        .ifPresent(
+                                authority -> authority.keys().forEach(key -> formerAuthority.put(key, each.number()))));
+    }
+
+    boolean hasLeftAuthority(ClientId key) {
+        return !configurations.chain().newest().isAuthorityKey(key)
+                && (formerAuthority.contains(key)
+                        || configurations.chain().newestFirst().anyMatch(each -> each.isAuthorityKey(key)));
     }
 
     boolean permits(ClientId client) {

@@ -3,7 +3,8 @@ package org.kingcobra.bft.internal.runtime;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ public final class Relay {
     /** The most envelopes of one key that are on their way. Only those that the group has found open count. */
     public static final int ENVELOPES_PER_KEY_MAX = 16;
 
+    /** The keys of one party may take as many of these as remain free. */
+    private static final int ENVELOPES_MAX = 256;
+
     /** A client that can relay. */
     public interface Source {
         Relay relay();
@@ -65,7 +69,7 @@ public final class Relay {
     private final ClientCore.ClientIo<?> io;
     private final ClientOptions options;
     private final Map<ByteString, Passage> passages = new ConcurrentHashMap<>();
-    private final ConcurrentHashMultiset<ClientId> signers = ConcurrentHashMultiset.create();
+    private final Calls calls = new Calls();
 
     Relay(GroupAccess group, GroupClient client, ClientCore.ClientIo<?> io, ClientOptions options) {
         this.group = group;
@@ -123,7 +127,6 @@ public final class Relay {
     public Optional<ByteString> send(Envelope envelope, CallScope scope)
             throws DeclinedException, InterruptedException {
         client.requireOpen();
-        requireRoom(signers.count(envelope.client()));
         Passage passage = new Passage(envelope);
         if (passages.putIfAbsent(envelope.digest().bytes(), passage) != null) {
             throw new DeclinedException(Verdict.NUMBER_SPENT);
@@ -134,15 +137,7 @@ public final class Relay {
                             .encode());
         } finally {
             passages.remove(envelope.digest().bytes());
-            if (passage.isCounted) {
-                signers.remove(envelope.client());
-            }
-        }
-    }
-
-    private static void requireRoom(int others) {
-        if (others >= ENVELOPES_PER_KEY_MAX) {
-            throw new NotSentException(ENVELOPES_PER_KEY_MAX + " envelopes of this key are on their way, so try later");
+            passage.account.ifPresent(account -> calls.end(envelope.client(), account));
         }
     }
 
@@ -154,13 +149,33 @@ public final class Relay {
         }
     }
 
+    /** Counts the envelopes that are on their way. */
+    static final class Calls {
+        private final Multiset<ClientId> byKey = HashMultiset.create();
+        private final Multiset<ByteString> byAccount = HashMultiset.create();
+
+        synchronized void begin(ClientId key, ByteString account) {
+            if (byKey.count(key) >= ENVELOPES_PER_KEY_MAX || byAccount.count(account) >= ENVELOPES_MAX - byKey.size()) {
+                throw new NotSentException(
+                        "too many envelopes of this key or its party are on their way, so try later");
+            }
+            byKey.add(key);
+            byAccount.add(account);
+        }
+
+        synchronized void end(ClientId key, ByteString account) {
+            byKey.remove(key);
+            byAccount.remove(account);
+        }
+    }
+
     /** One call of {@link #send}. It keeps one unread verdict and one unread answer of each replica. */
     private final class Passage {
         final Map<Origin, LinkRelayReply> unread = new ConcurrentHashMap<>();
         final Semaphore arrivals = new Semaphore(0);
         final Envelope envelope;
         final RelayedEnvelope state;
-        boolean isCounted;
+        Optional<ByteString> account = Optional.empty();
 
         Passage(Envelope envelope) {
             this.envelope = envelope;
@@ -176,7 +191,7 @@ public final class Relay {
                 round(Math.min(left, roundMillis));
                 left -= roundMillis;
             }
-            if (!isCounted && state.receipt().isEmpty()) {
+            if (account.isEmpty() && state.receipt().isEmpty()) {
                 throw new NotSentException("no quorum of replicas has judged the envelope alike and in time");
             }
             return state.receipt();
@@ -193,7 +208,7 @@ public final class Relay {
                     state.receive(origin.replica(), requireNonNull(unread.remove(origin)));
                 }
                 Optional<Verdict> refusal = state.refusal();
-                if (!isCounted && refusal.isPresent()) {
+                if (account.isEmpty() && refusal.isPresent()) {
                     throw new DeclinedException(refusal.get());
                 }
                 state.takeReceivers().forEach(this::sendTo);
@@ -201,9 +216,9 @@ public final class Relay {
         }
 
         private void sendTo(int replica) {
-            if (!isCounted) {
-                isCounted = true;
-                requireRoom(signers.add(envelope.client(), 1));
+            if (account.isEmpty()) {
+                calls.begin(envelope.client(), state.account());
+                account = Optional.of(state.account());
             }
             group.relayTo(replica, envelope.bytes());
         }

@@ -134,7 +134,13 @@ public final class ReplySender implements ReplyRouter.Out {
         if (verdict == LinkRelayReply.Verdict.OPEN) {
             offers.add(relay, state.turnOf(relay.client()), offer);
         }
-        toRelay(relay, LinkRelayReply.newBuilder().setDigest(offer.getDigest()).setVerdict(verdict));
+        toRelay(
+                relay,
+                LinkRelayReply.newBuilder()
+                        .setDigest(offer.getDigest())
+                        .setVerdict(verdict)
+                        .setAccount(
+                                state.turnOf(new ClientId(offer.getClient())).key()));
     }
 
     /** Whether this client may send another key's envelope. */

@@ -9,10 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -81,7 +77,6 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.bft.verify.ProofFile;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.http.HttpGateway;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -147,7 +142,6 @@ class HistoryCommandIT {
         }
     }
 
-    private final List<Integer> renewals = new ArrayList<>();
     private long droppedBatch;
     private LoopbackGroup group;
     private Path folder;
@@ -290,12 +284,13 @@ class HistoryCommandIT {
         Awaitility.await("the new replicas have filled their histories")
                 .atMost(WAIT)
                 .until(() -> clerk.renewReceipt(first).isPresent());
-        try (HttpGateway gateway =
-                HttpGateway.builder("127.0.0.1", 0).relay(true).start(clerk)) {
-            for (String name : List.of("first.cbor", "forged.cbor", "lost.yaml")) {
-                renewals.add(renew(gateway, name).statusCode());
-            }
-        }
+        Files.write(
+                folder.resolve("renewed-first.cbor"),
+                clerk.renewReceipt(first).orElseThrow().toByteArray());
+        assertEquals(
+                Optional.empty(),
+                clerk.renewReceipt(ByteString.copyFrom(Files.readAllBytes(folder.resolve("forged.cbor")))));
+        assertThrows(IllegalArgumentException.class, () -> clerk.renewReceipt(ByteString.copyFromUtf8("no receipt")));
         lost.saveIdentity("clerk", CLERK);
         CommandRun.of(
                 "client",
@@ -492,22 +487,12 @@ class HistoryCommandIT {
                         .toByteArray());
     }
 
-    private HttpResponse<Path> renew(HttpGateway gateway, String name) throws IOException, InterruptedException {
-        return HttpClient.newHttpClient()
-                .send(
-                        HttpRequest.newBuilder(URI.create(gateway.url()).resolve("/renew-receipt"))
-                                .POST(HttpRequest.BodyPublishers.ofFile(folder.resolve(name)))
-                                .build(),
-                        HttpResponse.BodyHandlers.ofFile(folder.resolve("renewed-" + name)));
-    }
-
     @Test
-    void aGatewayRenewsATrueReceiptOfRetiredKeysAndNoForgedOne() {
+    void aClientRenewsATrueReceiptOfRetiredKeys() {
         for (String name : List.of("renewed-first.cbor", "renewed-total.cbor")) {
             CommandRun run = CommandRun.of("verify", path(name), "--config", path("lost.yaml"));
             assertTrue(run.out().startsWith("VALID") && run.out().contains("of the party bank"), run.toString());
         }
-        assertEquals(List.of(200, 409, 400), renewals);
     }
 
     @Test

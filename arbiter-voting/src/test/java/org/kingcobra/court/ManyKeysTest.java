@@ -1,0 +1,74 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.court.CourtFixture.GOODS;
+import static org.kingcobra.court.CourtFixture.PRICE;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.request.MarketCommands.Buy;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.Deliver;
+import org.kingcobra.request.MarketCommands.LookUpTrade;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketLimits;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.TypeTerms;
+
+/** A party gains nothing in the market by using many keys. */
+class ManyKeysTest {
+    private final PartyMarket market = new PartyMarket();
+    private final Client buyer = member("ann");
+
+    ManyKeysTest() {
+        buyer.call(new DefineType(
+                GOODS, "goods", Optional.empty(), TypeTerms.NONE.withDisputeWindowMicros(MarketLimits.HOUR_MICROS)));
+    }
+
+    private Client member(String name) {
+        Client member = market.client(name);
+        market.mint(member.id(), 1_000);
+        member.call(new Join(name));
+        return member;
+    }
+
+    private Client seller(String name, long price) {
+        Client seller = member(name);
+        seller.call(new RegisterOffer(GOODS, "goods", price, MarketLimits.HOUR_MICROS, Optional.empty()));
+        return seller;
+    }
+
+    @Test
+    void theSilentSellersOfAPartyGetOneTryAndOneSetback() {
+        Client honest = seller("sam", PRICE);
+        IntStream.range(0, MarketLimits.SELLERS_PER_ORDER).forEach(i -> seller("eve " + i, PRICE - 1));
+        RequestId first = buyer.call(new Buy(GOODS, PRICE, "first")).request();
+        market.harness.advance(Duration.ofHours(1));
+        assertEquals(honest.id(), buyer.call(new LookUpTrade(first)).seller());
+        assertEquals(honest.id(), buyer.call(new Buy(GOODS, PRICE, "second")).seller());
+    }
+
+    @Test
+    void theBuyersOfOnePartyCannotGetASellerNamed() {
+        Client seller = seller("sam", PRICE);
+        for (int i = 0; i < 10; i++) {
+            Client rival = member("eve " + i);
+            RequestId request = rival.call(new Buy(GOODS, PRICE, "defect " + i)).request();
+            seller.call(new Deliver(request, "poor"));
+            seller.call(new Concede(rival.call(new Dispute(request, Optional.empty()))));
+        }
+        market.harness.advance(Duration.ofMinutes(1));
+        assertEquals(
+                List.of(),
+                buyer.call(new CourtCommands.LookUpMember(seller.id()))
+                        .trackRecord()
+                        .namedFor());
+    }
+}

@@ -1,0 +1,21 @@
+package org.kingcobra.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.internal.backup.GroupRecord.ServiceRecord;
+
+class StandardServicesTest {
+    @Test
+    void addedServicesKeepTheSettingsOfTheFounding() throws UsageException {
+        Map<String, String> all = new HashMap<>(StandardServices.settings(List.of()));
+        all.put("supplyCap", "77");
+        Map<String, String> founded = StandardServices.select("ledger,fusion", all);
+        assertEquals(
+                ServiceRecord.of(StandardServices.mounts(StandardServices.select("ledger,fusion,court", all))),
+                ServiceRecord.of(StandardServices.mounts(StandardServices.extend(founded, "ledger,court"))));
+    }
+}
