@@ -67,8 +67,6 @@ class ManyKeysTest {
         market.harness.advance(Duration.ofMinutes(1));
         assertEquals(
                 List.of(),
-                buyer.call(new CourtCommands.LookUpMember(seller.id()))
-                        .trackRecord()
-                        .namedFor());
+                buyer.call(new CourtCommands.LookUpMember(seller.id())).track().namedFor());
     }
 }

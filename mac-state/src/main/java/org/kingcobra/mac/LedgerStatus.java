@@ -124,7 +124,7 @@ public enum LedgerStatus implements Status {
      * This very large ledger has just computed its roots for another proof. Ask again after a second of agreed time.
      */
     OPENED_A_MOMENT_AGO(143),
-    /** The group's heap, or the sender's share of it, has no room for more coins or participants. */
+    /** The group's heap has no room for more coins, or for more participants or locked coins of this party. */
     LEDGER_FULL(141),
     /** The replica or a service mounted above refused the command. The reply's own status says why. */
     REFUSED_ELSEWHERE(142);
