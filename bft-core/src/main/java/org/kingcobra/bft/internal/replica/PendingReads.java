@@ -269,7 +269,7 @@ public final class PendingReads {
         BatchExecutor state = executor.get();
         state.threadTime().start();
         check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
-        boolean isPermitted = state.tiles().guard(() -> state.permits(request.client()));
+        boolean isPermitted = state.permits(request.client());
         Reply reply = isPermitted
                 ? state.read(
                         request.client(),
