@@ -17,6 +17,17 @@ final class OperationBugs {
                         "a link of the configuration chain needs Q signatures, but only one of them must be valid",
                         new Edit("org.kingcobra.bft.membership.ConfigurationChain", ".allMatch(", ".anyMatch(")),
                 bug(
+                        "voter-retires-before-its-successor-votes",
+                        "a voter stops as soon as it has a successor, so a planned key rotation counts as a fault",
+                        new Edit(
+                                INTERNAL + "replica.Reconfiguring",
+                                ".filter(this::isOver)",
+                                ".filter(last -> isOver(last) || last.members().values().stream().anyMatch(member -> member.succeeds(config.replica().replicaId())))")),
+                bug(
+                        "erasure-skips-the-maps",
+                        "an erasure rewrites no pages, so removed entries stay in the old runs of a map",
+                        new Edit(INTERNAL + "execution.Erasure", "maps.forEach(RunMap::markStale);", "")),
+                bug(
                                 "endorsement-not-verified",
                                 "any bytes from a voter pass for its signature of the next configuration",
                                 new Edit(

@@ -1,6 +1,7 @@
 package org.kingcobra.workload.consortium;
 
 import com.google.common.collect.Maps;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,8 +9,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
-import org.kingcobra.bft.internal.execution.Envelope;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
@@ -35,13 +36,12 @@ final class ChangeChecks {
     void proposeAll() {
         addFlawedReplicas();
         addFlawedParties();
-        Envelope envelope = group.sign(
-                business.keyOf(party),
-                flawed.values().stream().map(business::ofAuthority).toList());
-        group.order(List.of(envelope));
-        int index = 0;
+        Iterator<Reply> replies = group.callAll(
+                        business.keyOf(party),
+                        flawed.values().stream().map(business::ofAuthority).toList())
+                .iterator();
         for (String flaw : flawed.keySet()) {
-            Reply reply = group.oracle.replyTo(envelope.operationId(index++)).orElseThrow();
+            Reply reply = replies.next();
             Breach.unless(reply.is(CoreStatus.RECONFIGURATION_REFUSED), "I28", "a change that %s gets %s", flaw, reply);
         }
     }
@@ -84,11 +84,15 @@ final class ChangeChecks {
         flawed.put(
                 "takes a rival's key for a replica",
                 standby(free, business.keyOf(rival).id()));
-        group.oracle.parties.boundClientOf(rival).ifPresent(client -> {
-            flawed.put("takes a client's key for a replica", standby(free, client));
-            flawed.put("has a client's key on its card", business.changeTo(rotated, standby(free, client)));
-            flawed.put("takes the key of a rival's client", business.changeTo(with(party, client)));
-        });
+        group.oracle.parties.permits.of(rival).stream()
+                .filter(Permit::hasConsented)
+                .map(Permit::key)
+                .findFirst()
+                .ifPresent(client -> {
+                    flawed.put("takes a client's key for a replica", standby(free, client));
+                    flawed.put("has a client's key on its card", business.changeTo(rotated, standby(free, client)));
+                    flawed.put("takes the key of a rival's client", business.changeTo(with(party, client)));
+                });
     }
 
     private void addFlawedParties() {

@@ -36,6 +36,7 @@ import org.kingcobra.workload.consortium.FactoringApi.Compute;
 import org.kingcobra.workload.consortium.FactoringApi.Ending;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 import org.kingcobra.workload.consortium.FactoringApi.Offer;
+import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**
  * One life of a consortium. The parties found a group from their cards, and f of them are hostile. Some {@link Milestone}s then happen
@@ -54,7 +55,8 @@ final class ConsortiumLife implements AutoCloseable {
     private enum Milestone {
         UPGRADE(60),
         SECOND_UPGRADE(50),
-        KEY_ROTATION(50),
+        KEY_ROTATION(45),
+        SECOND_KEY_ROTATION(20),
         SECOND_VOTE(15),
         CONVICTION(25),
         EXPULSION(25),
@@ -153,6 +155,7 @@ final class ConsortiumLife implements AutoCloseable {
         decisions.check(group);
         settings.check(group);
         erasure.check(group);
+        new PermitChecks(group, business).run();
         tryUnfitReleases();
         if (random.below(2) == 0) {
             tell("audit");
@@ -176,7 +179,7 @@ final class ConsortiumLife implements AutoCloseable {
     private void reach(Milestone milestone) throws IOException, InterruptedException, MalformedStateException {
         switch (milestone) {
             case UPGRADE, SECOND_UPGRADE -> upgrade();
-            case KEY_ROTATION -> rotateKeys();
+            case KEY_ROTATION, SECOND_KEY_ROTATION -> rotateKeys();
             case SECOND_VOTE -> {
                 histories().awaitComplete();
                 changes().seekSecondVote(random.pick(group.voters()).party);
@@ -372,6 +375,7 @@ final class ConsortiumLife implements AutoCloseable {
             mayRecover("a hand-over");
         }
         Optional<Path> earlier = random.below(6) == 0 ? Optional.of(histories().completeCopy()) : Optional.empty();
+        RelayChecks.relay(group, business.operator(group), RequestDraws.named(new Summarize()));
         PartyChanges.OldReplica fate =
                 random.below(2) == 0 ? PartyChanges.OldReplica.RUNS : random.pick(PartyChanges.OldReplica.class);
         int step = random.below(CHANGE_BATCHES);

@@ -289,7 +289,12 @@ final class ConsortiumOracle {
         return switch (core.getAuthority().getCommandCase()) {
             case AUTHORITY, RECONFIGURE, FREE_STORAGE ->
                 given.is(CoreStatus.RECONFIGURATION_REFUSED) || given.is(CoreStatus.RECONFIGURATION_UNDER_WAY);
-            default -> core.hasAccuse() || core.hasMembershipStatus() || core.hasErasure();
+            default ->
+                core.hasAccuse()
+                        || core.hasMembershipStatus()
+                        || core.hasErasure()
+                        || core.hasPermitsAfter()
+                        || core.hasPartyUsage();
         };
     }
 

@@ -55,6 +55,11 @@ final class DailyBusiness {
                 keys.values().stream().filter(key -> !everybody.contains(key)).toList());
     }
 
+    /** Any key that a party or a client has ever had. */
+    Identity anyKey() {
+        return random.pick(everybody);
+    }
+
     Identity keyOf(String party) {
         return requireNonNull(partyKeys.get(party));
     }

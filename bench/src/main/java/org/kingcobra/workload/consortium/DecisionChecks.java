@@ -1,9 +1,11 @@
 package org.kingcobra.workload.consortium;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.Reply;
@@ -29,12 +31,16 @@ final class DecisionChecks {
     void pay(PartyGroup group) {
         Council council = new Council(group, business);
         for (int payments = 2; payments > 0; payments--) {
-            agree(
-                    group,
-                    group.random.below(2) == 0
-                            ? nextById()
-                            : PAY.approving(Council.proposalOf(
-                                    council.send(council.parties().get(0), PAY))));
+            AuthorityCommands.Command command = group.random.below(2) == 0 ? nextById() : PAY;
+            long number = Council.proposalOf(council.send(council.parties().get(0), command));
+            agree(group, command.id().isEmpty() ? command.approving(number) : command);
+            // The model knows the answers to the bare number, and to another command under that number or id.
+            council.send(
+                    council.parties().get(0),
+                    AuthorityCommands.Command.decode(ByteString.EMPTY).approving(number));
+            council.send(
+                    council.parties().get(0),
+                    AuthorityCommands.resume().withId(command.id()).approving(number));
         }
         sendByAllHonest(group, PAY);
         checkPayments(group);
@@ -50,7 +56,9 @@ final class DecisionChecks {
         Council council = new Council(group, business);
         List<String> parties = council.parties();
         council.send(
-                parties.get(0), AuthorityCommands.resume().withId(nextById().id()));
+                parties.get(0),
+                AuthorityCommands.request(NamedRequest.payloadOf(new Personnel.Strike("nobody")))
+                        .withId(nextById().id()));
         council.tryToDecide(
                 nextById(), parties.subList(1, group.configuration().size().quorum()));
         checkPayments(group);
@@ -83,9 +91,11 @@ final class DecisionChecks {
         return last;
     }
 
-    /** One party opens more proposals than it may, repeats one, and takes them back. The model knows each answer. */
+    /** One party tries invalid ids, opens too many proposals, repeats one, and takes them back. The model knows each answer. */
     private void fillShare(PartyGroup group) {
         List<AuthorityCommands.Command> commands = new ArrayList<>();
+        String longest = "x".repeat(PartyModel.ID_CHARACTERS_MAX);
+        Stream.of(longest, longest + "x", "two words").map(PAY::withId).forEach(commands::add);
         IntStream.rangeClosed(0, PartyModel.OPEN_APPROVALS_MAX)
                 .forEach(number -> commands.add(PAY.withId("junk-" + number)));
         commands.add(commands.get(0));

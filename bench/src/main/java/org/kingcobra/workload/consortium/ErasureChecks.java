@@ -31,7 +31,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
-/** I33: stores a secret in keys, values, an index, results and a request id, and removes it. After an erasure no file may have its bytes. */
+/** I33: stores a secret in keys, values, an index, results, a proposal and a request id, and removes it. After an erasure no file may have its bytes. */
 final class ErasureChecks {
     private static final String SECRET = "Rumpelstiltskin";
 
@@ -40,6 +40,7 @@ final class ErasureChecks {
 
     private static final String PREFIX = "person ";
     private static final long GRACE_MICROS = 30_000_000;
+    private static final long CHECKPOINTS = 4;
     private static final ExecuteOnce OLD_REQUEST = underId("old", new Personnel.Enrol(PREFIX, SECRET));
     private static final ExecuteOnce YOUNG_REQUEST = underId("young", new Personnel.Enrol(PREFIX, "anonymous"));
 
@@ -70,6 +71,7 @@ final class ErasureChecks {
             }
         }
         group.order(List.of(group.sign(business.operator(group), Lists.transform(writes, RequestDraws::named))));
+        new Council(group, business).decide(AuthorityCommands.request(OLD_REQUEST.payload()));
         group.advanceClocks(TimeUnit.HOURS.toMicros(26));
         // This key may send nothing more, so that only the erasure makes the group forget its results.
         Identity remover = business.keyOf(group.random.pick(business.honestParties(group)));
@@ -101,15 +103,7 @@ final class ErasureChecks {
         kept.put(PREFIX, "anonymous");
         order(group);
         group.advanceClocks(GRACE_MICROS);
-        BatchExecutor reference = group.oracle.reference();
-        for (int batches = 0; isErasing(group); batches++) {
-            Breach.unless(batches < 8 * reference.rules().checkpointInterval(), "I33", "an erasure never ends");
-            Breach.unless(
-                    reference.nextDueMicros() <= reference.agreedTimeMicros(),
-                    "I33",
-                    "an idle group would not continue its erasure");
-            group.advanceClocks(1);
-        }
+        awaitEnd(group);
         for (PartyMachine machine : group.machines) {
             Breach.unless(
                     filesWithSecret(machine).isEmpty(),
@@ -129,6 +123,32 @@ final class ErasureChecks {
                 "I33",
                 "a request with an erased outcome is not refused");
         check(group);
+    }
+
+    /** An erasure must ask for its batches and its checkpoints, because an idle group makes none by itself. */
+    private static void awaitEnd(PartyGroup group) {
+        BatchExecutor state = group.oracle.reference();
+        long checkpointBatches = CHECKPOINTS * state.rules().checkpointInterval();
+        long deadline = state.sequence() + 2 * checkpointBatches;
+        long lastForced = 0;
+        while (isErasing(group)) {
+            Breach.unless(state.sequence() < deadline, "I33", "an erasure never ends");
+            Breach.unless(
+                    state.nextDueMicros() <= state.agreedTimeMicros(),
+                    "I33",
+                    "an idle group would not continue its erasure");
+            lastForced = state.changedAt();
+            group.advanceClocks(1);
+        }
+        long cleaned = state.snapshot().erasedAt();
+        Breach.unless(
+                cleaned < lastForced
+                        && lastForced < cleaned + checkpointBatches
+                        && cleaned + checkpointBatches <= state.sequence(),
+                "I33",
+                "an erasure has cleaned the state in batch %s, and forces checkpoints up to batch %s",
+                cleaned,
+                lastForced);
     }
 
     /** It waits for all replicas, because one that lags may keep its old files for longer. */

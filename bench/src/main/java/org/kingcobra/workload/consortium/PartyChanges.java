@@ -215,6 +215,7 @@ final class PartyChanges {
                 () -> {});
         group.removeMachines(hasLeft);
         group.awaitRest();
+        group.receipts.check(group.config().chain());
         Breach.unless(
                 group.voters().size() == business.partyKeys.size(),
                 "I32",

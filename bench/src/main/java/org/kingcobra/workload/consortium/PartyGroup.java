@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Reply;
@@ -48,6 +49,7 @@ final class PartyGroup implements AutoCloseable {
 
     final Cards cards;
     final PartyLinks links;
+    final KeptReceipts receipts = new KeptReceipts();
 
     /** The voters, learners and standbys. During a change it also has the replicas that leave. */
     final List<PartyMachine> machines = new ArrayList<>();
@@ -174,10 +176,17 @@ final class PartyGroup implements AutoCloseable {
                 () -> submit(some));
     }
 
-    Reply call(Identity key, RequestedOperation operation) {
-        Envelope envelope = sign(key, List.of(operation));
+    /** The replies to the operations of one envelope. */
+    List<Reply> callAll(Identity key, List<RequestedOperation> operations) {
+        Envelope envelope = sign(key, operations);
         order(List.of(envelope));
-        return oracle.replyTo(envelope.operationId(0)).orElseThrow();
+        return IntStream.range(0, operations.size())
+                .mapToObj(index -> oracle.replyTo(envelope.operationId(index)).orElseThrow())
+                .toList();
+    }
+
+    Reply call(Identity key, RequestedOperation operation) {
+        return callAll(key, List.of(operation)).get(0);
     }
 
     /** The answer to a request that the group must accept. */

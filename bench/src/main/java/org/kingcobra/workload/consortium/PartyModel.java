@@ -1,8 +1,5 @@
 package org.kingcobra.workload.consortium;
 
-import static java.util.Objects.requireNonNull;
-
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,13 +12,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Proposal;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
-import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
@@ -35,26 +32,15 @@ import org.kingcobra.sim.internal.model.CoreModel;
  */
 final class PartyModel {
     static final int OPEN_APPROVALS_MAX = 64;
+    static final int ID_CHARACTERS_MAX = 128;
 
     private static final int LISTED_PROPOSALS_MAX = 16;
 
-    private enum Standing {
-        PERMITTED,
-        REVOKED,
-        BANNED
-    }
-
-    private record Permit(String party, Standing standing, boolean isBound) {
-        Permit ended(Standing how) {
-            return new Permit(party, how, isBound);
-        }
-    }
-
     private record Executed(AuthorityCommandProto decision, Reply reply) {}
 
+    final ModelPermits permits;
+
     private final ModelJournal journal;
-    private final int keysPerPartyMax;
-    private final Map<ClientId, Permit> permits = new TreeMap<>();
     private final Map<String, Boolean> suspended = new TreeMap<>();
     private final Map<Long, Proposal> proposals = new TreeMap<>();
     private final Map<Long, Executed> executed = new TreeMap<>();
@@ -66,7 +52,7 @@ final class PartyModel {
     PartyModel(ModelJournal journal, GroupConfig group) {
         this.journal = journal;
         this.chain = group.chain();
-        this.keysPerPartyMax = group.rules().clientsMax() / Authority.KEYS_MAX;
+        this.permits = new ModelPermits(journal, group.rules(), () -> chain);
         this.lastProposal = journal.cell(0L);
     }
 
@@ -76,22 +62,9 @@ final class PartyModel {
 
     /** On a recovery: keep the permits, and forget the open proposals. */
     void recovered(ConfigurationChain first) {
-        chain.newestFirst()
-                .forEach(each -> each.parties().forEach((key, party) -> {
-                    if (!first.newest().isAuthorityKey(key)) {
-                        journal.put(permits, key, new Permit(party, Standing.BANNED, /* isBound= */ true));
-                    }
-                }));
+        permits.recovered(first.newest());
         chain = first;
         List.copyOf(proposals.keySet()).forEach(number -> journal.remove(proposals, number));
-    }
-
-    Optional<ClientId> boundClientOf(String party) {
-        return Maps.filterValues(
-                        permits, permit -> permit.isBound() && permit.party().equals(party))
-                .keySet()
-                .stream()
-                .findFirst();
     }
 
     int count() {
@@ -99,14 +72,7 @@ final class PartyModel {
     }
 
     Requester requester(ClientId key) {
-        Map<ClientId, String> parties = chain.newest().parties();
-        Permit permit = permits.get(key);
-        boolean isPermitted = permit != null
-                && permit.standing() == Standing.PERMITTED
-                && !hasOffice(key)
-                && parties.containsValue(permit.party());
-        return Requester.of(
-                key, Optional.ofNullable(isPermitted ? requireNonNull(permit).party() : parties.get(key)));
+        return Requester.of(key, permits.partyOf(key));
     }
 
     /** The proposals that still have an approval, with those approvals. */
@@ -135,11 +101,7 @@ final class PartyModel {
 
     /** The name of the party that has or had this key, or else the key. */
     Object accountOf(ClientId key) {
-        return chain.newestFirst()
-                .flatMap(each -> Stream.<Object>ofNullable(each.parties().get(key)))
-                .findFirst()
-                .or(() -> Optional.ofNullable(permits.get(key)).map(Permit::party))
-                .orElse(key);
+        return permits.payerOf(key).map(Object.class::cast).orElse(key);
     }
 
     /** Whether a suspension stops this operation of an envelope. */
@@ -163,8 +125,14 @@ final class PartyModel {
     /** @param request runs the command's request, if it has one */
     Reply govern(AuthorityCommandProto command, ModelCall call, Supplier<Reply> request) {
         requireAuthority(call);
+        RefusedException.unless(
+                command.getId().length() <= ID_CHARACTERS_MAX
+                        && !command.getId().contains(" "),
+                CoreStatus.MALFORMED_COMMAND);
         Executed earlier = executed.get(executedIds.getOrDefault(command.getId(), command.getProposal()));
-        if (earlier != null && earlier.decision().equals(decisionOf(command))) {
+        if (earlier != null
+                && (command.getCommandCase() == AuthorityCommandProto.CommandCase.COMMAND_NOT_SET
+                        || earlier.decision().equals(decisionOf(command)))) {
             return new Reply(
                     /* effective= */ false,
                     earlier.reply().status(),
@@ -173,46 +141,12 @@ final class PartyModel {
         RefusedException.unless(!executedIds.containsKey(command.getId()), CoreStatus.PROPOSAL_REFUSED);
         RefusedException.unless(
                 command.getConfiguration() == chain.newest().number(), CoreStatus.CONFIGURATION_CHANGED);
-        if (command.hasPermit()) {
-            permit(
-                    new ClientId(command.getPermit()),
-                    call.party(),
-                    !command.getConsent().isEmpty());
-        } else if (command.hasRevoke() && isOf(new ClientId(command.getRevoke()), call.party())) {
-            end(new ClientId(command.getRevoke()), Standing.REVOKED);
-        } else if (command.hasRetract()) {
+        if (command.hasRetract()) {
             open(call.nowMicros())
                     .forEach(each -> journal.put(proposals, each.number(), with(each, ofOthers(each, call))));
-        } else {
-            return approve(command, call, request);
+            return Reply.DONE;
         }
-        return Reply.DONE;
-    }
-
-    private boolean isOf(ClientId key, String party) {
-        Permit permit = permits.get(key);
-        return permit != null && permit.party().equals(party) && permit.standing() != Standing.BANNED;
-    }
-
-    private void end(ClientId key, Standing how) {
-        journal.put(permits, key, requireNonNull(permits.get(key)).ended(how));
-    }
-
-    private boolean hasOffice(ClientId key) {
-        return chain.newestFirst().anyMatch(each -> each.isAuthorityKey(key) || each.replicaIdOf(key) >= 0);
-    }
-
-    /** Every consent that the workload draws is genuine. */
-    private void permit(ClientId key, String party, boolean consents) {
-        RefusedException.unless(!key.equals(ClientId.AUTHORITY) && !hasOffice(key), CoreStatus.RECONFIGURATION_REFUSED);
-        Permit old = permits.get(key);
-        boolean isUnused = old == null || (consents && !old.isBound() && old.standing() != Standing.BANNED);
-        long used = permits.values().stream()
-                .filter(each -> each.party().equals(party))
-                .count();
-        RefusedException.unless(
-                isOf(key, party) || (isUnused && used < keysPerPartyMax), CoreStatus.RECONFIGURATION_REFUSED);
-        journal.put(permits, key, new Permit(party, Standing.PERMITTED, consents || (old != null && old.isBound())));
+        return permits.editOwn(command, call).orElseGet(() -> approve(command, call, request));
     }
 
     /** A request joins another party's proposal only by its number or id. A change of the group joins any equal one. */
@@ -285,10 +219,10 @@ final class PartyModel {
     /** Refuses a ban that does not fit, or returns the effect of a change. */
     private Supplier<Reply> changeOf(AuthorityCommandProto command) {
         if (command.hasRevoke()) {
-            ClientId key = new ClientId(command.getRevoke());
-            RefusedException.unless(permits.containsKey(key), CoreStatus.RECONFIGURATION_REFUSED);
+            Permit banned = permits.get(new ClientId(command.getRevoke()))
+                    .orElseThrow(() -> new RefusedException(CoreStatus.RECONFIGURATION_REFUSED));
             return () -> {
-                end(key, Standing.BANNED);
+                permits.end(banned, Permit.State.BANNED);
                 return Reply.DONE;
             };
         }

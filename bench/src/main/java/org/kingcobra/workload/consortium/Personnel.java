@@ -8,6 +8,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.service.Definition;
@@ -37,6 +38,10 @@ final class Personnel {
     /** Pays the bonus of the setting, and answers the number of payments so far. */
     record PayBonus() implements Command<Long> {}
 
+    record ShowKey(ClientId key) implements Command<KeyStanding> {}
+
+    record KeyStanding(Optional<String> owner, boolean isRevoked) {}
+
     record ShowBonuses() implements Query<Bonuses> {}
 
     record Bonuses(long payments, int amount) {}
@@ -57,6 +62,10 @@ final class Personnel {
                 list -> new People(people.entries()
                         .filter(entry -> entry.getKey().startsWith(list.idPrefix()))
                         .collect(ImmutableMap.toImmutableMap(Map.Entry::getKey, Map.Entry::getValue))));
+        service.command(
+                ShowKey.class,
+                (show, call) -> new KeyStanding(
+                        call.context().ownerOf(show.key()), call.context().isRevoked(show.key())));
         service.governed().command(PayBonus.class, (pay, call) -> payments.update(count -> count + 1));
         service.query(ShowBonuses.class, show -> new Bonuses(payments.get(), bonus.get()));
     }

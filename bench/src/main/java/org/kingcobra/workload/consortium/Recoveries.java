@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.Backups;
@@ -16,6 +17,7 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.PartyCard;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -54,6 +56,9 @@ final class Recoveries {
         lostHistories.add(history);
         lost.close();
         List<Path> later = random.below(3) == 0 ? List.of(history) : List.of();
+        if (random.below(4) == 0) {
+            tryForgedCard(lost, source);
+        }
         Consortium parties = lost.cards.signAll(business.partyKeys, lost.agreedTime());
         Backups.Rebuilt rebuilt = Backups.rebuild(
                 source,
@@ -102,6 +107,23 @@ final class Recoveries {
         }
         lost.oracle.recovered(config, successor.machines.get(0).state().snapshot());
         return successor;
+    }
+
+    /** A hostile party makes a card in a rival's name. */
+    private void tryForgedCard(PartyGroup lost, Path source) {
+        Map<String, Identity> keys = new TreeMap<>(business.partyKeys);
+        keys.put(lost.random.pick(business.honestParties(lost)), lost.keys.identity("forged"));
+        try {
+            Backups.rebuild(
+                    source,
+                    Backups.OldGroup.of(lost.founding()),
+                    lost.cards.signAll(keys, lost.agreedTime()),
+                    lost.founding().rules(),
+                    Factoring.release(lost.oracle.version()).toArray(Mount[]::new));
+        } catch (IOException e) {
+            return;
+        }
+        throw new Breach("I32", "a recovery accepts a card that one party has made in another's name");
     }
 
     /** With one true consent too few, the parties found nothing, whatever comes in its place. */

@@ -1,5 +1,6 @@
 package org.kingcobra.workload.consortium;
 
+import com.google.protobuf.ByteString;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -101,12 +102,12 @@ final class RelayChecks implements ReplicaKeys {
         if (relayed.receipt().isEmpty() && witnesses.size() < group.voters().size()) {
             return; // A replica has skipped the batch by a state transfer, so it cannot sign the answer.
         }
-        Optional<Proven> proven = relayed.receipt()
+        Optional<ByteString> receipt = relayed.receipt()
                 .map(parts -> ProofFile.of(
                                 ProofFile.Kind.RECEIPT, group.config().chain(), parts)
-                        .encode())
-                .flatMap(
-                        file -> ProofFile.verify(file, group.founding().chain()).toOptional());
+                        .encode());
+        Optional<Proven> proven = receipt.flatMap(
+                file -> ProofFile.verify(file, group.founding().chain()).toOptional());
         Breach.unless(
                 proven.orElse(null) instanceof Proven.Answered answered
                         && answered.request().equals(envelope.operations().get(0))
@@ -117,6 +118,7 @@ final class RelayChecks implements ReplicaKeys {
                 "I6",
                 "the receipt of a relayed envelope proves %s",
                 proven);
+        group.receipts.keep(receipt.orElseThrow(), ((Proven.Answered) proven.orElseThrow()).signers());
     }
 
     private void answer(PartyMachine machine, Execution batch) {
