@@ -106,7 +106,7 @@ final class ConsortiumLife implements AutoCloseable {
                 .distinct()
                 .limit(new GroupSize(parties).f())
                 .toList();
-        keysPerParty = USUAL_KEYS + (random.below(8) == 0 ? 2 * Siege.KEYS : 0);
+        keysPerParty = USUAL_KEYS + (random.below(12) == 0 ? 2 * Siege.KEYS : 0);
         Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
         GroupConfig config = cards.signAll(founders, PartyGroup.FOUNDED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
@@ -165,7 +165,10 @@ final class ConsortiumLife implements AutoCloseable {
             shortenHistory(random.pick(group.machines));
         }
         if (keysPerParty > Siege.KEYS) {
-            besiege(random.pick(group.machines));
+            besiege(group.voters().stream()
+                    .filter(group.forger::runs)
+                    .findFirst()
+                    .orElseGet(() -> random.pick(group.voters())));
         }
     }
 
@@ -225,7 +228,7 @@ final class ConsortiumLife implements AutoCloseable {
         histories.auditShortened(machine, backup);
     }
 
-    /** A party turns hostile, and the others expel it with its replica. */
+    /** A party attacks, and the others expel it. That lowers f, so it is a hostile party unless none is left. */
     private void besiege(PartyMachine attacker) {
         tell("siege by " + attacker.party);
         Siege siege = new Siege(group, business, attacker.party);
