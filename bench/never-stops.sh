@@ -19,6 +19,8 @@ done
 work=$(mktemp -d)
 cd "$work"
 declare -a pids keys senders
+voters=(0 1 2 3)
+free=4
 format=1
 
 finish() {
@@ -82,42 +84,46 @@ send() {
 
 step_upgrade() {
     format=2
-    for id in 0 1 2 3; do
-        stop $id
-        start $id
-        ready $id
+    for id in "${voters[@]}"; do
+        stop "$id"
+        start "$id"
+        ready "$id"
     done
-    await grep -q "in format 2" replica-0.log
+    await grep -q "in format 2" "replica-${voters[0]}.log"
+}
+
+# rotate INDEX: a voter hands over to a successor, which gets the one free id below 5.
+rotate() {
+    local old=${voters[$1]}
+    new_key "$free"
+    govern replace "$old" "${keys[free]}" "localhost:$((port + free))"
+    start "$free"
+    govern await "$free"
+    ready "$free"
+    await has_ended "$old"
+    rm -r "data-$old"
+    voters[$1]=$free
+    free=$old
 }
 
 step_keys() {
-    for id in 0 1 2 3; do
-        new_key $id
-        govern replace $id "${keys[id]}"
-        stop $id
-        start $id
-        ready $id
-    done
+    for index in 0 1 2 3; do rotate $index; done
 }
 
 step_host() {
-    stop 1 KILL
-    rm -r data-1
-    new_key 1
-    govern replace 1 "${keys[1]}" "localhost:$((port + 11))"
-    start 1
-    ready 1
+    stop "${voters[1]}" KILL
+    rotate 1
 }
 
 step_grow() {
-    for id in 4 5 6; do
+    for id in 5 6 7; do
         new_key $id
         govern add $id "${keys[id]}" "localhost:$((port + id))"
         start $id
         ready $id
     done
     "$kingcobra" status --timeout-ms 30000 || [ $? = 1 ] # under load, a replica may lag for a moment
-    for id in 6 5 4; do
+    for id in 7 6 5; do
         govern remove $id --lower-f
         await has_ended $id
         wait "${pids[id]}"

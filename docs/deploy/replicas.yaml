@@ -74,18 +74,12 @@ spec:
           args:
             - replica
             - --config=/config/group.yaml
-            - --id=$(REPLICA_ID)
             - --keys=/key
             - --key=voting
             # With parties, /data/replica/history grows with every batch. Size the volume for that.
             - --data=/data/replica
             - --listen=0.0.0.0:7400
             - --monitor=0.0.0.0:7500
-          env:
-            - name: REPLICA_ID
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.labels['apps.kubernetes.io/pod-index']
           ports:
             - {name: links, containerPort: 7400}
             - {name: monitor, containerPort: 7500}

@@ -114,7 +114,7 @@ class DeploymentTest {
                 .forEach(selector -> assertEquals(service.getSelector(), selector.getMatchLabels()));
 
         Container replica = pod.getContainers().get(0);
-        assertParses(arguments(replica));
+        assertParses(replica.getArgs().stream());
         assertEquals("/livez", replica.getLivenessProbe().getHttpGet().getPath());
         assertEquals("/readyz", replica.getReadinessProbe().getHttpGet().getPath());
         assertTrue(replica.getArgs()

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.history;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Backups;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
@@ -171,13 +173,30 @@ class HistoryCommandIT {
                 3);
     }
 
+    /** The successor takes the address and the history folder of the party's stopped replica. */
+    private void rotate(int id, List<GroupAuthority> parties) {
+        ClientId key = replicaKey("next", id).id();
+        Address address = requireNonNull(config.addresses().get(id));
+        for (int other : List.of(id + 1, id + 2)) {
+            assertThrows(
+                    MoreApprovalsNeededException.class,
+                    () -> parties.get(other % 4).replace(id, key, address.toString()));
+        }
+        int successor = parties.get(id).replace(id, key, address.toString()).replicaIdOf(key);
+        config = config.withChain(parties.get(id).chain(config.chain())).withAddress(successor, address);
+        group.crash(id);
+        join("next", id, BOOKS);
+        parties.get(id).awaitVoting(successor);
+    }
+
     private void join(String era, int id, Mount books) {
+        int replicaId = config.chain().newest().replicaIdOf(replicaKey(era, id).id());
 
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withIdentity(replicaKey(era, id))
                 .withData(folder.resolve(era + id + "/replica-" + id))
                 .withHistory(folder.resolve("history-" + id));
-        group.adopt(Replicas.join(config, id, options, IDS, books));
+        group.adopt(Replicas.join(config, replicaId, options, IDS, books));
     }
 
     private void start(String era, Mount books) throws InterruptedException {
@@ -226,7 +245,6 @@ class HistoryCommandIT {
         config = cards("old").found(rules, SETTINGS, folder);
         start("old", BOOKS.withVersions(1, 1));
         List<GroupAuthority> parties = PARTIES.stream()
-                .limit(3)
                 .map(name -> new GroupAuthority(client(Identities.wellKnown(name)), WAIT))
                 .toList();
         parties.get(1).permit(CLERK.id());
@@ -238,15 +256,7 @@ class HistoryCommandIT {
         }
         group.awaitReady();
         for (int id : List.of(2, 3, 1, 0)) {
-            ClientId key = replicaKey("next", id).id();
-            parties.subList(0, 2)
-                    .forEach(party ->
-                            assertThrows(MoreApprovalsNeededException.class, () -> party.replace(id, key, "")));
-            parties.get(2).replace(id, key, "");
-            config = config.withChain(parties.get(0).chain(config.chain()));
-            group.crash(id);
-            join("next", id, BOOKS);
-            parties.get(0).awaitVoting(id);
+            rotate(id, parties);
         }
         assertEquals(1_120, clerk.call(new Close()));
         LongStream.rangeClosed(1, 40).forEach(amount -> clerk.call(book(amount)));
