@@ -131,11 +131,8 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
             return Optional.empty();
         }
         String subject = "Convicted voters: " + convicted + ". ";
-        long replaced = convictions.stream()
-                .filter(each -> each.replacedBy().isPresent())
-                .count();
         int f = size().f();
-        if (convicted.size() > f || (replacementsLeft == 0 && convicted.size() + replaced > f)) {
+        if (convicted.size() > f || replacementsLeft == 0) {
             return Optional.of(
                     subject + "More than f = " + f + " replicas have been convicted, so a service is probably"
                             + " not deterministic. The group skips only " + f + " as leader, and replaces "
@@ -143,9 +140,6 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
                             + ". Follow " + Split.PAGE
                             + " first. Then run 'kingcobra govern lift ID REASON' for each sound"
                             + " replica, and 'kingcobra govern resume' to let standbys replace the others.");
-        } else if (replacementsLeft == 0 && !eligibleStandbys().isEmpty()) {
-            return Optional.of(subject + "The standbys wait for the authority. Run 'kingcobra govern resume' to let"
-                    + " a standby take over, or 'lift' if the cause is mended.");
         } else if (eligibleStandbys().isEmpty()) {
             return Optional.of(subject + "The group has no standby"
                     + (standbys().isEmpty() ? "" : " of the same party") + ". Run 'kingcobra govern replace',"

@@ -424,7 +424,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     @Override
     public void retired() {
         isRetired = true;
-        LOG.info("replica {} has left the group, and stops: delete its key and data, but keep its history", id());
+        LOG.info("replica {} has left the group, and stops: destroy its key, and archive its history", id());
         stopSoon(Optional.empty());
     }
 

@@ -286,6 +286,7 @@ final class SimOperator implements Observer, OperatorScript {
             if (isUsed) {
                 group.machines().switchOff(replicaId);
                 group.identities().install(replicaId, key);
+                group.setAmnesiac(replicaId);
             }
             boolean isEmptied = isUsed && random.below(2) == 0;
             group.machines().switchOn(replicaId, isEmptied ? DiskOutcome.LOST_DIRECTORY : DiskOutcome.SYNCED_PREFIX);
