@@ -373,7 +373,7 @@ final class ConsortiumLife implements AutoCloseable {
         String party = random.pick(business.honestParties(group));
         histories().awaitComplete();
         if (random.below(8) == 0) {
-            changes().approveRotation(party);
+            changes().beginRotation(party);
             // Without a recovery, a second card takes the place of one whose replica never ran.
             mayRecover("a hand-over");
         }

@@ -86,6 +86,7 @@ final class ConsortiumOracle {
     private long nowMicros;
     private int version;
     private long answers;
+    private long idFloor;
     private boolean predicts = true;
 
     ConsortiumOracle(GroupConfig group, SimReport.Marks marks) {
@@ -133,7 +134,9 @@ final class ConsortiumOracle {
         outcomes.tailMap(from.sequence(), false).clear();
         journal.undoTo(outcomes.lastEntry().getValue().mark());
         parties.recovered(successor.chain());
-        model.recovered(from.clockMicros());
+        // The cards of a second recovery may be no younger than those of the first.
+        idFloor = from.clockMicros() > idFloor ? from.clockMicros() : idFloor + (1L << 40);
+        model.recovered(idFloor);
         TileStore tiles = reference.tiles().store();
         reference = HistoryReplay.executorOf(successor, Factoring.release(Factoring.NEWEST));
         reference.tiles().keepIn(tiles);

@@ -76,7 +76,12 @@ final class PartyChanges {
     }
 
     /** The first half of a rotation: the parties approve the new card, but its replicas do not run yet. */
-    PartyCard approveRotation(String party) {
+    void beginRotation(String party) {
+        approveRotation(party);
+        finish();
+    }
+
+    private PartyCard approveRotation(String party) {
         Identity key = group.random.below(4) == 0 ? business.keyOf(party) : group.keys.identity("party");
         PartyCard card = group.cards.sign(party, key, group.agreedTime());
         changeParties(authority -> authority.renew(card), keys -> keys.put(party, key));
