@@ -3,15 +3,15 @@ package org.kingcobra.workload.consortium;
 import com.google.common.base.Strings;
 
 /** Ends a run at its first violation, because the model may differ from the group in everything after it. */
-final class Breach extends RuntimeException {
+public final class Breach extends RuntimeException {
     final String invariant;
 
-    Breach(String invariant, String what) {
+    public Breach(String invariant, String what) {
         super(what);
         this.invariant = invariant;
     }
 
-    static void unless(boolean holds, String invariant, String template, Object... values) {
+    public static void unless(boolean holds, String invariant, String template, Object... values) {
         if (!holds) {
             throw new Breach(invariant, Strings.lenientFormat(template, values));
         }

@@ -10,37 +10,37 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 
 /** Every change of the models since the founding. A refusal takes back a command, and a recovery the batches after its backup. */
-final class ModelJournal {
+public final class ModelJournal {
     private final ArrayDeque<Runnable> undos = new ArrayDeque<>();
 
     /** One value. */
-    final class Cell<V> {
+    public final class Cell<V> {
         private V value;
 
         private Cell(V initial) {
             value = initial;
         }
 
-        V get() {
+        public V get() {
             return value;
         }
 
-        void set(V next) {
+        public void set(V next) {
             V old = value;
             undos.push(() -> value = old);
             value = next;
         }
     }
 
-    <V> Cell<V> cell(V initial) {
+    public <V> Cell<V> cell(V initial) {
         return new Cell<>(initial);
     }
 
-    <K, V> void put(Map<K, V> map, K key, V value) {
+    public <K, V> void put(Map<K, V> map, K key, V value) {
         record(map, key, map.put(key, value));
     }
 
-    <K, V> void remove(Map<K, V> map, K key) {
+    public <K, V> void remove(Map<K, V> map, K key) {
         record(map, key, map.remove(key));
     }
 
@@ -48,23 +48,23 @@ final class ModelJournal {
         undos.push(old == null ? () -> map.remove(key) : () -> map.put(key, old));
     }
 
-    <V> void add(List<V> list, V value) {
+    public <V> void add(List<V> list, V value) {
         list.add(value);
         undos.push(() -> list.remove(list.size() - 1));
     }
 
-    int mark() {
+    public int mark() {
         return undos.size();
     }
 
-    void undoTo(int mark) {
+    public void undoTo(int mark) {
         while (undos.size() > mark) {
             undos.pop().run();
         }
     }
 
     /** Runs a step, and undoes it unless it takes effect. */
-    Reply atomically(Supplier<Reply> step) {
+    public Reply atomically(Supplier<Reply> step) {
         int mark = mark();
         Reply reply;
         try {

@@ -1,0 +1,110 @@
+package org.kingcobra.workload.consortium;
+
+import org.kingcobra.bft.Client.TopicEvent;
+import com.google.common.collect.Maps;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.membership.Authority;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Invariants;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
+
+/** One executor without a network, which checks the rules of services far faster than a group. Any one party can govern it. */
+public final class LoneGroup implements Venue {
+    private final SortedMap<String, Identity> partyKeys = new TreeMap<>();
+    private ServiceHarness harness;
+    private int keyCount;
+    private int eventsTaken;
+
+    /** @param parties none for a group that serves any key. The first runs the replica */
+    public LoneGroup(List<String> parties, List<Mount> mounts) {
+        Mount[] all = mounts.toArray(Mount[]::new);
+        harness = parties.isEmpty() ? ServiceHarness.with(all) : ServiceHarness.ofParties(parties, 1, all);
+        parties.forEach(party -> partyKeys.put(party, ServiceHarness.identity(party)));
+    }
+
+    @Override
+    public BatchExecutor state() {
+        return harness.unwrap(BatchExecutor.class);
+    }
+
+    @Override
+    public SortedMap<String, Identity> partyKeys() {
+        return Collections.unmodifiableSortedMap(partyKeys);
+    }
+
+    @Override
+    public Identity newKey() {
+        return ServiceHarness.identity("key " + keyCount++);
+    }
+
+    @Override
+    public Reply call(Identity key, RequestedOperation operation) {
+        return harness.execute(key, operation.service(), operation.payload());
+    }
+
+    @Override
+    public void advance(long micros) {
+        harness.advanceTo(harness.agreedTimeMicros() + micros).orThrow();
+    }
+
+    /** The events since the last call. */
+    public List<TopicEvent> takeEvents() {
+        List<TopicEvent> all = harness.events();
+        List<TopicEvent> fresh = all.subList(eventsTaken, all.size());
+        eventsTaken = all.size();
+        return fresh;
+    }
+
+    /** Continues with an executor that has only a snapshot. */
+    public void restore() {
+        harness = harness.restoredCopy();
+        eventsTaken = 0;
+    }
+
+    /** Gives a party another key, or expels it. */
+    public void changeParty(String party, Optional<Identity> key) {
+        Map<String, Identity> next = new TreeMap<>(partyKeys);
+        next.compute(party, (name, old) -> key.orElse(null));
+        govern(AuthorityCommands.changeParties(
+                        state().configurations().newest().authority().orElseThrow(),
+                        Authority.ofParties(Maps.transformValues(next, Identity::id), 1),
+                        List.of()))
+                .orThrow();
+        partyKeys.clear();
+        partyKeys.putAll(next);
+    }
+
+    /** Runs a workload on this group to its end, or to its first violation. */
+    @SuppressWarnings("IllegalCatch") // A bug in the library may throw anything.
+    public SimReport report(Scenario scenario, SimReport.Marks marks, Runnable workload) {
+        List<Violation> violations = new ArrayList<>();
+        try {
+            workload.run();
+        } catch (Breach breach) {
+            violations.add(violation(breach.invariant, String.valueOf(breach.getMessage()), breach));
+        } catch (RuntimeException | AssertionError | Invariants.BrokenInvariantError e) {
+            violations.add(violation("I0", "library bug: " + e, e));
+        }
+        return new SimReport(scenario, violations, harness.chainHead(), marks, new TreeMap<>(), new TreeMap<>(), harness.agreedTimeMicros(), harness.sequence());
+    }
+
+    private Violation violation(String invariant, String what, Throwable cause) {
+        List<String> frames = Stream.of(cause.getStackTrace()).limit(6).map(frame -> "at " + frame).toList();
+        return new Violation(invariant, harness.agreedTimeMicros(), Violation.NOWHERE, harness.sequence(), what, frames);
+    }
+}

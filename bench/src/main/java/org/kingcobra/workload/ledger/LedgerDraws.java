@@ -1,0 +1,269 @@
+package org.kingcobra.workload.ledger;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.Request;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.CoinId;
+import org.kingcobra.mac.LedgerCommands;
+import org.kingcobra.mac.LedgerCommands.CoinAt;
+import org.kingcobra.mac.LedgerCommands.Commit;
+import org.kingcobra.mac.LedgerCommands.MergeCoins;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerCommands.OpenEscrow;
+import org.kingcobra.mac.LedgerCommands.ProveTrail;
+import org.kingcobra.mac.LedgerCommands.Reap;
+import org.kingcobra.mac.LedgerCommands.Retire;
+import org.kingcobra.mac.LedgerQueries.BalancesOf;
+import org.kingcobra.mac.LedgerQueries.HoldersOf;
+import org.kingcobra.mac.LedgerQueries.HoldingsOf;
+import org.kingcobra.mac.LedgerQueries.HopsAfter;
+import org.kingcobra.mac.LedgerQueries.NextSerial;
+import org.kingcobra.mac.LedgerQueries.OutcomeOf;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
+import org.kingcobra.mac.LedgerQueries.ReceiptsOf;
+import org.kingcobra.mac.LedgerQueries.RecentPayments;
+import org.kingcobra.mac.LedgerQueries.StatementOf;
+import org.kingcobra.mac.LedgerQueries.TotalSupply;
+import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.Money;
+import org.kingcobra.mac.Spend;
+import org.kingcobra.mac.wire.LedgerCommand;
+import org.kingcobra.mac.wire.Transfer;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.workload.consortium.Breach;
+
+/** Sends random requests. Each run has its own weights, so that some runs fill a table that others keep empty. */
+final class LedgerDraws {
+    private final LedgerOracle oracle;
+    private final ModelCoins coins;
+    private final RandomStream random;
+    private final LedgerArguments any;
+    private final ContractDraws contracts;
+    private final List<Consumer<Identity>> actions = new ArrayList<>();
+    private final List<Map.Entry<ClientId, LedgerCommand>> transfers = new ArrayList<>();
+
+    LedgerDraws(LedgerOracle oracle, RandomStream random) {
+        this.oracle = oracle;
+        this.coins = oracle.coins;
+        this.random = random;
+        any = new LedgerArguments(coins, random);
+        contracts = new ContractDraws(oracle, any, random);
+        add(4, key -> mint());
+        add(6, this::transfer);
+        add(2, this::spin);
+        add(1, key -> any.recent(transfers).ifPresent(old -> oracle.transfer(any.mostly(old.getKey()), old.getValue())));
+        add(8, key -> oracle.send(key, pay(key.id())));
+        add(1, key -> oracle.send(key, new Retire(any.coinsAt(key.id()))));
+        add(1, key -> oracle.send(key, any.isOneIn(2) ? new Reap() : new MergeCoins()));
+        add(1, key -> oracle.send(any.mostly(LedgerSetup.MINT.id()), new Money.Grant((int) any.near(Cashier.TAG), !any.isOneIn(3))));
+        add(3, key -> oracle.send(key, new OpenEscrow(any.receiver(), any.coinsAt(key.id()), any.deadlineMicros())));
+        add(10, key -> send(key, ofService(key.id()), !any.isOneIn(20)));
+        add(6, key -> closeEscrow());
+        add(2, key -> contracts.signSlip());
+        add(1, key -> contracts.redeem());
+        add(5, key -> contracts.signTransaction());
+        add(1, key -> oracle.send(key, new Commit(contracts.transaction())));
+        add(1, key -> oracle.send(key, new ProveTrail(any.coin(), 0)));
+        add(2, key -> collect());
+        add(3, key -> advance());
+    }
+
+    private void add(int weight, Consumer<Identity> action) {
+        actions.addAll(Collections.nCopies(weight * random.pick(List.of(1, 2, 2, 6)), action));
+    }
+
+    /** Some runs begin with so many reaped rolls that their index has two levels. */
+    void begin() {
+        oracle.advance(LedgerSetup.DAY_MICROS + random.below(1_000));
+        if (any.isOneIn(10)) {
+            oracle.send(LedgerSetup.MINT, new Mint(1, 1_100, LedgerSetup.MINT.id()));
+            oracle.send(LedgerSetup.MINT, new Retire(LongStream.rangeClosed(1, 1_090).mapToObj(serial -> new CoinAt(serial, 0)).toList()));
+        }
+        IntStream.range(0, 10).forEach(unused -> mint());
+    }
+
+    void step() {
+        random.pick(actions).accept(any.sender());
+        oracle.read(any.sender().id(), query());
+        if (any.isOneIn(100)) {
+            coins.keys.retire(any.signer(), any.isOneIn(2));
+        } else if (any.isOneIn(200)) {
+            coins.group.restore();
+        } else if (any.isOneIn(1_000)) {
+            overwhelmRefunds(any.sender());
+        }
+    }
+
+    /** More escrows expire than one advance of time refunds, so commands meet overdue ones. */
+    private void overwhelmRefunds(Identity key) {
+        for (int i = 0; i < 72; i++) {
+            oracle.sendThroughService(key, new Money.Hold(any.signer(), 1, Duration.ofMillis(1)));
+        }
+        oracle.advance(1_000);
+        IntStream.range(0, 12).forEach(unused -> closeEscrow());
+    }
+
+    private void send(Identity key, Request<?> request, boolean isOfService) {
+        if (isOfService) {
+            oracle.sendThroughService(key, request);
+        } else {
+            oracle.send(key, request);
+        }
+    }
+
+    private void advance() {
+        long due = random.pick(List.of(coins.periodEndsMicros(), oracle.escrows.nextDueMicros(), oracle.contracts.nextDueMicros())) - coins.nowMicros();
+        oracle.advance(due < 60 * LedgerSetup.SECOND_MICROS && any.isOneIn(2) ? Math.max(1, any.near(due)) : (1 + random.below(12)) * LedgerSetup.SECOND_MICROS);
+    }
+
+    private void mint() {
+        Identity key = any.mostly(LedgerSetup.MINT.id());
+        if (any.isOneIn(2)) {
+            oracle.send(key, new MintAmount(any.amount(Math.min(20_000, oracle.payments.mintable())), any.receiver()));
+            return;
+        }
+        long value = random.pick(List.of(1L, 1L, 5L, 25L, 100L, 100L));
+        int count = random.below(any.isOneIn(4) && coins.pieces.size() < 1_000 ? random.pick(List.of(80, 80, 700)) : 12);
+        CoinId next = new CoinId(coins.pieces.size() + 1L);
+        ByteString nonces = coins.setup.configuration().proofOfWork().digits() == 0 ? ByteString.EMPTY
+                : coins.setup.configuration().proofOfWork().mintCommand(any.isOneIn(8) ? Digest.ZERO : coins.group.groupId(), next, value, count == 0 || any.isOneIn(10) ? count + 1 : count, key.id()).nonces();
+        oracle.send(key, new Mint(value, count, any.receiver(), any.isOneIn(4) ? any.near(next.serial()) : 0, nonces));
+    }
+
+    static LedgerCommand parse(ByteString transfer) {
+        try {
+            return LedgerCommand.parseFrom(transfer);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the client has built a malformed transfer", e);
+        }
+    }
+
+    private void transfer(Identity key) {
+        List<ClientId> receivers = Stream.generate(any::receiver).limit(1L + random.below(3)).toList();
+        List<Spend> spends = any.spends(key.id(), () -> random.pick(receivers));
+        Transfer.Builder columns = parse(LedgerCommands.transfer(spends)).getTransfer().toBuilder();
+        Breach.unless(columns.getCoinsList().equals(Lists.transform(spends, spend -> spend.coin().serial()))
+                && columns.getHopsList().equals(Lists.transform(spends, Spend::hop)), "I5", "the client encodes other spends than %s", spends);
+        if (any.isOneIn(4)) {
+            columns.clearReceiverTable().clearReceivers();
+            spends.forEach(spend -> columns.addReceivers(coins.participants.indexOf(spend.receiver()) + 1));
+        }
+        if (any.isOneIn(6)) {
+            damage(columns);
+        }
+        LedgerCommand command = (any.isOneIn(2) ? LedgerCommand.newBuilder().setTransfer(columns) : LedgerCommand.newBuilder().setTransferBatch(columns)).build();
+        if (any.isOneIn(20)) {
+            ByteString bytes = command.toByteString();
+            oracle.sendMalformed(key, random.pick(List.of(bytes.concat(bytes), bytes.substring(0, bytes.size() - 1),
+                    ByteString.fromHex("22").concat(bytes.substring(1)), ByteString.fromHex("10").concat(bytes.substring(1)))));
+        } else {
+            transfers.add(Map.entry(key.id(), command));
+            oracle.transfer(key, command);
+        }
+    }
+
+    private void damage(Transfer.Builder columns) {
+        switch (random.below(9)) {
+            case 0 -> columns.clearCoins().clearHops();
+            case 1 -> columns.addHops(0);
+            case 2 -> columns.addReceivers(0);
+            case 3 -> columns.setHops(0, -1);
+            case 4 -> columns.addReceiverTable(ByteString.copyFromUtf8("short"));
+            case 5 -> columns.setReceivers(0, columns.getReceiverTableCount());
+            case 6 -> columns.setReceivers(0, (int) any.near(coins.participants.size()));
+            default -> columns.setCoins(0, columns.getCoins(0) + (1L << (7 + random.below(40))));
+        }
+    }
+
+    /** Uses up the moves of some coins, or nearly. */
+    private void spin(Identity key) {
+        int turns = random.pick(List.of(7, 8, 9, 15, 16, 17));
+        List<Spend> spends = any.spends(key.id(), key::id).stream().limit(4)
+                .flatMap(first -> IntStream.range(0, turns).mapToObj(turn -> new Spend(first.coin(), first.hop() + turn, key.id()))).toList();
+        oracle.transfer(key, parse(LedgerCommands.transferBatch(spends)));
+    }
+
+    private Money.Pay pay(ClientId payer) {
+        return new Money.Pay(any.receiver(), any.amount(coins.balance(payer)), random.pick(List.of(Optional.empty(), Optional.of("invoice"), Optional.of("x".repeat(140)))));
+    }
+
+    private Money.Hold hold(ClientId payer) {
+        Optional<ByteString> name = Optional.of(ByteString.copyFromUtf8("n".repeat(random.pick(List.of(1, 64))))).filter(unused -> any.isOneIn(4));
+        return new Money.Hold(any.receiver(), any.amount(coins.balance(payer)), any.timeout(), "order", name);
+    }
+
+    private Request<?> ofService(ClientId client) {
+        ClientId other = any.signer();
+        return switch (random.below(9)) {
+            case 0 -> pay(client);
+            case 1 -> new Money.PayFor(other, pay(other));
+            case 2 -> new Money.PayCoins(any.receiver(), any.coinIds(client));
+            case 3 -> new Money.Payout(any.receiver(), any.amount(coins.balance(Cashier.ACCOUNT)), "prize");
+            case 4 -> new Money.Burn(any.amount(coins.balance(Cashier.ACCOUNT)));
+            case 5 -> new Money.HoldFor(other, hold(other));
+            case 6 -> new Money.HoldCoins(any.receiver(), any.coinIds(client), any.timeout());
+            default -> hold(client);
+        };
+    }
+
+    private void closeEscrow() {
+        if (oracle.escrows.open.isEmpty()) {
+            return;
+        }
+        ModelEscrows.Locked locked = random.pick(List.copyOf(oracle.escrows.open.values()));
+        ModelEscrows.Pledge pledge = locked.pledge();
+        boolean isOfService = pledge.isOfService() && !any.isOneIn(5);
+        do {
+            switch (random.below(3)) {
+                case 0 -> send(any.mostly(pledge.payer()), new Money.Release(pledge.id()), isOfService);
+                case 1 -> send(any.mostly(pledge.payee()), new Money.Refund(pledge.id()), isOfService);
+                default -> oracle.sendThroughService(any.sender(), new Money.ReleasePart(pledge.id(), any.receiver(), any.amount(locked.value())));
+            }
+        } while (any.isOneIn(5));
+    }
+
+    private void collect() {
+        ClientId key = Stream.generate(any::signer).limit(4).filter(coins.keys::isRevoked).findFirst().orElseGet(any::signer);
+        ClientId collector = coins.keys.collectorOf(key).orElse(key);
+        if (coins.keys.partyCount() > 0 && collector.equals(ClientId.AUTHORITY) != any.isOneIn(6)) {
+            oracle.govern(new Money.Collect(key));
+        } else {
+            oracle.send(any.mostly(collector), new Money.Collect(key));
+        }
+    }
+
+    private Query<?> query() {
+        ClientId key = any.isOneIn(8) ? Cashier.ACCOUNT : any.signer();
+        long payment = any.isOneIn(4) ? 0 : random.below((int) oracle.statements.lastNumber() + 2);
+        int hop = any.isOneIn(4) ? coins.hops.size() : random.below(coins.hops.size() + 1);
+        return switch (random.below(14)) {
+            case 0 -> new StatementOf(key, payment);
+            case 1 -> new PaymentOf(payment);
+            case 2 -> new RecentPayments(Optional.of(key).filter(unused -> any.isOneIn(2)), payment);
+            case 3 -> new BalancesOf(List.of(key, any.signer()));
+            case 4 -> new HoldersOf(List.of(any.coin(), any.coin()));
+            case 5 -> new HoldingsOf(key, any.coin().serial() - 1);
+            case 6 -> any.isOneIn(2) ? new TotalSupply() : new NextSerial();
+            case 7 -> hop == 0 || any.isOneIn(2) ? new TrailOf(any.coin(), 0) : new TrailOf(new CoinId(coins.hops.get(hop - 1).serial()), any.near(hop));
+            case 8 -> new HopsAfter(any.near(hop), random.below(4));
+            case 9, 10 -> new ReceiptsOf(key, any.recent(oracle.contracts.receipts.keySet()).filter(unused -> any.isOneIn(3)).orElse(Digest.ZERO));
+            default -> new OutcomeOf(contracts.transaction());
+        };
+    }
+}

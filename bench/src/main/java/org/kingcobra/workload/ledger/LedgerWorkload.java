@@ -1,0 +1,49 @@
+package org.kingcobra.workload.ledger;
+
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
+import org.kingcobra.workload.consortium.LoneGroup;
+
+/** The ledger alone, with any request from any key and small limits. A model predicts each answer, hop and event. */
+public final class LedgerWorkload implements StandaloneWorkload {
+    public static final String NAME = "ledger";
+
+    private static final int STEPS_PER_AUDIT = 64;
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public int length() {
+        return 600;
+    }
+
+    @Override
+    public String unit() {
+        return "commands";
+    }
+
+    @Override
+    public SimReport run(Scenario scenario) {
+        RandomStream random = RandomStream.named(scenario.seed(), NAME);
+        LedgerSetup setup = LedgerSetup.draw(random);
+        LoneGroup group = new LoneGroup(setup.parties(), setup.mounts());
+        SimReport.Marks marks = new SimReport.Marks();
+        return group.report(scenario, marks, () -> {
+            LedgerOracle oracle = new LedgerOracle(setup, group, marks);
+            LedgerDraws draws = new LedgerDraws(oracle, random);
+            draws.begin();
+            for (int step = 1; step <= scenario.load().operationsPerClient(); step++) {
+                draws.step();
+                if (step % STEPS_PER_AUDIT == 0) {
+                    oracle.audit();
+                }
+            }
+            oracle.audit();
+        });
+    }
+}
