@@ -30,6 +30,7 @@ public final class PlantedBugs {
             .addAll(ServiceBugs.services())
             .addAll(ServiceBugs.deadlines())
             .addAll(ServiceBugs.cases())
+            .addAll(MoneyBugs.all())
             .addAll(ServiceBugs.verdicts())
             .build();
 

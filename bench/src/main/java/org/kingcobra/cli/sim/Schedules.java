@@ -19,14 +19,16 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Geography;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
+import org.kingcobra.workload.consortium.CommerceWorkload;
 import org.kingcobra.workload.consortium.ConsortiumWorkload;
+import org.kingcobra.workload.ledger.LedgerWorkload;
 
 /**
  * The schedules of the default generator. Each depends only on the seed and its number, not on the thread that runs it.
  *
  * @param kinds faults of other kinds are left out
- * @param workload its name; empty where each schedule draws one. Without spare replicas and standbys, each schedule then
- *     draws its kind too
+ * @param workload its name; empty where each schedule draws one. Without spare replicas and standbys, the kinds of
+ *     schedules then take turns
  * @param spareReplicas by how many replicas the group grows and shrinks again
  * @param standbys how many standbys the group has beside its replicas
  * @param geography a text for {@link Geography#of}. With one, no workload is drawn that brings its own group
@@ -48,8 +50,8 @@ record Schedules(
             .addAll(StandaloneWorkload.ALL.keySet())
             .build();
 
-    /** Of this many schedules, one has an upgrade, one has standbys and one a reconfiguration. Some bring their own group. */
-    private static final int KINDS = 20;
+    /** The kinds take turns in a cycle of this length. Slow kinds have few turns, so each gets a fair part of even a short run. */
+    private static final int TURNS = 24;
 
     static Schedules of(long seed, int replicas) {
         return new Schedules(seed, replicas, EnumSet.allOf(FaultKind.class), Optional.empty(), 0, 0, "");
@@ -62,18 +64,20 @@ record Schedules(
     Scenario scenario(long number) {
         long own = seed(seed, number);
         boolean isPlain = workload.isEmpty() && spareReplicas == 0 && standbys == 0;
-        return (isPlain ? ofDrawnKind(RandomStream.named(own, "kind")) : this).scenarioOf(own);
+        return (isPlain ? inTurn((int) (number % TURNS), RandomStream.named(own, "kind")) : this).scenarioOf(own);
     }
 
-    private Schedules ofDrawnKind(RandomStream random) {
+    private Schedules inTurn(int turn, RandomStream random) {
         int further = Math.min(1 + random.below(2), GroupSize.MAX_REPLICAS - replicas);
-        return switch (random.below(KINDS)) {
-            case 0 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0, geography);
-            case 1 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
-            case 2 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);
-            case 3, 4, 5, 6, 7, 8 -> standalone(CoreWorkload.NAME);
-            case 9 -> standalone(AccidentsWorkload.NAME);
-            case 10, 11 -> standalone(ConsortiumWorkload.NAME);
+        return switch (turn) {
+            case 11 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0, geography);
+            case 15 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
+            case 20 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);
+            case 2, 7, 13, 19 -> standalone(CoreWorkload.NAME);
+            case 5, 12, 16, 18, 22 -> standalone(LedgerWorkload.NAME);
+            case 9, 17, 21 -> standalone(CommerceWorkload.NAME);
+            case 10 -> standalone(ConsortiumWorkload.NAME);
+            case 23 -> standalone(AccidentsWorkload.NAME);
             default -> this;
         };
     }

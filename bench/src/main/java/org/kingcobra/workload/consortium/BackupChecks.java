@@ -47,10 +47,11 @@ final class BackupChecks {
 
     private final PartyGroup group;
     private final RandomStream random;
-    private final List<Mount> mounts = Factoring.release(Factoring.NEWEST);
+    private final List<Mount> mounts;
 
     BackupChecks(PartyGroup group) {
         this.group = group;
+        this.mounts = group.oracle.release(Factoring.NEWEST);
         this.random = group.random;
     }
 
@@ -166,7 +167,7 @@ final class BackupChecks {
                 .flatMap(each -> each.calls().stream())
                 .anyMatch(call -> call.request().equals(STAMPS) && call.reply().isDone())) {
             RebuiltBatches rebuilt = new RebuiltBatches();
-            stored.restore(Factoring.release(Factoring.NEWEST, Hotfix.OF_ANSWERS), rebuilt);
+            stored.restore(group.oracle.release(Factoring.NEWEST, Hotfix.OF_ANSWERS), rebuilt);
             Breach.unless(
                     rebuilt.firstDifference().isPresent(),
                     "I30",

@@ -93,6 +93,7 @@ final class ConsortiumLife implements AutoCloseable {
     private final List<String> convicted = new ArrayList<>();
     private final int rounds;
     private final int keysPerParty;
+    private Optional<Commerce> commerce = Optional.empty();
     private PartyGroup group;
     private int release = 1;
 
@@ -106,12 +107,14 @@ final class ConsortiumLife implements AutoCloseable {
                 .distinct()
                 .limit(new GroupSize(parties).f())
                 .toList();
-        keysPerParty = USUAL_KEYS + (random.below(12) == 0 ? 2 * Siege.KEYS : 0);
+        boolean hasCommerce = RandomStream.named(seed, CommerceWorkload.NAME).below(4) == 0;
+        keysPerParty =
+                USUAL_KEYS + (hasCommerce ? Commerce.KEYS_PER_PARTY : 0) + (random.below(12) == 0 ? 2 * Siege.KEYS : 0);
         Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
         GroupConfig config = cards.signAll(founders, PartyGroup.FOUNDED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)
                 .withHistory(Digest.hasher().add(seed).digest());
-        oracle = new ConsortiumOracle(config, marks);
+        oracle = new ConsortiumOracle(config, hasCommerce, marks);
         business = new DailyBusiness(founders, oracle, random);
         recoveries = new Recoveries(business);
         decisions = new DecisionChecks(business);
@@ -152,6 +155,7 @@ final class ConsortiumLife implements AutoCloseable {
         trade();
         List<String> recorded = Lists.transform(oracle.reference().faultRecord().convictions(), Conviction::party);
         Breach.unless(recorded.equals(convicted), "I24", "the record convicts %s instead of %s", recorded, convicted);
+        commerce.ifPresent(Commerce::close);
         decisions.check(group);
         settings.check(group);
         erasure.check(group);
@@ -215,7 +219,7 @@ final class ConsortiumLife implements AutoCloseable {
             throws IOException, InterruptedException, MalformedStateException {
         tell("cold storage");
         BatchExecutor backup = new StoredGroup(new BackupChecks(group).takeBackup(business.operator(group)))
-                .restoreCertified(Factoring.release(Factoring.NEWEST))
+                .restoreCertified(oracle.release(Factoring.NEWEST))
                 .executor();
         HistoryChecks histories = histories();
         histories.awaitComplete();
@@ -244,6 +248,7 @@ final class ConsortiumLife implements AutoCloseable {
     private void trade() {
         for (int round = random.below(rounds + 1); round < rounds; round++) {
             business.round(group);
+            commerce.ifPresent(Commerce::round);
         }
     }
 
@@ -264,6 +269,14 @@ final class ConsortiumLife implements AutoCloseable {
         group.awaitRest();
         group.advanceClocks(0);
         business.partyKeys.values().forEach(party -> business.permitClients(group, party));
+        if (oracle.hasCommerce) {
+            commerce = Optional.of(new Commerce(
+                    new PartyVenue(() -> group, business),
+                    oracle.commerce,
+                    group.forger.parties.get(0),
+                    business.honestParties(group),
+                    random));
+        }
         // Each hotfix of the audit changes the outcome of one of these.
         group.call(
                 business.operator(group),
@@ -308,12 +321,12 @@ final class ConsortiumLife implements AutoCloseable {
 
     private void tryUnfitReleases() throws MalformedStateException {
         if (release > 1) {
-            oracle.checkUnfit(group.config(), Factoring.release(release - 1), "an older release");
+            oracle.checkUnfit(group.config(), oracle.release(release - 1), "an older release");
         }
-        oracle.checkUnfit(group.config(), Factoring.release(release).subList(0, 2), "a release that lacks a service");
+        oracle.checkUnfit(group.config(), oracle.release(release).subList(0, 2), "a release that lacks a service");
         for (Hotfix hotfix : Hotfix.values()) {
             if (hotfix.changesDeclarations() && random.below(3) == 0) {
-                oracle.checkUnfit(group.config(), Factoring.release(release, hotfix), "the hotfix " + hotfix);
+                oracle.checkUnfit(group.config(), oracle.release(release, hotfix), "the hotfix " + hotfix);
             }
         }
     }

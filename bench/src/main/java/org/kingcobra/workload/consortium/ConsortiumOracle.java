@@ -3,6 +3,8 @@ package org.kingcobra.workload.consortium;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
@@ -67,6 +69,7 @@ import org.kingcobra.workload.consortium.FactoringApi.Reminder;
  * </ol>
  */
 final class ConsortiumOracle {
+    private static final List<Mount> COMMERCE = Commerce.mounts(Commerce.FEW_ESCROWS);
     private static final int SHOWN_CHARACTERS_MAX = 300;
 
     /** The true outcome of a batch, and the place of the models' journal after it. */
@@ -77,6 +80,8 @@ final class ConsortiumOracle {
 
     final PartyModel parties;
     final FactoringModel model;
+    final CommerceOracle commerce;
+    final boolean hasCommerce;
 
     private final ModelJournal journal = new ModelJournal();
     private final SimReport.Marks marks;
@@ -89,11 +94,23 @@ final class ConsortiumOracle {
     private long idFloor;
     private boolean predicts = true;
 
-    ConsortiumOracle(GroupConfig group, SimReport.Marks marks) {
+    ConsortiumOracle(GroupConfig group, boolean hasCommerce, SimReport.Marks marks) {
+        this.hasCommerce = hasCommerce;
         this.marks = marks;
+        this.commerce = new CommerceOracle(journal, marks);
         this.parties = new PartyModel(journal, group);
         this.model = new FactoringModel(journal, parties);
-        this.reference = HistoryReplay.executorOf(group, Factoring.release(Factoring.NEWEST));
+        this.reference = HistoryReplay.executorOf(group, release(Factoring.NEWEST));
+    }
+
+    List<Mount> release(int release) {
+        return release(release, Hotfix.NONE);
+    }
+
+    /** The services of this life. Each further one slows every start and checkpoint, so only some lives have those of {@link Commerce}. */
+    List<Mount> release(int release, Hotfix hotfix) {
+        return ImmutableList.copyOf(
+                Iterables.concat(Factoring.release(release, hotfix), hasCommerce ? COMMERCE : List.of()));
     }
 
     /** The state after the newest batch. The caller must not change it. */
@@ -138,7 +155,7 @@ final class ConsortiumOracle {
         idFloor = from.clockMicros() > idFloor ? from.clockMicros() : idFloor + (1L << 40);
         model.recovered(idFloor);
         TileStore tiles = reference.tiles().store();
-        reference = HistoryReplay.executorOf(successor, Factoring.release(Factoring.NEWEST));
+        reference = HistoryReplay.executorOf(successor, release(Factoring.NEWEST));
         reference.tiles().keepIn(tiles);
         reference.restore(first.copy());
         nowMicros = outcomes.values().stream()
@@ -271,12 +288,12 @@ final class ConsortiumOracle {
 
     /** As {@link #predict}, but it takes over those parts of the given reply that no model knows. */
     private Reply expect(RequestedOperation operation, ModelCall call, Reply given) {
-        if (isCheckedElsewhere(operation, given)) {
+        if (commerce.judges(operation.payload()) || isCheckedElsewhere(operation, given)) {
             return given;
         }
         if (operation.service() == CoreCommands.TAG) {
             AuthorityCommandProto command = CoreModel.parse(operation.payload()).getAuthority();
-            if (Personnel.handles(command.getRequest())) {
+            if (Personnel.handles(command.getRequest()) || commerce.judges(command.getRequest())) {
                 return given.is(CoreStatus.MALFORMED_COMMAND) ? given : parties.govern(command, call, () -> given);
             }
         }
@@ -383,12 +400,27 @@ final class ConsortiumOracle {
             if (predicts) {
                 judgeEvents(
                         eventsBefore,
-                        execution
+                        judgeCommerce(execution
                                 .leaves()
-                                .subList(envelopes.size(), execution.leaves().size()));
+                                .subList(envelopes.size(), execution.leaves().size())));
                 judgeState();
             }
             outcomes.put(execution.sequence(), new Outcome(execution, calls, reference.stateRoots(), journal.mark()));
+        }
+
+        /** Returns the events of the other services. */
+        private List<Execution.Answer> judgeCommerce(List<Execution.Answer> leaves) {
+            calls.forEach(
+                    call -> commerce.executed(call.operation().client(), call.request(), call.reply(), reference));
+            List<Object> own = new ArrayList<>();
+            List<Execution.Answer> others = new ArrayList<>();
+            for (Execution.Answer leaf : leaves) {
+                PublishedEvent event = eventOf(leaf);
+                CommerceOracle.decode(event.getTopic(), event.getPayload())
+                        .ifPresentOrElse(own::add, () -> others.add(leaf));
+            }
+            commerce.endBatch(own, reference);
+            return others;
         }
 
         private void judgeState() {

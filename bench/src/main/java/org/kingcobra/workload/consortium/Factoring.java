@@ -88,17 +88,13 @@ final class Factoring {
     private final ServiceCell<Remark> motto;
     private final Optional<ServiceCell<Long>> settled;
 
-    static List<Mount> release(int release) {
-        return release(release, Hotfix.NONE);
-    }
-
     static List<Mount> release(int release, Hotfix hotfix) {
         return List.of(
                 Services.mount(1, NAME, service -> new Factoring(service, release))
                         .withVersions(1, release),
-                Services.mount(2, "stamps", service -> new StampOffice(service, hotfix)),
-                Services.mount(3, CarelessService.NAME, service -> new CarelessService(service, hotfix)),
-                Services.mount(4, Commons.NAME, Commons::new),
+                Services.mount(6, "stamps", service -> new StampOffice(service, hotfix)),
+                Services.mount(7, CarelessService.NAME, service -> new CarelessService(service, hotfix)),
+                Services.mount(8, Commons.NAME, Commons::new),
                 IdempotencyService.mount(Duration.ofDays(1), Commons.CAPACITY_BYTES),
                 Services.mount(20, Personnel.NAME, Personnel::new));
     }

@@ -344,7 +344,7 @@ final class HistoryChecks {
                 .values()
                 .iterator();
         HistoryReplay.Result result = HistoryReplay.run(
-                history, start, Factoring.release(Factoring.NEWEST, hotfix), new HistoryReplay.Listener() {
+                history, start, group.oracle.release(Factoring.NEWEST, hotfix), new HistoryReplay.Listener() {
                     @Override
                     public void executed(Execution batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
                         ConsortiumOracle.Outcome next = Iterators.getNext(expected, null);

@@ -1,7 +1,8 @@
 package org.kingcobra.workload.consortium;
 
-import org.kingcobra.bft.Client.TopicEvent;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -9,13 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -23,17 +28,28 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** One executor without a network, which checks the rules of services far faster than a group. Any one party can govern it. */
+/** One executor without a network, which checks the rules of services far faster than a group. A majority of its parties governs it. */
 public final class LoneGroup implements Venue {
     private final SortedMap<String, Identity> partyKeys = new TreeMap<>();
+    private final Multiset<ClientId> calls = TreeMultiset.create();
+    private final Predicate<Throwable> isPlanned;
     private ServiceHarness harness;
     private int keyCount;
     private int eventsTaken;
 
-    /** @param parties none for a group that serves any key. The first runs the replica */
-    public LoneGroup(List<String> parties, List<Mount> mounts) {
+    /**
+     * Founds the group.
+     *
+     * @param parties none for a group that serves any key. The first runs the replica
+     * @param isPlanned which exceptions of the services are no violation
+     */
+    public LoneGroup(List<String> parties, List<Mount> mounts, Predicate<Throwable> isPlanned) {
+        this.isPlanned = isPlanned;
         Mount[] all = mounts.toArray(Mount[]::new);
-        harness = parties.isEmpty() ? ServiceHarness.with(all) : ServiceHarness.ofParties(parties, 1, all);
+        harness = parties.isEmpty()
+                ? ServiceHarness.with(all)
+                : ServiceHarness.ofParties(parties, parties.size() / 2 + 1, all);
+        harness.expectingFailures();
         parties.forEach(party -> partyKeys.put(party, ServiceHarness.identity(party)));
     }
 
@@ -54,7 +70,12 @@ public final class LoneGroup implements Venue {
 
     @Override
     public Reply call(Identity key, RequestedOperation operation) {
+        calls.add(key.id());
         return harness.execute(key, operation.service(), operation.payload());
+    }
+
+    public OperationId nextOperation(ClientId key) {
+        return new OperationId(key, calls.count(key) + 1L);
     }
 
     @Override
@@ -62,8 +83,9 @@ public final class LoneGroup implements Venue {
         harness.advanceTo(harness.agreedTimeMicros() + micros).orThrow();
     }
 
-    /** The events since the last call. */
+    /** The events since the last call. It first reports any exception of a service. */
     public List<TopicEvent> takeEvents() {
+        harness.failures().forEach(failure -> Breach.unless(isPlanned.test(failure.thrown()), "I17", "%s", failure));
         List<TopicEvent> all = harness.events();
         List<TopicEvent> fresh = all.subList(eventsTaken, all.size());
         eventsTaken = all.size();
@@ -82,7 +104,7 @@ public final class LoneGroup implements Venue {
         next.compute(party, (name, old) -> key.orElse(null));
         govern(AuthorityCommands.changeParties(
                         state().configurations().newest().authority().orElseThrow(),
-                        Authority.ofParties(Maps.transformValues(next, Identity::id), 1),
+                        Authority.ofParties(Maps.transformValues(next, Identity::id), next.size() / 2 + 1),
                         List.of()))
                 .orThrow();
         partyKeys.clear();
@@ -100,11 +122,23 @@ public final class LoneGroup implements Venue {
         } catch (RuntimeException | AssertionError | Invariants.BrokenInvariantError e) {
             violations.add(violation("I0", "library bug: " + e, e));
         }
-        return new SimReport(scenario, violations, harness.chainHead(), marks, new TreeMap<>(), new TreeMap<>(), harness.agreedTimeMicros(), harness.sequence());
+        return new SimReport(
+                scenario,
+                violations,
+                harness.chainHead(),
+                marks,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                harness.agreedTimeMicros(),
+                harness.sequence());
     }
 
     private Violation violation(String invariant, String what, Throwable cause) {
-        List<String> frames = Stream.of(cause.getStackTrace()).limit(6).map(frame -> "at " + frame).toList();
-        return new Violation(invariant, harness.agreedTimeMicros(), Violation.NOWHERE, harness.sequence(), what, frames);
+        List<String> frames = Stream.of(cause.getStackTrace())
+                .limit(6)
+                .map(frame -> "at " + frame)
+                .toList();
+        return new Violation(
+                invariant, harness.agreedTimeMicros(), Violation.NOWHERE, harness.sequence(), what, frames);
     }
 }

@@ -115,7 +115,7 @@ final class PartyMachine {
     void start() throws IOException {
         GroupConfig founding = group.founding();
         GroupConfig.Rules rules = founding.rules();
-        List<Mount> mounts = Factoring.release(release);
+        List<Mount> mounts = group.oracle.release(release);
         ReplicaConfig config = new ReplicaConfig(
                 new OrderingReplica.Replica(
                         Membership.first(chain, group.keys).inHistory(group.historyId()), replicaId, key),
@@ -218,7 +218,7 @@ final class PartyMachine {
     /** The record that a replica keeps in its folder. */
     GroupRecord record() {
         return GroupRecord.of(group.founding())
-                .with(run().configurations(), GroupRecord.ServiceRecord.of(Factoring.release(release)));
+                .with(run().configurations(), GroupRecord.ServiceRecord.of(group.oracle.release(release)));
     }
 
     BackupResponse.Builder answerBackup(BackupRequest request) {

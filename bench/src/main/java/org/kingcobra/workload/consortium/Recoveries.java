@@ -65,7 +65,7 @@ final class Recoveries {
                 Backups.OldGroup.of(lost.founding()).withHistories(later),
                 parties,
                 rules,
-                Factoring.release(lost.oracle.version()).toArray(Mount[]::new));
+                lost.oracle.release(lost.oracle.version()).toArray(Mount[]::new));
         Breach.unless(
                 later.isEmpty()
                         || rebuilt.recovery().sequence()
@@ -119,7 +119,7 @@ final class Recoveries {
                     Backups.OldGroup.of(lost.founding()),
                     lost.cards.signAll(keys, lost.agreedTime()),
                     lost.founding().rules(),
-                    Factoring.release(lost.oracle.version()).toArray(Mount[]::new));
+                    lost.oracle.release(lost.oracle.version()).toArray(Mount[]::new));
         } catch (IOException e) {
             return;
         }

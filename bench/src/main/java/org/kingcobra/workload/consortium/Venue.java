@@ -12,6 +12,7 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.mac.Ledger;
 
 /** A group as its clients use it: the simulated replicas of a consortium, or a {@link LoneGroup}. */
 public interface Venue {
@@ -34,18 +35,28 @@ public interface Venue {
     }
 
     default <R> R read(Query<R> query) {
-        return NamedRequest.answer(query, state().read(NamedRequest.TAG, NamedRequest.payloadOf(query))).orThrow();
+        return NamedRequest.answer(query, state().read(NamedRequest.TAG, NamedRequest.payloadOf(query)))
+                .orThrow();
+    }
+
+    /** The size of a table of the ledger. */
+    default long bytesOf(String table) {
+        return requireNonNull(state().storage().usage().get(Ledger.NAME + "/" + table))
+                .bytes();
     }
 
     default Reply callAs(String party, AuthorityCommands.Command command) {
         return call(
                 requireNonNull(partyKeys().get(party)),
-                new RequestedOperation(AuthorityCommands.TAG, command.in(state().configurations().newest().number())));
+                new RequestedOperation(
+                        AuthorityCommands.TAG,
+                        command.in(state().configurations().newest().number())));
     }
 
     /** Permits a client with its consent. */
     default Reply permit(String party, Identity client) {
-        Digest consent = AuthorityCommands.consentTo(groupId(), requireNonNull(partyKeys().get(party)).id());
+        Digest consent = AuthorityCommands.consentTo(
+                groupId(), requireNonNull(partyKeys().get(party)).id());
         return callAs(party, AuthorityCommands.permit(client.id(), client.sign(consent)));
     }
 

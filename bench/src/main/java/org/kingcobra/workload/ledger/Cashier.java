@@ -45,7 +45,10 @@ final class Cashier {
         });
         service.on(EscrowReleased.class, (event, call) -> call.publish(Overheard.of(event)));
         service.on(DoubleSpendAttempted.class, (event, call) -> call.publish(Overheard.of(event)));
-        service.on(Committed.class, (event, call) -> call.publish(new Overheard(event.transaction().id().bytes())));
+        service.on(
+                Committed.class,
+                (event, call) ->
+                        call.publish(new Overheard(event.transaction().id().bytes())));
     }
 
     /** No listener may keep coins locked beyond their deadline, so this one tries. */

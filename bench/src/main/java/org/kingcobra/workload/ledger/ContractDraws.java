@@ -49,17 +49,32 @@ final class ContractDraws {
         Identity payer = any.sender();
         ClientId receiver = any.signer();
         List<Spend> spends = any.spends(payer.id(), () -> receiver);
-        long escrow = any.isOneIn(2) ? oracle.nextOperation(payer.id()).number() : 0;
+        long escrow = any.isOneIn(2) ? coins.group.nextOperation(payer.id()).number() : 0;
         if (escrow > 0) {
-            oracle.send(payer, new OpenEscrow(any.mostly(payer.id()).id(), new OpenEscrow(spends, 0).coins(), any.deadlineMicros()));
+            oracle.send(
+                    payer,
+                    new OpenEscrow(
+                            any.mostly(payer.id()).id(), new OpenEscrow(spends, 0).coins(), any.deadlineMicros()));
         } else if (any.isOneIn(2)) {
-            oracle.transfer(payer, LedgerDraws.parse(LedgerCommands.transferBatch(spends.stream().map(spend -> new Spend(spend.coin(), spend.hop(), any.signer())).toList())));
+            oracle.transfer(
+                    payer,
+                    LedgerDraws.parse(LedgerCommands.transferBatch(spends.stream()
+                            .map(spend -> new Spend(spend.coin(), spend.hop(), any.signer()))
+                            .toList())));
         }
         boolean isGenuine = !any.isOneIn(10);
         boolean isForged = !isGenuine && any.isOneIn(2);
         long deadlineMicros = any.deadlineMicros();
-        ByteString slip = PaymentSlip.sign(isGenuine || isForged ? coins.group.groupId() : Digest.ZERO, payer, escrow, spends, deadlineMicros).encode();
-        contracts.slips.put(isForged ? withFalseSignature(slip) : slip, new ModelContracts.SlipFacts(payer.id(), escrow, spends, deadlineMicros, isGenuine));
+        ByteString slip = PaymentSlip.sign(
+                        isGenuine || isForged ? coins.group.groupId() : Digest.ZERO,
+                        payer,
+                        escrow,
+                        spends,
+                        deadlineMicros)
+                .encode();
+        contracts.slips.put(
+                isForged ? withFalseSignature(slip) : slip,
+                new ModelContracts.SlipFacts(payer.id(), escrow, spends, deadlineMicros, isGenuine));
         redeem();
     }
 
@@ -70,18 +85,28 @@ final class ContractDraws {
 
     void redeem() {
         any.recent(contracts.slips.entrySet()).ifPresent(slip -> {
-            int hop = coins.hopAfter(random.pick(slip.getValue().spends())).map(ModelCoins.Movement::number).orElse(coins.hops.size());
-            oracle.send(any.mostly(slip.getValue().receiver()), new Redeem(any.isOneIn(30) ? JUNK : slip.getKey(), any.isOneIn(2) ? 0 : any.near(hop)));
+            int hop = coins.hopAfter(random.pick(slip.getValue().spends()))
+                    .map(ModelCoins.Movement::number)
+                    .orElse(coins.hops.size());
+            oracle.send(
+                    any.mostly(slip.getValue().receiver()),
+                    new Redeem(any.isOneIn(30) ? JUNK : slip.getKey(), any.isOneIn(2) ? 0 : any.near(hop)));
         });
     }
 
     void signTransaction() {
-        List<Identity> signers = Stream.generate(any::sender).limit(1L + random.below(2)).distinct().sorted(Comparator.comparing(Identity::id)).toList();
+        List<Identity> signers = Stream.generate(any::sender)
+                .limit(1L + random.below(2))
+                .distinct()
+                .sorted(Comparator.comparing(Identity::id))
+                .toList();
         Set<Object> used = new LinkedHashSet<>();
-        List<Part> parts = signers.stream().map(signer -> part(signer.id(), used)).toList();
+        List<Part> parts =
+                signers.stream().map(signer -> part(signer.id(), used)).toList();
         boolean isForThisLedger = !any.isOneIn(20);
         boolean isSigned = !any.isOneIn(12);
-        JointTransaction joint = JointTransaction.of(isForThisLedger ? coins.group.groupId() : Digest.ZERO, Lists.reverse(parts));
+        JointTransaction joint =
+                JointTransaction.of(isForThisLedger ? coins.group.groupId() : Digest.ZERO, Lists.reverse(parts));
         boolean isForged = !isSigned && any.isOneIn(2);
         for (Identity signer : signers.subList(isSigned || isForged ? 0 : 1, signers.size())) {
             joint = joint.signUnchecked(signer);
@@ -106,12 +131,21 @@ final class ContractDraws {
         }
         List<Delivery> deliveries = new ArrayList<>();
         if (any.isOneIn(2)) {
-            Goods goods = new Goods(signer, "wheat", 1L + random.below(3), Math.max(deadlineMicros, any.deadlineMicros()));
+            Goods goods =
+                    new Goods(signer, "wheat", 1L + random.below(3), Math.max(deadlineMicros, any.deadlineMicros()));
             deliveries.add(new Delivery(goods, any.signer(), Optional.empty(), 0));
         }
-        List<GoodsReceipt> held = contracts.receipts.values().stream().map(ModelContracts.Issued::receipt).filter(each -> each.holder().equals(signer) || any.isOneIn(50)).toList();
-        any.recent(held).filter(each -> any.isOneIn(2) && used.add(each.id())).ifPresent(each -> deliveries.add(
-                new Delivery(each.goods(), any.isOneIn(3) ? each.goods().issuer() : any.signer(), Optional.of(each.id()), any.isOneIn(6) ? any.near(each.hop()) : each.hop())));
+        List<GoodsReceipt> held = contracts.receipts.values().stream()
+                .map(ModelContracts.Issued::receipt)
+                .filter(each -> each.holder().equals(signer) || any.isOneIn(50))
+                .toList();
+        any.recent(held)
+                .filter(each -> any.isOneIn(2) && used.add(each.id()))
+                .ifPresent(each -> deliveries.add(new Delivery(
+                        each.goods(),
+                        any.isOneIn(3) ? each.goods().issuer() : any.signer(),
+                        Optional.of(each.id()),
+                        any.isOneIn(6) ? any.near(each.hop()) : each.hop())));
         return new Part(signer, "trade " + contracts.transactions.size(), deadlineMicros, payments, deliveries);
     }
 

@@ -83,7 +83,9 @@ final class KeyHolders {
     }
 
     String accountOf(ClientId key) {
-        return key.equals(ClientId.AUTHORITY) && partyCount() > 0 ? "the authority" : accounts.getOrDefault(key, NO_PARTY);
+        return key.equals(ClientId.AUTHORITY) && partyCount() > 0
+                ? "the authority"
+                : accounts.getOrDefault(key, NO_PARTY);
     }
 
     boolean isRevoked(ClientId key) {

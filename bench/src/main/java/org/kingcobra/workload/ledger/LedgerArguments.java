@@ -35,7 +35,9 @@ final class LedgerArguments {
     }
 
     private List<Identity> senders() {
-        return coins.keys.signers.stream().filter(key -> !coins.keys.isRevoked(key.id())).toList();
+        return coins.keys.signers.stream()
+                .filter(key -> !coins.keys.isRevoked(key.id()))
+                .toList();
     }
 
     Identity sender() {
@@ -44,7 +46,10 @@ final class LedgerArguments {
 
     /** The key whose turn it is, and sometimes another. */
     Identity mostly(ClientId key) {
-        return senders().stream().filter(each -> each.id().equals(key) && !isOneIn(8)).findFirst().orElseGet(this::sender);
+        return senders().stream()
+                .filter(each -> each.id().equals(key) && !isOneIn(8))
+                .findFirst()
+                .orElseGet(this::sender);
     }
 
     ClientId signer() {
@@ -71,7 +76,8 @@ final class LedgerArguments {
     }
 
     CoinId coin() {
-        return new CoinId(isOneIn(6) ? Math.max(1, near(coins.pieces.size())) : 1 + random.below(coins.pieces.size() + 1));
+        return new CoinId(
+                isOneIn(6) ? Math.max(1, near(coins.pieces.size())) : 1 + random.below(coins.pieces.size() + 1));
     }
 
     long deadlineMicros() {
@@ -94,11 +100,15 @@ final class LedgerArguments {
         List<Spend> spends = new ArrayList<>();
         int count = 1 + random.below(isOneIn(8) ? 400 : 3);
         int stride = 1 + random.below(2);
-        for (int at = random.below(Math.max(1, free.size() - count + 1)); at < free.size() && spends.size() < count; at += stride) {
+        for (int at = random.below(Math.max(1, free.size() - count + 1));
+                at < free.size() && spends.size() < count;
+                at += stride) {
             spends.add(coins.spendNow(free.get(at).serial(), receivers.get()));
         }
         if (spends.isEmpty() || isOneIn(5)) {
-            CoinId coin = spends.isEmpty() || !isOneIn(3) ? coin() : random.pick(spends).coin();
+            CoinId coin = spends.isEmpty() || !isOneIn(3)
+                    ? coin()
+                    : random.pick(spends).coin();
             Spend odd = coins.spendNow(coin.serial(), receivers.get());
             spends.add(random.below(spends.size() + 1), new Spend(coin, (int) near(odd.hop()), odd.receiver()));
         }
@@ -106,7 +116,9 @@ final class LedgerArguments {
     }
 
     List<CoinAt> coinsAt(ClientId payer) {
-        return spends(payer, () -> payer).stream().map(spend -> new CoinAt(spend.coin().serial(), spend.hop())).toList();
+        return spends(payer, () -> payer).stream()
+                .map(spend -> new CoinAt(spend.coin().serial(), spend.hop()))
+                .toList();
     }
 
     List<CoinId> coinIds(ClientId payer) {
@@ -115,6 +127,8 @@ final class LedgerArguments {
 
     /** Mostly one of the newest elements. */
     <T> Optional<T> recent(Collection<T> all) {
-        return all.stream().skip(Math.max(0, all.size() - 1 - random.below(isOneIn(3) ? 30 : 3))).findFirst();
+        return all.stream()
+                .skip(Math.max(0, all.size() - 1 - random.below(isOneIn(3) ? 30 : 3)))
+                .findFirst();
     }
 }

@@ -3,6 +3,7 @@ package org.kingcobra.workload.ledger;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,6 +51,10 @@ import org.kingcobra.workload.consortium.Breach;
 
 /** Sends random requests. Each run has its own weights, so that some runs fill a table that others keep empty. */
 final class LedgerDraws {
+    private static final UnknownFieldSet UNKNOWN_COLUMN = UnknownFieldSet.newBuilder()
+            .mergeLengthDelimitedField(9, ByteString.EMPTY)
+            .build();
+
     private final LedgerOracle oracle;
     private final ModelCoins coins;
     private final RandomStream random;
@@ -67,11 +72,18 @@ final class LedgerDraws {
         add(4, key -> mint());
         add(6, this::transfer);
         add(2, this::spin);
-        add(1, key -> any.recent(transfers).ifPresent(old -> oracle.transfer(any.mostly(old.getKey()), old.getValue())));
+        add(
+                1,
+                key -> any.recent(transfers)
+                        .ifPresent(old -> oracle.transfer(any.mostly(old.getKey()), old.getValue())));
         add(8, key -> oracle.send(key, pay(key.id())));
         add(1, key -> oracle.send(key, new Retire(any.coinsAt(key.id()))));
         add(1, key -> oracle.send(key, any.isOneIn(2) ? new Reap() : new MergeCoins()));
-        add(1, key -> oracle.send(any.mostly(LedgerSetup.MINT.id()), new Money.Grant((int) any.near(Cashier.TAG), !any.isOneIn(3))));
+        add(
+                1,
+                key -> oracle.send(
+                        any.mostly(LedgerSetup.MINT.id()),
+                        new Money.Grant((int) any.near(Cashier.TAG), !any.isOneIn(3))));
         add(3, key -> oracle.send(key, new OpenEscrow(any.receiver(), any.coinsAt(key.id()), any.deadlineMicros())));
         add(10, key -> send(key, ofService(key.id()), !any.isOneIn(20)));
         add(6, key -> closeEscrow());
@@ -93,7 +105,11 @@ final class LedgerDraws {
         oracle.advance(LedgerSetup.DAY_MICROS + random.below(1_000));
         if (any.isOneIn(10)) {
             oracle.send(LedgerSetup.MINT, new Mint(1, 1_100, LedgerSetup.MINT.id()));
-            oracle.send(LedgerSetup.MINT, new Retire(LongStream.rangeClosed(1, 1_090).mapToObj(serial -> new CoinAt(serial, 0)).toList()));
+            oracle.send(
+                    LedgerSetup.MINT,
+                    new Retire(LongStream.rangeClosed(1, 1_090)
+                            .mapToObj(serial -> new CoinAt(serial, 0))
+                            .toList()));
         }
         IntStream.range(0, 10).forEach(unused -> mint());
     }
@@ -107,7 +123,49 @@ final class LedgerDraws {
             coins.group.restore();
         } else if (any.isOneIn(1_000)) {
             overwhelmRefunds(any.sender());
+        } else if (any.isOneIn(1_500)) {
+            buryASpend(any.sender());
+        } else if (any.isOneIn(6_000)) {
+            scatter(any.sender());
         }
+    }
+
+    /** Moves a coin so often that its trail has several pages, and then repeats the spends at the edge of the ledger's memory. */
+    private void buryASpend(Identity key) {
+        CoinId coin = any.spends(key.id(), key::id).get(0).coin();
+        for (int period = 0; period < 5; period++) {
+            int hop = coins.spendNow(coin.serial(), key.id()).hop();
+            transferEach(key, IntStream.range(hop, hop + 251).mapToObj(next -> new Spend(coin, next, key.id())));
+            oracle.advance(coins.setup.budget().periodMicros());
+        }
+        int edge = Math.max(1, coins.spendNow(coin.serial(), key.id()).hop() - ModelCoins.LOOKED_BACK_MAX);
+        Stream.of(edge, edge - 1).forEach(hop -> oracle.send(key, new Retire(List.of(new CoinAt(coin.serial(), hop)))));
+        oracle.read(key.id(), new TrailOf(coin, 0));
+    }
+
+    /** Gives a key more separate coins than its index has ranges, and pays more keys at once than a transfer has caches. */
+    private void scatter(Identity key) {
+        Identity mint = LedgerSetup.MINT;
+        long first = coins.pieces.size() + 1L;
+        oracle.send(mint, new Mint(1, 600, mint.id()));
+        for (long start = first; start < first + 600; start += 200) {
+            transferEach(
+                    mint,
+                    LongStream.iterate(start, serial -> serial + 2)
+                            .limit(100)
+                            .mapToObj(serial -> coins.spendNow(serial, key.id())));
+        }
+        oracle.audit();
+        transferEach(
+                mint,
+                LongStream.range(0, 270)
+                        .mapToObj(i -> coins.spendNow(
+                                first + 2 * i + 1,
+                                new ClientId(Digest.hasher().add(i).digest().bytes()))));
+    }
+
+    private void transferEach(Identity key, Stream<Spend> spends) {
+        oracle.transfer(key, parse(LedgerCommands.transferBatch(spends.toList())));
     }
 
     /** More escrows expire than one advance of time refunds, so commands meet overdue ones. */
@@ -128,8 +186,13 @@ final class LedgerDraws {
     }
 
     private void advance() {
-        long due = random.pick(List.of(coins.periodEndsMicros(), oracle.escrows.nextDueMicros(), oracle.contracts.nextDueMicros())) - coins.nowMicros();
-        oracle.advance(due < 60 * LedgerSetup.SECOND_MICROS && any.isOneIn(2) ? Math.max(1, any.near(due)) : (1 + random.below(12)) * LedgerSetup.SECOND_MICROS);
+        long due = random.pick(List.of(
+                        coins.periodEndsMicros(), oracle.escrows.nextDueMicros(), oracle.contracts.nextDueMicros()))
+                - coins.nowMicros();
+        oracle.advance(
+                due < 60 * LedgerSetup.SECOND_MICROS && any.isOneIn(2)
+                        ? Math.max(1, any.near(due))
+                        : (1 + random.below(12)) * LedgerSetup.SECOND_MICROS);
     }
 
     private void mint() {
@@ -139,10 +202,21 @@ final class LedgerDraws {
             return;
         }
         long value = random.pick(List.of(1L, 1L, 5L, 25L, 100L, 100L));
-        int count = random.below(any.isOneIn(4) && coins.pieces.size() < 1_000 ? random.pick(List.of(80, 80, 700)) : 12);
+        int count =
+                random.below(any.isOneIn(4) && coins.pieces.size() < 1_000 ? random.pick(List.of(80, 80, 700)) : 12);
         CoinId next = new CoinId(coins.pieces.size() + 1L);
-        ByteString nonces = coins.setup.configuration().proofOfWork().digits() == 0 ? ByteString.EMPTY
-                : coins.setup.configuration().proofOfWork().mintCommand(any.isOneIn(8) ? Digest.ZERO : coins.group.groupId(), next, value, count == 0 || any.isOneIn(10) ? count + 1 : count, key.id()).nonces();
+        ByteString nonces = coins.setup.configuration().proofOfWork().digits() == 0
+                ? ByteString.EMPTY
+                : coins.setup
+                        .configuration()
+                        .proofOfWork()
+                        .mintCommand(
+                                any.isOneIn(8) ? Digest.ZERO : coins.group.groupId(),
+                                next,
+                                value,
+                                count == 0 || any.isOneIn(10) ? count + 1 : count,
+                                key.id())
+                        .nonces();
         oracle.send(key, new Mint(value, count, any.receiver(), any.isOneIn(4) ? any.near(next.serial()) : 0, nonces));
     }
 
@@ -155,11 +229,18 @@ final class LedgerDraws {
     }
 
     private void transfer(Identity key) {
-        List<ClientId> receivers = Stream.generate(any::receiver).limit(1L + random.below(3)).toList();
+        List<ClientId> receivers =
+                Stream.generate(any::receiver).limit(1L + random.below(3)).toList();
         List<Spend> spends = any.spends(key.id(), () -> random.pick(receivers));
         Transfer.Builder columns = parse(LedgerCommands.transfer(spends)).getTransfer().toBuilder();
-        Breach.unless(columns.getCoinsList().equals(Lists.transform(spends, spend -> spend.coin().serial()))
-                && columns.getHopsList().equals(Lists.transform(spends, Spend::hop)), "I5", "the client encodes other spends than %s", spends);
+        Breach.unless(
+                columns.getCoinsList()
+                                .equals(Lists.transform(
+                                        spends, spend -> spend.coin().serial()))
+                        && columns.getHopsList().equals(Lists.transform(spends, Spend::hop)),
+                "I5",
+                "the client encodes other spends than %s",
+                spends);
         if (any.isOneIn(4)) {
             columns.clearReceiverTable().clearReceivers();
             spends.forEach(spend -> columns.addReceivers(coins.participants.indexOf(spend.receiver()) + 1));
@@ -167,11 +248,23 @@ final class LedgerDraws {
         if (any.isOneIn(6)) {
             damage(columns);
         }
-        LedgerCommand command = (any.isOneIn(2) ? LedgerCommand.newBuilder().setTransfer(columns) : LedgerCommand.newBuilder().setTransferBatch(columns)).build();
+        LedgerCommand command = (any.isOneIn(2)
+                        ? LedgerCommand.newBuilder().setTransfer(columns)
+                        : LedgerCommand.newBuilder().setTransferBatch(columns))
+                .build();
         if (any.isOneIn(20)) {
             ByteString bytes = command.toByteString();
-            oracle.sendMalformed(key, random.pick(List.of(bytes.concat(bytes), bytes.substring(0, bytes.size() - 1),
-                    ByteString.fromHex("22").concat(bytes.substring(1)), ByteString.fromHex("10").concat(bytes.substring(1)))));
+            oracle.sendMalformed(
+                    key,
+                    random.pick(List.of(
+                            bytes.concat(bytes),
+                            LedgerCommand.newBuilder()
+                                    .setTransfer(columns.setUnknownFields(UNKNOWN_COLUMN))
+                                    .build()
+                                    .toByteString(),
+                            bytes.substring(0, bytes.size() - 1),
+                            ByteString.fromHex("22").concat(bytes.substring(1)),
+                            ByteString.fromHex("10").concat(bytes.substring(1)))));
         } else {
             transfers.add(Map.entry(key.id(), command));
             oracle.transfer(key, command);
@@ -194,17 +287,24 @@ final class LedgerDraws {
     /** Uses up the moves of some coins, or nearly. */
     private void spin(Identity key) {
         int turns = random.pick(List.of(7, 8, 9, 15, 16, 17));
-        List<Spend> spends = any.spends(key.id(), key::id).stream().limit(4)
-                .flatMap(first -> IntStream.range(0, turns).mapToObj(turn -> new Spend(first.coin(), first.hop() + turn, key.id()))).toList();
-        oracle.transfer(key, parse(LedgerCommands.transferBatch(spends)));
+        transferEach(
+                key,
+                any.spends(key.id(), key::id).stream()
+                        .limit(4)
+                        .flatMap(first -> IntStream.range(0, turns)
+                                .mapToObj(turn -> new Spend(first.coin(), first.hop() + turn, key.id()))));
     }
 
     private Money.Pay pay(ClientId payer) {
-        return new Money.Pay(any.receiver(), any.amount(coins.balance(payer)), random.pick(List.of(Optional.empty(), Optional.of("invoice"), Optional.of("x".repeat(140)))));
+        return new Money.Pay(
+                any.receiver(),
+                any.amount(coins.balance(payer)),
+                random.pick(List.of(Optional.empty(), Optional.of("invoice"), Optional.of("x".repeat(140)))));
     }
 
     private Money.Hold hold(ClientId payer) {
-        Optional<ByteString> name = Optional.of(ByteString.copyFromUtf8("n".repeat(random.pick(List.of(1, 64))))).filter(unused -> any.isOneIn(4));
+        Optional<ByteString> name = Optional.of(ByteString.copyFromUtf8("n".repeat(random.pick(List.of(1, 64)))))
+                .filter(unused -> any.isOneIn(4));
         return new Money.Hold(any.receiver(), any.amount(coins.balance(payer)), any.timeout(), "order", name);
     }
 
@@ -233,13 +333,20 @@ final class LedgerDraws {
             switch (random.below(3)) {
                 case 0 -> send(any.mostly(pledge.payer()), new Money.Release(pledge.id()), isOfService);
                 case 1 -> send(any.mostly(pledge.payee()), new Money.Refund(pledge.id()), isOfService);
-                default -> oracle.sendThroughService(any.sender(), new Money.ReleasePart(pledge.id(), any.receiver(), any.amount(locked.value())));
+                default ->
+                    oracle.sendThroughService(
+                            any.sender(),
+                            new Money.ReleasePart(pledge.id(), any.receiver(), any.amount(locked.value())));
             }
         } while (any.isOneIn(5));
     }
 
     private void collect() {
-        ClientId key = Stream.generate(any::signer).limit(4).filter(coins.keys::isRevoked).findFirst().orElseGet(any::signer);
+        ClientId key = Stream.generate(any::signer)
+                .limit(4)
+                .filter(coins.keys::isRevoked)
+                .findFirst()
+                .orElseGet(any::signer);
         ClientId collector = coins.keys.collectorOf(key).orElse(key);
         if (coins.keys.partyCount() > 0 && collector.equals(ClientId.AUTHORITY) != any.isOneIn(6)) {
             oracle.govern(new Money.Collect(key));
@@ -260,9 +367,17 @@ final class LedgerDraws {
             case 4 -> new HoldersOf(List.of(any.coin(), any.coin()));
             case 5 -> new HoldingsOf(key, any.coin().serial() - 1);
             case 6 -> any.isOneIn(2) ? new TotalSupply() : new NextSerial();
-            case 7 -> hop == 0 || any.isOneIn(2) ? new TrailOf(any.coin(), 0) : new TrailOf(new CoinId(coins.hops.get(hop - 1).serial()), any.near(hop));
+            case 7 ->
+                hop == 0 || any.isOneIn(2)
+                        ? new TrailOf(any.coin(), 0)
+                        : new TrailOf(new CoinId(coins.hops.get(hop - 1).serial()), any.near(hop));
             case 8 -> new HopsAfter(any.near(hop), random.below(4));
-            case 9, 10 -> new ReceiptsOf(key, any.recent(oracle.contracts.receipts.keySet()).filter(unused -> any.isOneIn(3)).orElse(Digest.ZERO));
+            case 9, 10 ->
+                new ReceiptsOf(
+                        key,
+                        any.recent(oracle.contracts.receipts.keySet())
+                                .filter(unused -> any.isOneIn(3))
+                                .orElse(Digest.ZERO));
             default -> new OutcomeOf(contracts.transaction());
         };
     }

@@ -1,6 +1,5 @@
 package org.kingcobra.workload.ledger;
 
-import org.kingcobra.bft.Client.TopicEvent;
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.RefusedException.unless;
 
@@ -16,6 +15,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.kingcobra.bft.Client.TopicEvent;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.OperationId;
@@ -57,6 +57,7 @@ import org.kingcobra.mac.LedgerQueries.RecentPayments;
 import org.kingcobra.mac.LedgerQueries.StatementOf;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.LedgerQueries.TrailOf;
+import org.kingcobra.mac.LedgerRoots;
 import org.kingcobra.mac.LedgerStatus;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Trail;
@@ -116,11 +117,15 @@ final class LedgerOracle {
         rule(Commit.class, contracts::commit);
         rule(ProveTrail.class, this::proveTrail);
         ruleForServices(Money.PayCoins.class, payments::payCoins);
-        ruleForServices(Money.PayFor.class, (order, step) -> payments.pay(payments.granted(order.payer(), step), order.pay(), step));
+        ruleForServices(
+                Money.PayFor.class,
+                (order, step) -> payments.pay(payments.granted(order.payer(), step), order.pay(), step));
         ruleForServices(Money.Payout.class, payments::payOut);
         ruleForServices(Money.Burn.class, payments::burn);
         ruleForServices(Money.Hold.class, (hold, step) -> escrows.hold(step.client(), hold, step));
-        ruleForServices(Money.HoldFor.class, (order, step) -> escrows.hold(payments.granted(order.payer(), step), order.hold(), step));
+        ruleForServices(
+                Money.HoldFor.class,
+                (order, step) -> escrows.hold(payments.granted(order.payer(), step), order.hold(), step));
         ruleForServices(Money.HoldCoins.class, escrows::holdCoins);
         ruleForServices(Money.ReleasePart.class, escrows::releasePart);
     }
@@ -134,17 +139,43 @@ final class LedgerOracle {
         rule(TotalSupply.class, (query, step) -> coins.supply());
         rule(NextSerial.class, (query, step) -> new CoinId(coins.pieces.size() + 1L));
         rule(TrailOf.class, (query, step) -> checkTrail(query, () -> step.answer(query), step));
-        rule(BalancesOf.class, (query, step) -> query.participants().stream().map(key -> new Balance(coins.balance(key), coins.participants.indexOf(key) + 1)).toList());
-        rule(HoldersOf.class, (query, step) -> query.coins().stream().map(id -> known(id).state()).toList());
-        rule(HoldingsOf.class, (query, step) -> new HoldingsPage(coins.free(query.holder()).stream()
-                .filter(coin -> coin.serial() >= query.fromSerial())
-                .map(coin -> new HeldCoin(new CoinId(coin.serial()), coin.newest().position(), coin.value())).toList(), 0));
+        rule(
+                BalancesOf.class,
+                (query, step) -> query.participants().stream()
+                        .map(key -> new Balance(coins.balance(key), coins.participants.indexOf(key) + 1))
+                        .toList());
+        rule(
+                HoldersOf.class,
+                (query, step) ->
+                        query.coins().stream().map(id -> known(id).state()).toList());
+        rule(
+                HoldingsOf.class,
+                (query, step) -> new HoldingsPage(
+                        coins.free(query.holder()).stream()
+                                .filter(coin -> coin.serial() >= query.fromSerial())
+                                .map(coin -> new HeldCoin(
+                                        new CoinId(coin.serial()), coin.newest().position(), coin.value()))
+                                .toList(),
+                        0));
         rule(HopsAfter.class, (query, step) -> {
             unless(query.after() + query.count() <= coins.hops.size(), CoreStatus.MALFORMED_COMMAND);
-            List<ModelCoins.Movement> page = coins.hops.subList((int) query.after(), (int) query.after() + query.count());
-            List<ClientId> keys = page.stream().map(ModelCoins.Movement::receiver).distinct().toList();
-            return new HopPage(Lists.transform(page, hop -> new HopRow(hop.serial(), hop.position(), hop.kind(), hop.sequence(),
-                    keys.indexOf(hop.receiver()), hop.position() == 0 ? coins.piece(hop.serial()).value() : 0)), keys);
+            List<ModelCoins.Movement> page =
+                    coins.hops.subList((int) query.after(), (int) query.after() + query.count());
+            List<ClientId> keys =
+                    page.stream().map(ModelCoins.Movement::receiver).distinct().toList();
+            return new HopPage(
+                    Lists.transform(
+                            page,
+                            hop -> new HopRow(
+                                    hop.serial(),
+                                    hop.position(),
+                                    hop.kind(),
+                                    hop.sequence(),
+                                    keys.indexOf(hop.receiver()),
+                                    hop.position() == 0
+                                            ? coins.piece(hop.serial()).value()
+                                            : 0)),
+                    keys);
         });
     }
 
@@ -154,8 +185,12 @@ final class LedgerOracle {
     }
 
     private ByteString proveTrail(ProveTrail command, LedgerStep step) {
-        Supplier<TrailProof> proof = Suppliers.memoize(() -> TrailProof.decode(step.answer(command)).toOptional().orElseThrow());
-        checkTrail(new TrailOf(command.coin(), command.fromHop()), () -> proof.get().trail(), step);
+        Supplier<TrailProof> proof = Suppliers.memoize(
+                () -> TrailProof.decode(step.answer(command)).toOptional().orElseThrow());
+        checkTrail(
+                new TrailOf(command.coin(), command.fromHop()),
+                () -> proof.get().trail(),
+                step);
         Digest root = requireNonNull(group.state().stateRoots().get(Ledger.NAME));
         step.expect("the flaw of the proof", "", proof.get().reasonAgainst(command.coin(), root));
         step.check(!proof.get().reasonAgainst(command.coin(), Digest.ZERO).isEmpty(), "fits any state");
@@ -174,48 +209,103 @@ final class LedgerOracle {
         Trail trail = answer.get();
         Ledger ledger = ledger();
         step.expect("the holders", Lists.transform(hops, ModelCoins.Movement::receiver), trail.holders());
-        step.expect("the hops", Lists.transform(hops, hop -> (long) hop.number()), Lists.transform(trail.steps(), each -> each.facts().number()));
+        step.expect(
+                "the hops",
+                Lists.transform(hops, hop -> (long) hop.number()),
+                Lists.transform(trail.steps(), each -> each.facts().number()));
         step.expect("the flaw of the trail", "", trail.reasonAgainst(id, ledger.roots()));
-        Trail cut = new Trail(trail.roots(), trail.steps().subList(0, hops.size() - 1), trail.nextHop());
-        step.check(!cut.reasonAgainst(id, ledger.roots()).isEmpty() && !trail.reasonAgainst(new CoinId(id.serial() + 1), ledger.roots()).isEmpty(), "gives a trail that can be altered");
+        checkForgeries(id, trail, step);
         if (query.fromHop() == 0) {
-            step.expect("the view of a service",
-                    List.of(new Ledger.HopPath(hops.size(), trail.holders()), Optional.of(trail), coin.state().holder(), coin.value()),
+            step.expect(
+                    "the view of a service",
+                    List.of(
+                            new Ledger.HopPath(hops.size(), trail.holders()),
+                            Optional.of(trail),
+                            coin.state().holder(),
+                            coin.value()),
                     List.of(ledger.path(id), ledger.trail(id), ledger.owner(id), ledger.value(id)));
         }
         return trail;
+    }
+
+    private static void checkForgeries(CoinId id, Trail trail, LedgerStep step) {
+        LedgerRoots roots = trail.roots();
+        List<Trail.Step> steps = trail.steps();
+        Trail.Step oldest = steps.get(steps.size() - 1);
+        Trail renamed = new Trail(
+                roots, List.of(new Trail.Step(oldest.hop(), steps.get(0).receiver())), trail.nextHop());
+        step.expect(
+                "the validity under the newest holder",
+                oldest.holder().equals(steps.get(0).holder()),
+                renamed.reasonAgainst(id, roots).isEmpty());
+        for (LedgerRoots other : List.of(
+                new LedgerRoots(Digest.ZERO, roots.participants()), new LedgerRoots(roots.hops(), Digest.ZERO))) {
+            step.check(
+                    !trail.reasonAgainst(id, other).isEmpty()
+                            && !new Trail(other, steps, trail.nextHop())
+                                    .reasonAgainst(id, other)
+                                    .isEmpty(),
+                    "gives a trail that fits other roots");
+        }
+        step.check(
+                !new Trail(roots, steps.subList(0, steps.size() - 1), trail.nextHop())
+                        .reasonAgainst(id, roots)
+                        .isEmpty(),
+                "gives a trail that can be cut");
+        step.check(
+                !trail.reasonAgainst(new CoinId(id.serial() + 1), roots).isEmpty(),
+                "gives a trail that fits another coin");
     }
 
     private Ledger ledger() {
         return group.state().service(Ledger.class);
     }
 
-    OperationId nextOperation(ClientId key) {
-        return new OperationId(key, group.state().firstFreeOperation(key));
-    }
-
     void send(Identity key, Request<?> request) {
-        judge(request, new LedgerStep(request, nextOperation(key.id()), /* isOfService= */ false, group.call(key, RequestedOperation.of(request))));
+        judge(
+                request,
+                new LedgerStep(
+                        request,
+                        group.nextOperation(key.id()),
+                        /* isOfService= */ false,
+                        group.call(key, RequestedOperation.of(request))));
     }
 
     void sendThroughService(Identity key, Request<?> request) {
-        OperationId operation = nextOperation(key.id());
+        OperationId operation = group.nextOperation(key.id());
         Cashier.PassOn order = new Cashier.PassOn(NamedRequest.payloadOf(request));
         Reply reply = group.call(key, RequestedOperation.of(order));
-        judge(request, new LedgerStep(request, operation, /* isOfService= */ true, NamedRequest.answer(order, reply).value().map(Reply::done).orElse(reply)));
+        judge(
+                request,
+                new LedgerStep(
+                        request,
+                        operation,
+                        /* isOfService= */ true,
+                        NamedRequest.answer(order, reply)
+                                .value()
+                                .map(Reply::done)
+                                .orElse(reply)));
     }
 
     void govern(Request<?> request) {
-        judge(request, unsigned(request, ClientId.AUTHORITY, group.govern(AuthorityCommands.request(NamedRequest.payloadOf(request)))));
+        judge(
+                request,
+                unsigned(
+                        request,
+                        ClientId.AUTHORITY,
+                        group.govern(AuthorityCommands.request(NamedRequest.payloadOf(request)))));
     }
 
     void transfer(Identity key, LedgerCommand command) {
-        LedgerStep step = unsigned(command, key.id(), group.call(key, new RequestedOperation(Ledger.TAG, command.toByteString())));
+        LedgerStep step = unsigned(
+                command, key.id(), group.call(key, new RequestedOperation(Ledger.TAG, command.toByteString())));
         judgeBatch(step, () -> payments.transfer(command, step));
     }
 
     void sendMalformed(Identity key, ByteString bytes) {
-        judgeBatch(unsigned("a malformed transfer", key.id(), group.call(key, new RequestedOperation(Ledger.TAG, bytes))), () -> Reply.refused(CoreStatus.MALFORMED_COMMAND));
+        judgeBatch(
+                unsigned("a malformed transfer", key.id(), group.call(key, new RequestedOperation(Ledger.TAG, bytes))),
+                () -> Reply.refused(CoreStatus.MALFORMED_COMMAND));
     }
 
     void advance(long micros) {
@@ -224,13 +314,15 @@ final class LedgerOracle {
         judgeBatch(step, () -> {
             coins.onTime();
             contracts.onTime();
-            escrows.onTime(step); coins.checkCompacted(step);
+            escrows.onTime(step);
+            coins.checkCompacted(step);
             return Reply.DONE;
         });
     }
 
     void read(ClientId reader, Query<?> query) {
-        LedgerStep step = unsigned(query, reader, group.state().read(reader, NamedRequest.TAG, NamedRequest.payloadOf(query)));
+        LedgerStep step =
+                unsigned(query, reader, group.state().read(reader, NamedRequest.TAG, NamedRequest.payloadOf(query)));
         compare(step, () -> predict(query, step));
     }
 
@@ -261,20 +353,37 @@ final class LedgerOracle {
 
     private void judgeBatch(LedgerStep step, Supplier<Reply> model) {
         int hopsBefore = coins.hops.size();
+        List<TopicEvent> events = group.takeEvents();
         coins.events.clear();
         coins.readHops();
+        if (coins.isNearlyFull()
+                && !(step.request() instanceof Reap)
+                && ledger().supply().reaped() > coins.supply().reaped()) {
+            coins.reap(); // Compaction runs the reaper first.
+        }
         compare(step, model);
         coins.compareHopsAfter(hopsBefore, step);
-        List<TopicEvent> events = group.takeEvents();
-        step.expect("the events", Lists.transform(coins.events, event -> RecordCodec.ofValue(event).encode(event)), Lists.transform(events, TopicEvent::payload));
-        if (!events.isEmpty() && coins.events.get(0) instanceof Received received) {
-            step.expect("the sender's right to the event", received.payment().to().equals(step.client()), group.state().mayRead(step.client(), events.get(0).topic()));
+
+        step.expect(
+                "the events",
+                Lists.transform(
+                        coins.events, event -> RecordCodec.ofValue(event).encode(event)),
+                Lists.transform(events, TopicEvent::payload));
+        if (!events.isEmpty()
+                && !step.client().equals(ClientId.AUTHORITY)
+                && coins.events.get(0) instanceof Received received) {
+            step.expect(
+                    "the sender's right to the event",
+                    received.payment().to().equals(step.client()),
+                    group.state().mayRead(step.client(), events.get(0).topic()));
         }
         step.expect("the supply", coins.supply(), ledger().supply());
-        step.expect("the next deadline", Math.min(escrows.nextDueMicros(), contracts.nextDueMicros()), group.state().nextDueMicros());
-        coins.compareRolls(bytesOf("coins") / 640, step); }
-
-private long bytesOf(String table) { return requireNonNull(group.state().storage().usage().get(Ledger.NAME + "/" + table)).bytes(); }
+        step.expect(
+                "the next deadline",
+                Math.min(escrows.nextDueMicros(), contracts.nextDueMicros()),
+                group.state().nextDueMicros());
+        coins.compareRolls(group.bytesOf("coins") / 640, step);
+    }
 
     /** Compares every coin, balance and table. */
     void audit() {
@@ -285,9 +394,19 @@ private long bytesOf(String table) { return requireNonNull(group.state().storage
             read(step.client(), new HoldersOf(Lists.transform(some, CoinId::new)));
         }
         for (Identity key : coins.keys.signers) {
-            step.expect("balance and stake", List.of(coins.balance(key.id()), coins.stake(key.id())), List.of(ledger().balance(key.id()), ledger().stake(key.id())));
+            step.expect(
+                    "balance and stake",
+                    List.of(coins.balance(key.id()), coins.stake(key.id())),
+                    List.of(ledger().balance(key.id()), ledger().stake(key.id())));
         }
-        ImmutableMap.of( "participants", 512L * coins.participants.size(), "escrows", 256L * escrows.open.size(), "receipts", 512L * contracts.receipts.size())
-                .forEach((table, bytes) -> step.expect("the size of the table of " + table, bytes, bytesOf(table)));
+        ImmutableMap.of(
+                        "participants",
+                        512L * coins.participants.size(),
+                        "escrows",
+                        256L * escrows.open.size(),
+                        "receipts",
+                        512L * contracts.receipts.size())
+                .forEach((table, bytes) ->
+                        step.expect("the size of the table of " + table, bytes, group.bytesOf(table)));
     }
 }

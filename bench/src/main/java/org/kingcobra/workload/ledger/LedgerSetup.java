@@ -26,11 +26,13 @@ record LedgerSetup(LedgerConfiguration configuration, List<String> parties, long
                 new LedgerConfiguration(
                         MINT.id(),
                         cap,
-                        random.pick(List.of(List.of(1L, 5L, 25L, 100L), LedgerConfiguration.usual(MINT.id(), cap).denominations())),
+                        random.pick(List.of(
+                                List.of(1L, 5L, 25L, 100L),
+                                LedgerConfiguration.usual(MINT.id(), cap).denominations())),
                         new LedgerConfiguration.Budget(
                                 random.pick(List.of(16, 16, 250)),
                                 random.pick(List.of(30, 120, 600)) * SECOND_MICROS,
-                                random.pick(List.of(4, 8, 16, 24, 1_000)),
+                                random.pick(List.of(2, 4, 8, 16, 24, 1_000)),
                                 random.pick(List.of(300 * SECOND_MICROS, 3 * DAY_MICROS))),
                         new ProofOfWork(random.below(8) == 0 ? 1 : 0)),
                 random.pick(List.of(List.of(), List.of("acme", "bolt", "cedar"))),

@@ -42,7 +42,8 @@ record LedgerStep(Object request, OperationId operation, boolean isOfService, Re
     }
 
     void expect(String subject, Object expected, Object actual) {
-        Breach.unless(expected.equals(actual), "I5", "after %s, %s should be %s, and is %s", this, subject, expected, actual);
+        Breach.unless(
+                expected.equals(actual), "I5", "after %s, %s should be %s, and is %s", this, subject, expected, actual);
     }
 
     @Override

@@ -31,7 +31,10 @@ public final class LedgerWorkload implements StandaloneWorkload {
     public SimReport run(Scenario scenario) {
         RandomStream random = RandomStream.named(scenario.seed(), NAME);
         LedgerSetup setup = LedgerSetup.draw(random);
-        LoneGroup group = new LoneGroup(setup.parties(), setup.mounts());
+        LoneGroup group = new LoneGroup(
+                setup.parties(),
+                setup.mounts(),
+                thrown -> thrown.toString().contains(Cashier.Objection.UNLUCKY_REFUND.name()));
         SimReport.Marks marks = new SimReport.Marks();
         return group.report(scenario, marks, () -> {
             LedgerOracle oracle = new LedgerOracle(setup, group, marks);

@@ -2,7 +2,9 @@ package org.kingcobra.workload.ledger;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
 import com.google.common.math.LongMath;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -37,13 +39,16 @@ import org.kingcobra.workload.consortium.ModelJournal;
  * hops, and checks each.
  */
 final class ModelCoins {
+    static final int LOOKED_BACK_MAX = 1_024;
+
     private static final int NEWCOMER_MOVES = 8;
     private static final int SPARES_MAX = 32;
     private static final int ROLL_COINS = 32;
     private static final long REAPER_MICROS = 10_000_000;
 
     /** @param previous the coin's hop before this one, or 0 */
-    record Movement(int number, long serial, int position, HopKind kind, long sequence, ClientId receiver, int previous) {}
+    record Movement(
+            int number, long serial, int position, HopKind kind, long sequence, ClientId receiver, int previous) {}
 
     /** @param moves in the period of its newest hop */
     record Piece(long value, Movement newest, CoinCondition condition, int moves) {
@@ -86,7 +91,7 @@ final class ModelCoins {
 
     private final List<HopReader.CoinMove> trueHops = new ArrayList<>();
     private final HopReader reader;
-    
+
     /** The rolls and coins before the current step. */
     private long rollsBefore;
 
@@ -95,7 +100,7 @@ final class ModelCoins {
     /** Compaction ends spare coins without a hop. So the model only bounds the rolls of a table that has been crowded. */
     private boolean knowsSpares = true;
 
-private long periodEndsMicros;
+    private long periodEndsMicros;
     private int hopsBeforePeriod;
     private long nextReapMicros;
 
@@ -127,7 +132,10 @@ private long periodEndsMicros;
     }
 
     List<Piece> free(ClientId holder) {
-        return pieces.values().stream().filter(coin -> coin.condition() == CoinCondition.FREE && coin.holder().equals(holder)).toList();
+        return pieces.values().stream()
+                .filter(coin ->
+                        coin.condition() == CoinCondition.FREE && coin.holder().equals(holder))
+                .toList();
     }
 
     long balance(ClientId holder) {
@@ -139,7 +147,10 @@ private long periodEndsMicros;
     }
 
     long movable(ClientId holder, ClientId receiver) {
-        return free(holder).stream().filter(coin -> mayMove(coin, receiver)).mapToLong(Piece::value).sum();
+        return free(holder).stream()
+                .filter(coin -> mayMove(coin, receiver))
+                .mapToLong(Piece::value)
+                .sum();
     }
 
     private int moves(Piece coin) {
@@ -171,7 +182,10 @@ private long periodEndsMicros;
     }
 
     Spend spendNow(long serial, ClientId receiver) {
-        return new Spend(new CoinId(serial), pieces.containsKey(serial) ? piece(serial).newest().position() : 0, receiver);
+        return new Spend(
+                new CoinId(serial),
+                pieces.containsKey(serial) ? piece(serial).newest().position() : 0,
+                receiver);
     }
 
     LedgerStatus judge(ClientId signer, Spend spend) {
@@ -180,13 +194,18 @@ private long periodEndsMicros;
             return LedgerStatus.COIN_UNKNOWN;
         } else if (spend.hop() > coin.newest().position()) {
             return LedgerStatus.HOP_NOT_REACHED;
+        } else if (coin.newest().position() - spend.hop() > LOOKED_BACK_MAX) {
+            return LedgerStatus.HOP_TOO_LONG_AGO;
         } else if (!hopAt(coin.serial(), spend.hop()).receiver().equals(signer)) {
             return LedgerStatus.NOT_THE_OWNER;
         }
         return hopAfter(spend)
-                .map(next -> isNamed(next.kind()) && next.receiver().equals(spend.receiver()) ? LedgerStatus.ALREADY_TRANSFERRED : LedgerStatus.HOP_GONE_BY)
+                .map(next -> isNamed(next.kind()) && next.receiver().equals(spend.receiver())
+                        ? LedgerStatus.ALREADY_TRANSFERRED
+                        : LedgerStatus.HOP_GONE_BY)
                 .orElseGet(() -> switch (coin.condition()) {
-                    case FREE -> mayMove(coin, spend.receiver()) ? LedgerStatus.DONE : LedgerStatus.COIN_MOVED_TOO_OFTEN;
+                    case FREE ->
+                        mayMove(coin, spend.receiver()) ? LedgerStatus.DONE : LedgerStatus.COIN_MOVED_TOO_OFTEN;
                     case IN_ESCROW -> LedgerStatus.COIN_IN_ESCROW;
                     case RETIRED, REAPED, EXCHANGED -> LedgerStatus.COIN_RETIRED;
                 });
@@ -202,17 +221,26 @@ private long periodEndsMicros;
         long limit = step.client().equals(LedgerSetup.MINT.id()) ? capacity : capacity - capacity / 16;
         String account = keys.accountOf(step.client());
         return participants.contains(receiver)
-                || (!keys.accountOf(receiver).equals(KeyHolders.NO_PARTY) && !receiver.equals(ClientId.AUTHORITY) && participants.size() < capacity) || participants.size() < (keys.partyCount() == 0 ? limit : limit / 2)
-                || (participants.size() < limit && keys.isWithinShare(account, Collections.frequency(sponsors, account) + 1L, limit));
+                || (!keys.accountOf(receiver).equals(KeyHolders.NO_PARTY)
+                        && !receiver.equals(ClientId.AUTHORITY)
+                        && participants.size() < capacity)
+                || participants.size() < (keys.partyCount() == 0 ? limit : limit / 2)
+                || (participants.size() < limit
+                        && keys.isWithinShare(account, Collections.frequency(sponsors, account) + 1L, limit));
     }
 
     /** The rolls in the heap once there are more coins. */
     long rollsWith(int more) {
-        return rollsBefore + rollOf(pieces.size() + (long) more) - rollOf(coinsBefore); }
+        return rollsBefore + rollOf(pieces.size() + (long) more) - rollOf(coinsBefore);
+    }
 
-    private static long rollOf(long serial) { return Math.floorDiv(serial - 1, ROLL_COINS); }
+    private static long rollOf(long serial) {
+        return Math.floorDiv(serial - 1, ROLL_COINS);
+    }
 
-    static long rolls(Collection<Long> serials) { return serials.stream().map(ModelCoins::rollOf).distinct().count(); }
+    static long rolls(Collection<Long> serials) {
+        return serials.stream().map(ModelCoins::rollOf).distinct().count();
+    }
 
     /** The most rolls, less some sixteenths of the table. */
     long rollsMax(int reserves) {
@@ -220,13 +248,19 @@ private long periodEndsMicros;
         return capacity - capacity / 16 * reserves;
     }
 
-    boolean mayLackChange() { return rollsWith(2 * ROLL_COINS) > rollsMax(0); }
+    boolean mayLackChange() {
+        return rollsWith(2 * ROLL_COINS) > rollsMax(0);
+    }
 
     /** Time compacts a table that is more than half full. */
-    boolean isCrowded() { return rollsWith(ROLL_COINS) > rollsMax(8); }
+    boolean isCrowded() {
+        return rollsWith(ROLL_COINS) > rollsMax(8);
+    }
 
     /** Each request by amount compacts such a table. */
-    boolean isNearlyFull() { return rollsWith(ROLL_COINS) > rollsMax(3); }
+    boolean isNearlyFull() {
+        return rollsWith(ROLL_COINS) > rollsMax(3);
+    }
 
     /** Compares the number of rolls after a step. */
     void compareRolls(long actual, LedgerStep step) {
@@ -240,9 +274,15 @@ private long periodEndsMicros;
 
     /** After an advance of time, a few free coins must not pin most rolls of a crowded table. */
     void checkCompacted(LedgerStep step) {
-        long sparse = Multimaps.index(Iterables.filter(pieces.values(), coin -> coin.isAlive() || coin.condition() == CoinCondition.RETIRED), coin -> rollOf(coin.serial()))
-                .asMap().values().stream()
-                .filter(roll -> roll.size() <= ROLL_COINS / 4 && roll.stream().allMatch(coin -> coin.condition() == CoinCondition.FREE))
+        long sparse = Multimaps.index(
+                        Iterables.filter(
+                                pieces.values(), coin -> coin.isAlive() || coin.condition() == CoinCondition.RETIRED),
+                        coin -> rollOf(coin.serial()))
+                .asMap()
+                .values()
+                .stream()
+                .filter(roll -> roll.size() <= ROLL_COINS / 4
+                        && roll.stream().allMatch(coin -> coin.condition() == CoinCondition.FREE))
                 .count();
         step.check(sparse <= rollsMax(8) + 1, "leaves sparse rolls in a crowded table");
     }
@@ -253,21 +293,33 @@ private long periodEndsMicros;
             journal.add(sponsors, keys.accountOf(step.client()));
         }
         Optional<Movement> last = Optional.ofNullable(pieces.get(serial)).map(Piece::newest);
-        Movement hop = new Movement(hops.size() + 1, serial, last.map(old -> old.position() + 1).orElse(0), kind,
-                group.state().sequence(), receiver, last.map(Movement::number).orElse(0));
+        Movement hop = new Movement(
+                hops.size() + 1,
+                serial,
+                last.map(old -> old.position() + 1).orElse(0),
+                kind,
+                group.state().sequence(),
+                receiver,
+                last.map(Movement::number).orElse(0));
         journal.add(hops, hop);
         return hop;
     }
 
     void issue(long value, ClientId receiver, LedgerStep step) {
         long serial = pieces.size() + 1L;
-        journal.put(pieces, serial, new Piece(value, addHop(serial, receiver, HopKind.MINTED, step), CoinCondition.FREE, 0));
+        journal.put(
+                pieces,
+                serial,
+                new Piece(value, addHop(serial, receiver, HopKind.MINTED, step), CoinCondition.FREE, 0));
     }
 
     void move(long serial, ClientId receiver, HopKind kind, LedgerStep step) {
         Piece coin = piece(serial);
         int moves = Math.min(255, movesAfter(coin, receiver));
-        journal.put(pieces, serial, new Piece(coin.value(), addHop(serial, receiver, kind, step), CoinCondition.FREE, moves));
+        journal.put(
+                pieces,
+                serial,
+                new Piece(coin.value(), addHop(serial, receiver, kind, step), CoinCondition.FREE, moves));
     }
 
     void set(long serial, CoinCondition condition) {
@@ -298,7 +350,9 @@ private long periodEndsMicros;
 
     private Piece nextCoinOf(ClientId holder, LedgerStep step) {
         Piece coin = piece(trueHops.get(hops.size()).coin().serial());
-        step.check(coin.condition() == CoinCondition.FREE && coin.holder().equals(holder), "takes a coin that is not free with its payer");
+        step.check(
+                coin.condition() == CoinCondition.FREE && coin.holder().equals(holder),
+                "takes a coin that is not free with its payer");
         return coin;
     }
 
@@ -315,7 +369,9 @@ private long periodEndsMicros;
 
     /** Follows the next exchanges of these holders, or of any in a crowded table. Each keeps the value, and passes on the moves of this period. */
     void followChange(Collection<ClientId> holders, LedgerStep step) {
-        knowsSpares &= !isCrowded(); while (isNext(HopKind.EXCHANGED) && (isCrowded() || holders.contains(trueHops.get(hops.size()).payee()))) {
+        knowsSpares &= !isCrowded();
+        while (isNext(HopKind.EXCHANGED)
+                && (isCrowded() || holders.contains(trueHops.get(hops.size()).payee()))) {
             ClientId holder = trueHops.get(hops.size()).payee();
             long value = 0;
             long weightedMoves = 0;
@@ -330,9 +386,17 @@ private long periodEndsMicros;
                 long part = trueHops.get(hops.size()).value();
                 List<Long> stack = spares.getOrDefault(part, List.of());
                 long serial = trueHops.get(hops.size()).coin().serial();
- step.check(stack.contains(serial) || (serial == pieces.size() + 1 && (stack.isEmpty() || !knowsSpares)), "issues the wrong coin as change");
- journal.put(spares, part, stack.stream().filter(spare -> spare != serial).toList());
-                journal.put(pieces, serial, new Piece(part, addHop(serial, holder, HopKind.CHANGED, step), CoinCondition.FREE, moves));
+                step.check(
+                        stack.contains(serial) || (serial == pieces.size() + 1 && (stack.isEmpty() || !knowsSpares)),
+                        "issues the wrong coin as change");
+                journal.put(
+                        spares,
+                        part,
+                        stack.stream().filter(spare -> spare != serial).toList());
+                journal.put(
+                        pieces,
+                        serial,
+                        new Piece(part, addHop(serial, holder, HopKind.CHANGED, step), CoinCondition.FREE, moves));
                 value -= part;
             }
             step.expect("the loss by change", 0L, value);
@@ -344,7 +408,10 @@ private long periodEndsMicros;
         set(coin.serial(), CoinCondition.EXCHANGED);
         List<Long> stack = spares.getOrDefault(coin.value(), List.of());
         if (stack.size() < SPARES_MAX || !knowsSpares) {
-            journal.put(spares, coin.value(), Stream.concat(Stream.of(coin.serial()), stack.stream()).toList());
+            journal.put(
+                    spares,
+                    coin.value(),
+                    Stream.concat(Stream.of(coin.serial()), stack.stream()).toList());
         } else {
             end(coin);
         }
@@ -357,14 +424,21 @@ private long periodEndsMicros;
 
     /** Follows the free coins of a holder that the ledger has chosen to lock or to retire, and returns them. */
     List<Long> followLocks(ClientId holder, CoinCondition condition) {
-        Set<Long> stillFree = group.read(new HoldingsOf(holder, 0)).coins().stream().map(coin -> coin.id().serial()).collect(Collectors.toCollection(TreeSet::new));
-        List<Long> taken = free(holder).stream().map(Piece::serial).filter(serial -> !stillFree.contains(serial)).toList();
+        Set<Long> stillFree = group.read(new HoldingsOf(holder, 0)).coins().stream()
+                .map(coin -> coin.id().serial())
+                .collect(Collectors.toCollection(TreeSet::new));
+        List<Long> taken = free(holder).stream()
+                .map(Piece::serial)
+                .filter(serial -> !stillFree.contains(serial))
+                .toList();
         taken.forEach(serial -> set(serial, condition));
         return taken;
     }
 
     int reap() {
-        List<Piece> waiting = pieces.values().stream().filter(coin -> coin.condition() == CoinCondition.RETIRED).toList();
+        List<Piece> waiting = pieces.values().stream()
+                .filter(coin -> coin.condition() == CoinCondition.RETIRED)
+                .toList();
         waiting.forEach(coin -> set(coin.serial(), CoinCondition.REAPED));
         waiting.forEach(this::end);
         return waiting.size();
@@ -372,7 +446,8 @@ private long periodEndsMicros;
 
     void onTime() {
         if (nowMicros() >= periodEndsMicros) {
-            periodEndsMicros = (nowMicros() / setup.budget().periodMicros() + 1) * setup.budget().periodMicros();
+            periodEndsMicros = (nowMicros() / setup.budget().periodMicros() + 1)
+                    * setup.budget().periodMicros();
             hopsBeforePeriod = hops.size();
         }
         if (nowMicros() >= nextReapMicros) {
@@ -386,16 +461,27 @@ private long periodEndsMicros;
         long escrowed = sum(coin -> coin.condition() == CoinCondition.IN_ESCROW);
         long reaped = sum(coin -> coin.condition() == CoinCondition.REAPED);
         long retired = reaped + sum(coin -> coin.condition() == CoinCondition.RETIRED);
-        return new Supply(setup.configuration().supplyCap(), held + escrowed + retired, held, escrowed, retired, reaped);
+        return new Supply(
+                setup.configuration().supplyCap(), held + escrowed + retired, held, escrowed, retired, reaped);
     }
 
     void compareHopsAfter(int number, LedgerStep step) {
         step.expect("the number of hops", hops.size(), trueHops.size());
         for (Movement hop : hops.subList(number, hops.size())) {
-            ClientId before = hop.previous() == 0 ? LedgerSetup.MINT.id() : hops.get(hop.previous() - 1).receiver();
-            step.expect("a hop",
-                    new HopReader.CoinMove(hop.number(), hop.sequence(), new CoinId(hop.serial()), hop.position(), hop.kind(),
-                            hop.kind() == HopKind.CHANGED ? hop.receiver() : before, hop.receiver(), piece(hop.serial()).value()),
+            ClientId before = hop.previous() == 0
+                    ? LedgerSetup.MINT.id()
+                    : hops.get(hop.previous() - 1).receiver();
+            step.expect(
+                    "a hop",
+                    new HopReader.CoinMove(
+                            hop.number(),
+                            hop.sequence(),
+                            new CoinId(hop.serial()),
+                            hop.position(),
+                            hop.kind(),
+                            hop.kind() == HopKind.CHANGED ? hop.receiver() : before,
+                            hop.receiver(),
+                            piece(hop.serial()).value()),
                     trueHops.get(hop.number() - 1));
         }
     }

@@ -62,7 +62,10 @@ final class ModelContracts {
         }
 
         List<Spend> spends() {
-            return parts.stream().flatMap(part -> part.payments().stream()).map(CoinPayment::spend).toList();
+            return parts.stream()
+                    .flatMap(part -> part.payments().stream())
+                    .map(CoinPayment::spend)
+                    .toList();
         }
 
         List<Delivery> deliveries() {
@@ -85,7 +88,8 @@ final class ModelContracts {
     final Map<ByteString, SlipFacts> slips = new LinkedHashMap<>();
 
     final Map<ByteString, JointFacts> transactions = new LinkedHashMap<>();
-    final NavigableMap<Digest, Issued> receipts = new TreeMap<>(Comparator.comparing(Digest::bytes, ByteString.unsignedLexicographicalComparator()));
+    final NavigableMap<Digest, Issued> receipts =
+            new TreeMap<>(Comparator.comparing(Digest::bytes, ByteString.unsignedLexicographicalComparator()));
 
     private final ModelCoins coins;
     private final ModelEscrows escrows;
@@ -117,7 +121,8 @@ final class ModelContracts {
         Optional<ModelCoins.Movement> fraud = slip.spends().stream()
                 .flatMap(spend -> coins.hopAfter(spend).stream())
                 .filter(hop -> ModelCoins.isNamed(hop.kind()) || hop.kind() == HopKind.SENT)
-                .filter(hop -> !hop.receiver().equals(slip.receiver()) && coins.hops.get(hop.previous() - 1).receiver().equals(slip.payer()))
+                .filter(hop -> !hop.receiver().equals(slip.receiver())
+                        && coins.hops.get(hop.previous() - 1).receiver().equals(slip.payer()))
                 .reduce((first, next) -> next.number() == redeem.spentHop() ? next : first);
         if (fraud.isPresent()) {
             return checkEvidence(slip, fraud.get(), step.answer(redeem), step);
@@ -140,13 +145,35 @@ final class ModelContracts {
         DoubleSpend proof = spent.evidence();
         Digest group = coins.group.groupId();
         step.expect("the flaw of the evidence", "", proof.reasonAgainst(group, Ed25519.fastest()));
-        step.expect("the hop of the evidence", (long) fraud.number(), Hop.of(proof.spent()).number());
-        step.check(Stream.of(
-                        new DoubleSpend(proof.slip(), proof.spent(), proof.owned(), proof.receiver(), proof.payer(), proof.roots()),
-                        new DoubleSpend(proof.slip(), proof.owned(), proof.spent(), proof.payer(), proof.receiver(), new LedgerRoots(group, proof.roots().participants())))
-                .noneMatch(forged -> forged.reasonAgainst(group, Ed25519.fastest()).isEmpty())
-                && !proof.reasonAgainst(Digest.ZERO, Ed25519.fastest()).isEmpty(), "gives evidence that can be altered");
-        coins.journal.add(coins.events, Cashier.Overheard.of(new DoubleSpendAttempted(slip.payer(), slip.receiver(), new CoinId(fraud.serial()), spent.bytes())));
+        step.expect(
+                "the hop of the evidence",
+                (long) fraud.number(),
+                Hop.of(proof.spent()).number());
+        step.check(
+                Stream.of(
+                                        new DoubleSpend(
+                                                proof.slip(),
+                                                proof.spent(),
+                                                proof.owned(),
+                                                proof.receiver(),
+                                                proof.payer(),
+                                                proof.roots()),
+                                        new DoubleSpend(
+                                                proof.slip(),
+                                                proof.owned(),
+                                                proof.spent(),
+                                                proof.payer(),
+                                                proof.receiver(),
+                                                new LedgerRoots(
+                                                        group, proof.roots().participants())))
+                                .noneMatch(forged -> forged.reasonAgainst(group, Ed25519.fastest())
+                                        .isEmpty())
+                        && !proof.reasonAgainst(Digest.ZERO, Ed25519.fastest()).isEmpty(),
+                "gives evidence that can be altered");
+        coins.journal.add(
+                coins.events,
+                Cashier.Overheard.of(new DoubleSpendAttempted(
+                        slip.payer(), slip.receiver(), new CoinId(fraud.serial()), spent.bytes())));
         return answer;
     }
 
@@ -157,15 +184,21 @@ final class ModelContracts {
         unless(!isRemembered(joint), LedgerStatus.ALREADY_COMMITTED);
         unless(joint.deadlineMicros() > coins.nowMicros(), LedgerStatus.DEADLINE_PASSED);
         unless(joint.isSigned(), LedgerStatus.SIGNATURE_MISSING);
-        joint.spends().forEach(spend -> coins.keys.statusAsReceiver(spend.receiver()).orRefuse());
+        joint.spends()
+                .forEach(spend -> coins.keys.statusAsReceiver(spend.receiver()).orRefuse());
         joint.parts().forEach(part -> part.payments().forEach(payment -> pay(part.signer(), payment, step)));
         int issued = 0;
         for (Part part : joint.parts()) {
             for (Delivery delivery : part.deliveries()) {
                 if (delivery.receipt().isPresent()) {
-                    handOver(new GoodsReceipt(delivery.receipt().get(), delivery.goods(), part.signer(), delivery.hop()), delivery.receiver());
+                    handOver(
+                            new GoodsReceipt(delivery.receipt().get(), delivery.goods(), part.signer(), delivery.hop()),
+                            delivery.receiver());
                 } else {
-                    issue(new GoodsReceipt(joint.receiptId(issued++), delivery.goods(), delivery.receiver(), 0), joint, step);
+                    issue(
+                            new GoodsReceipt(joint.receiptId(issued++), delivery.goods(), delivery.receiver(), 0),
+                            joint,
+                            step);
                 }
             }
         }
@@ -187,15 +220,29 @@ final class ModelContracts {
 
     private void issue(GoodsReceipt receipt, JointFacts joint, LedgerStep step) {
         Goods goods = receipt.goods();
-        unless(goods.expiryMicros() <= coins.nowMicros() + coins.setup.budget().escrowMicros(), LedgerStatus.DEADLINE_TOO_FAR);
+        unless(
+                goods.expiryMicros() <= coins.nowMicros() + coins.setup.budget().escrowMicros(),
+                LedgerStatus.DEADLINE_TOO_FAR);
         String account = coins.keys.accountOf(goods.issuer());
         int capacity = coins.setup.budget().escrows();
-        long own = receipts.values().stream().filter(each -> coins.keys.accountOf(each.receipt().goods().issuer()).equals(account)).count();
+        long own = receipts.values().stream()
+                .filter(each ->
+                        coins.keys.accountOf(each.receipt().goods().issuer()).equals(account))
+                .count();
         if (!coins.keys.isWithinShare(account, own + 1, capacity) && receipts.size() >= capacity / 2) {
             unless(receipts.size() < capacity, LedgerStatus.TOO_MANY_RECEIPTS);
             escrows.lock(
-                    new ModelEscrows.Pledge(new EscrowId(Ledger.TAG, receipt.id().bytes()), goods.issuer(), goods.issuer(), goods.expiryMicros(), List.of(), ""),
-                    0, escrows.scarcityDeposit(), LedgerStatus.TOO_MANY_RECEIPTS, step);
+                    new ModelEscrows.Pledge(
+                            new EscrowId(Ledger.TAG, receipt.id().bytes()),
+                            goods.issuer(),
+                            goods.issuer(),
+                            goods.expiryMicros(),
+                            List.of(),
+                            ""),
+                    0,
+                    escrows.scarcityDeposit(),
+                    LedgerStatus.TOO_MANY_RECEIPTS,
+                    step);
         }
         coins.journal.put(receipts, receipt.id(), new Issued(receipt, joint.deadlineMicros(), /* isReturned= */ false));
     }
@@ -207,19 +254,31 @@ final class ModelContracts {
         }
         unless(old.receipt().equals(described), LedgerStatus.NOT_AS_DESCRIBED);
         GoodsReceipt moved = new GoodsReceipt(described.id(), described.goods(), receiver, described.hop() + 1);
-        coins.journal.put(receipts, moved.id(), new Issued(moved, old.issueDeadlineMicros(), receiver.equals(moved.goods().issuer())));
+        coins.journal.put(
+                receipts,
+                moved.id(),
+                new Issued(
+                        moved,
+                        old.issueDeadlineMicros(),
+                        receiver.equals(moved.goods().issuer())));
     }
 
     private void remember(JointFacts joint, String account) {
         recent.computeIfAbsent(account, any -> new ArrayList<>()).add(joint);
-        if (recent.values().stream().mapToInt(List::size).sum() > coins.setup.budget().escrows()) {
-            List<JointFacts> longest = recent.values().stream().reduce((best, next) -> next.size() > best.size() ? next : best).orElseThrow();
+        if (recent.values().stream().mapToInt(List::size).sum()
+                > coins.setup.budget().escrows()) {
+            List<JointFacts> longest = recent.values().stream()
+                    .reduce((best, next) -> next.size() > best.size() ? next : best)
+                    .orElseThrow();
             forgottenMicros = Math.max(forgottenMicros, longest.remove(0).deadlineMicros());
         }
     }
 
     private boolean isRemembered(JointFacts joint) {
-        return receipts.containsKey(joint.receiptId(0)) || recent.values().stream().flatMap(List::stream).anyMatch(each -> each.id().equals(joint.id()));
+        return receipts.containsKey(joint.receiptId(0))
+                || recent.values().stream()
+                        .flatMap(List::stream)
+                        .anyMatch(each -> each.id().equals(joint.id()));
     }
 
     /** The ledger may fail to know the outcome only if each of its traces fits a forgotten transaction. */
@@ -229,22 +288,40 @@ final class ModelContracts {
         if (isRemembered(joint)) {
             return Outcome.COMMITTED;
         } else if (joint.deadlineMicros() <= forgottenMicros
-                && joint.spends().stream().allMatch(spend -> coins.hopAfter(spend).filter(hop -> hop.receiver().equals(spend.receiver())).isPresent())
-                && joint.deliveries().stream().allMatch(each -> each.receipt().isEmpty() ? isLate : hasMoved(each).orElse(true))) {
+                && joint.spends().stream()
+                        .allMatch(spend -> coins.hopAfter(spend)
+                                .filter(hop -> hop.receiver().equals(spend.receiver()))
+                                .isPresent())
+                && joint.deliveries().stream()
+                        .allMatch(each -> each.receipt().isEmpty()
+                                ? isLate
+                                : hasMoved(each).orElse(true))) {
             return Outcome.NOT_KNOWN;
         }
         step.check(!committed.contains(joint.id()), "denies a committed transaction");
-        return isLate || joint.spends().stream().anyMatch(spend -> coins.hopAfter(spend).isPresent())
-                || joint.deliveries().stream().anyMatch(each -> hasMoved(each).orElse(false)) ? Outcome.ABORTED : Outcome.PENDING;
+        return isLate
+                        || joint.spends().stream()
+                                .anyMatch(spend -> coins.hopAfter(spend).isPresent())
+                        || joint.deliveries().stream()
+                                .anyMatch(each -> hasMoved(each).orElse(false))
+                ? Outcome.ABORTED
+                : Outcome.PENDING;
     }
 
     private Optional<Boolean> hasMoved(Delivery delivery) {
-        return delivery.receipt().map(receipts::get).map(issued -> issued.receipt().hop() > delivery.hop());
+        return delivery.receipt()
+                .map(receipts::get)
+                .map(issued -> issued.receipt().hop() > delivery.hop());
     }
 
     ReceiptPage page(ReceiptsOf query) {
-        return new ReceiptPage(receipts.tailMap(query.after(), false).values().stream()
-                .filter(each -> !each.isReturned() && each.receipt().holder().equals(query.holder())).map(Issued::receipt).toList(), /* hasMore= */ false);
+        return new ReceiptPage(
+                receipts.tailMap(query.after(), false).values().stream()
+                        .filter(each ->
+                                !each.isReturned() && each.receipt().holder().equals(query.holder()))
+                        .map(Issued::receipt)
+                        .toList(),
+                /* hasMore= */ false);
     }
 
     long nextDueMicros() {

@@ -36,7 +36,8 @@ final class ModelEscrows {
     private static final int REFUNDS_AT_ONCE = 64;
 
     /** @param named the payee's coins, unless the ledger has chosen them */
-    record Pledge(EscrowId id, ClientId payer, ClientId payee, long deadlineMicros, List<Long> named, String reference) {
+    record Pledge(
+            EscrowId id, ClientId payer, ClientId payee, long deadlineMicros, List<Long> named, String reference) {
         boolean isOfService() {
             return id.issuer() == Cashier.TAG;
         }
@@ -68,7 +69,13 @@ final class ModelEscrows {
     EscrowId openEscrow(OpenEscrow asked, LedgerStep step) {
         EscrowId id = idOf(step.client(), step.operation().number());
         lockNamed(
-                new Pledge(id, step.client(), asked.payee(), asked.deadlineMicros(), Lists.transform(asked.coins(), CoinAt::serial), ""),
+                new Pledge(
+                        id,
+                        step.client(),
+                        asked.payee(),
+                        asked.deadlineMicros(),
+                        Lists.transform(asked.coins(), CoinAt::serial),
+                        ""),
                 Lists.transform(asked.coins(), coin -> new Spend(new CoinId(coin.serial()), coin.hop(), asked.payee())),
                 step);
         return id;
@@ -76,13 +83,16 @@ final class ModelEscrows {
 
     Money.Held holdCoins(Money.HoldCoins hold, LedgerStep step) {
         List<Long> named = Lists.transform(hold.coins(), CoinId::serial);
-        Pledge pledge = new Pledge(chosenId(hold, step), step.client(), hold.payee(), deadlineAfter(hold.timeout()), named, "");
+        Pledge pledge =
+                new Pledge(chosenId(hold, step), step.client(), hold.payee(), deadlineAfter(hold.timeout()), named, "");
         lockNamed(pledge, Lists.transform(named, serial -> coins.spendNow(serial, hold.payee())), step);
         return new Money.Held(pledge.id(), coins.value(named), named.size());
     }
 
     Money.Held hold(ClientId payer, Money.Hold hold, LedgerStep step) {
-        unless(payments.payable(payer, hold.payee(), hold.amount(), step) == hold.amount(), LedgerStatus.AMOUNT_NOT_PAYABLE);
+        unless(
+                payments.payable(payer, hold.payee(), hold.amount(), step) == hold.amount(),
+                LedgerStatus.AMOUNT_NOT_PAYABLE);
         EscrowId id = hold.name().map(name -> new EscrowId(Cashier.TAG, name)).orElseGet(() -> chosenId(hold, step));
         Pledge pledge = new Pledge(id, payer, hold.payee(), deadlineAfter(hold.timeout()), List.of(), hold.reference());
         requireTerms(pledge, /* hasCoins= */ true);
@@ -91,7 +101,9 @@ final class ModelEscrows {
     }
 
     private static EscrowId chosenId(Command<Money.Held> hold, LedgerStep step) {
-        return new EscrowId(Cashier.TAG, step.reply().isDone() ? step.answer(hold).escrow().name() : ByteString.copyFromUtf8("refused"));
+        return new EscrowId(
+                Cashier.TAG,
+                step.reply().isDone() ? step.answer(hold).escrow().name() : ByteString.copyFromUtf8("refused"));
     }
 
     private long deadlineAfter(Duration timeout) {
@@ -103,7 +115,9 @@ final class ModelEscrows {
         unless(hasCoins, LedgerStatus.COIN_COUNT_OUT_OF_RANGE);
         long ahead = pledge.deadlineMicros() - coins.periodEndsMicros();
         boolean isForSlips = pledge.isForSlips() && coins.participants.contains(pledge.payer());
-        unless(ahead <= coins.setup.budget().escrowMicros() && (!isForSlips || ahead <= 2 * LedgerSetup.DAY_MICROS), LedgerStatus.DEADLINE_TOO_FAR);
+        unless(
+                ahead <= coins.setup.budget().escrowMicros() && (!isForSlips || ahead <= 2 * LedgerSetup.DAY_MICROS),
+                LedgerStatus.DEADLINE_TOO_FAR);
     }
 
     private void lockNamed(Pledge pledge, List<Spend> spends, LedgerStep step) {
@@ -125,12 +139,15 @@ final class ModelEscrows {
         ClientId payer = pledge.payer();
         String account = coins.keys.accountOf(step.client());
         int capacity = coins.setup.budget().escrows();
-        long own = open.values().stream().filter(each -> each.account().equals(account)).count();
+        long own = open.values().stream()
+                .filter(each -> each.account().equals(account))
+                .count();
         boolean isSure = coins.keys.isWithinShare(account, own + 1, capacity);
         long deposit = Math.max(0, (isSure || open.size() < capacity / 2 ? lockedMin : scarcityDeposit()) - value);
         step.mayRefuse(deposit > 0 && coins.mayLackChange(), LedgerStatus.LEDGER_FULL);
         unless(!open.containsKey(pledge.id()), LedgerStatus.ESCROW_ALREADY_OPEN);
-        step.mayRefuse(mayLockTooManyRolls(pledge, deposit), value == 0 ? refusal : LedgerStatus.LEDGER_FULL); unless(isSure || open.size() < capacity, refusal);
+        step.mayRefuse(mayLockTooManyRolls(pledge, deposit), value == 0 ? refusal : LedgerStatus.LEDGER_FULL);
+        unless(isSure || open.size() < capacity, refusal);
         if (deposit > 0) {
             unless(value == 0 || account.equals(coins.keys.accountOf(payer)), refusal);
             unless(value - coins.value(pledge.named()) + deposit <= coins.balance(payer), refusal);
@@ -147,20 +164,21 @@ final class ModelEscrows {
     }
 
     /** In a crowded table, the escrows of all parties may lock a quarter of the rolls without regard to shares. */
-private boolean mayLockTooManyRolls(Pledge pledge, long deposit) {
-  long rolls = ModelCoins.rolls(pledge.named());
-  if (pledge.named().isEmpty() || deposit > 0) {
-     rolls += 2 * (2 + ModelCoins.rolls(Lists.transform(coins.free(pledge.payer()), ModelCoins.Piece::serial)));
-  }
-  for (Locked each : open.values()) {
-     rolls += ModelCoins.rolls(each.serials()) * (coins.value(each.serials()) > each.value() ? 2 : 1);
-  }
-  return coins.keys.partyCount() > 0 && coins.isCrowded() && rolls > coins.rollsMax(0) / 4;
-}
+    private boolean mayLockTooManyRolls(Pledge pledge, long deposit) {
+        long rolls = ModelCoins.rolls(pledge.named());
+        if (pledge.named().isEmpty() || deposit > 0) {
+            rolls += 2 * (2 + ModelCoins.rolls(Lists.transform(coins.free(pledge.payer()), ModelCoins.Piece::serial)));
+        }
+        for (Locked each : open.values()) {
+            rolls += ModelCoins.rolls(each.serials()) * (coins.value(each.serials()) > each.value() ? 2 : 1);
+        }
+        return coins.keys.partyCount() > 0 && coins.isCrowded() && rolls > coins.rollsMax(0) / 4;
+    }
 
-/** Frees the coins of an escrow, if it is open. */
+    /** Frees the coins of an escrow, if it is open. */
     void close(EscrowId id) {
-        Optional.ofNullable(open.get(id)).ifPresent(locked -> locked.serials().forEach(serial -> coins.set(serial, CoinCondition.FREE)));
+        Optional.ofNullable(open.get(id))
+                .ifPresent(locked -> locked.serials().forEach(serial -> coins.set(serial, CoinCondition.FREE)));
         coins.journal.remove(open, id);
     }
 
@@ -181,14 +199,27 @@ private boolean mayLockTooManyRolls(Pledge pledge, long deposit) {
         unless(coins.hasRoomFor(pledge.payee(), step), LedgerStatus.LEDGER_FULL);
         step.requireDone();
         List<Long> paid = Lists.transform(
-                coins.followPayment(pledge.payer(), pledge.payee(), pledge.isOfService() ? HopKind.PAID : HopKind.RELEASED, step),
+                coins.followPayment(
+                        pledge.payer(), pledge.payee(), pledge.isOfService() ? HopKind.PAID : HopKind.RELEASED, step),
                 ModelCoins.Piece::serial);
-        step.check(pledge.isOfService() ? locked.serials().containsAll(paid) : pledge.named().equals(paid), "pays other coins");
-        step.expect("the amount", locked.value(), statements.add(pledge.payer(), paid.size(), pledge.reference(), step).amount());
+        step.check(
+                pledge.isOfService()
+                        ? locked.serials().containsAll(paid)
+                        : pledge.named().equals(paid),
+                "pays other coins");
+        step.expect(
+                "the amount",
+                locked.value(),
+                statements
+                        .add(pledge.payer(), paid.size(), pledge.reference(), step)
+                        .amount());
         if (pledge.isOfService()) {
             coins.followChange(List.of(pledge.payee()), step);
         } else {
-            coins.journal.add(coins.events, Cashier.Overheard.of(new EscrowReleased(pledge.id(), pledge.payer(), pledge.payee(), locked.value())));
+            coins.journal.add(
+                    coins.events,
+                    Cashier.Overheard.of(
+                            new EscrowReleased(pledge.id(), pledge.payer(), pledge.payee(), locked.value())));
         }
         return Done.DONE;
     }
@@ -201,12 +232,15 @@ private boolean mayLockTooManyRolls(Pledge pledge, long deposit) {
         unless(!isDue(locked), LedgerStatus.DEADLINE_PASSED);
         unless(part.amount() <= locked.value(), LedgerStatus.INSUFFICIENT_FUNDS);
         step.mayRefuse(coins.mayLackChange(), LedgerStatus.LEDGER_FULL);
-        step.mayRefuse(locked.serials().stream().anyMatch(serial -> !coins.mayMove(coins.piece(serial), part.to())), LedgerStatus.COIN_MOVED_TOO_OFTEN);
+        step.mayRefuse(
+                locked.serials().stream().anyMatch(serial -> !coins.mayMove(coins.piece(serial), part.to())),
+                LedgerStatus.COIN_MOVED_TOO_OFTEN);
         Payment payment = payments.follow(pledge.payer(), part.to(), part.amount(), pledge.reference(), step);
         if (part.amount() < locked.value()) {
             List<Long> rest = coins.followLocks(pledge.payer(), CoinCondition.IN_ESCROW);
             step.expect("the locked rest", coins.value(locked.serials()) - part.amount(), coins.value(rest));
-            coins.journal.put(open, pledge.id(), new Locked(pledge, locked.value() - part.amount(), rest, locked.account()));
+            coins.journal.put(
+                    open, pledge.id(), new Locked(pledge, locked.value() - part.amount(), rest, locked.account()));
         }
         return payment;
     }
@@ -235,7 +269,8 @@ private boolean mayLockTooManyRolls(Pledge pledge, long deposit) {
     /** Returns whether the listener has accepted the event. */
     private boolean announceRefund(Locked locked) {
         Pledge pledge = locked.pledge();
-        EscrowRefunded event = new EscrowRefunded(pledge.id(), pledge.payer(), pledge.payee(), locked.value(), isDue(locked));
+        EscrowRefunded event =
+                new EscrowRefunded(pledge.id(), pledge.payer(), pledge.payee(), locked.value(), isDue(locked));
         if (Cashier.accepts(event)) {
             coins.journal.add(coins.events, Cashier.Overheard.of(event));
         }
@@ -243,13 +278,21 @@ private boolean mayLockTooManyRolls(Pledge pledge, long deposit) {
     }
 
     long nextDueMicros() {
-        return open.values().stream().mapToLong(each -> each.pledge().deadlineMicros()).min().orElse(Long.MAX_VALUE);
+        return open.values().stream()
+                .mapToLong(each -> each.pledge().deadlineMicros())
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     void onTime(LedgerStep step) {
-        List<Pledge> due = open.values().stream().filter(this::isDue).map(Locked::pledge)
-                .sorted(Comparator.comparingLong(Pledge::deadlineMicros)).limit(REFUNDS_AT_ONCE).toList();
+        List<Pledge> due = open.values().stream()
+                .filter(this::isDue)
+                .map(Locked::pledge)
+                .sorted(Comparator.comparingLong(Pledge::deadlineMicros))
+                .limit(REFUNDS_AT_ONCE)
+                .toList();
         due.forEach(pledge -> announceRefund(take(pledge.id())));
-        coins.followChange(due.stream().filter(Pledge::isOfService).map(Pledge::payer).toList(), step);
+        coins.followChange(
+                due.stream().filter(Pledge::isOfService).map(Pledge::payer).toList(), step);
     }
 }

@@ -12,10 +12,12 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.Request;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.mac.CoinId;
 import org.kingcobra.mac.LedgerCommands.CoinAt;
+import org.kingcobra.mac.LedgerCommands.MergeCoins;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerCommands.MintAmount;
 import org.kingcobra.mac.LedgerCommands.Minted;
@@ -55,22 +57,32 @@ final class ModelPayments {
     Minted mint(Mint mint, LedgerStep step) {
         requireMint(step);
         unless(mint.count() > 0, LedgerStatus.COIN_COUNT_OUT_OF_RANGE);
-        unless(coins.setup.configuration().denominations().contains(mint.denomination()), LedgerStatus.DENOMINATION_UNKNOWN);
+        unless(
+                coins.setup.configuration().denominations().contains(mint.denomination()),
+                LedgerStatus.DENOMINATION_UNKNOWN);
         unless(!coins.pieces.containsKey(mint.firstSerial()), LedgerStatus.SERIAL_ALREADY_MINTED);
         unless(mint.firstSerial() <= coins.pieces.size() + 1L, LedgerStatus.SERIAL_NOT_NEXT);
         unless(mint.denomination() * mint.count() <= mintable(), LedgerStatus.SUPPLY_CAP_EXCEEDED);
         coins.keys.statusAsReceiver(mint.receiver()).orRefuse();
-        unless(coins.setup.configuration().proofOfWork().digits() == 0 || provesOneDigit(mint), LedgerStatus.WORK_NOT_PROVED);
-        unless(coins.rollsWith(mint.count()) <= coins.rollsMax(2), LedgerStatus.LEDGER_FULL); return issue(Collections.nCopies(mint.count(), mint.denomination()), mint.receiver(), step);
+        unless(
+                coins.setup.configuration().proofOfWork().digits() == 0 || provesOneDigit(mint),
+                LedgerStatus.WORK_NOT_PROVED);
+        unless(coins.rollsWith(mint.count()) <= coins.rollsMax(2), LedgerStatus.LEDGER_FULL);
+        return issue(Collections.nCopies(mint.count(), mint.denomination()), mint.receiver(), step);
     }
 
     private boolean provesOneDigit(Mint mint) {
-        return mint.nonces().size() == mint.count() * Long.BYTES && IntStream.range(0, mint.count()).allMatch(i -> {
-            Digest puzzle = Digest.hasher().addSized(ByteString.copyFromUtf8("kingcobra proof of work 1"))
-                    .add(coins.group.groupId()).add(coins.pieces.size() + 1L + i).add(mint.denomination()).digest();
-            ByteString nonce = mint.nonces().substring(i * Long.BYTES, (i + 1) * Long.BYTES);
-            return (Digest.of(puzzle.bytes().concat(nonce)).bytes().byteAt(0) & 0xF0) == 0xF0;
-        });
+        return mint.nonces().size() == mint.count() * Long.BYTES
+                && IntStream.range(0, mint.count()).allMatch(i -> {
+                    Digest puzzle = Digest.hasher()
+                            .addSized(ByteString.copyFromUtf8("kingcobra proof of work 1"))
+                            .add(coins.group.groupId())
+                            .add(coins.pieces.size() + 1L + i)
+                            .add(mint.denomination())
+                            .digest();
+                    ByteString nonce = mint.nonces().substring(i * Long.BYTES, (i + 1) * Long.BYTES);
+                    return (Digest.of(puzzle.bytes().concat(nonce)).bytes().byteAt(0) & 0xF0) == 0xF0;
+                });
     }
 
     Minted mintAmount(MintAmount mint, LedgerStep step) {
@@ -80,8 +92,9 @@ final class ModelPayments {
         unless(coins.setup.configuration().proofOfWork().digits() == 0, LedgerStatus.WORK_NOT_PROVED);
         coins.keys.statusAsReceiver(mint.receiver()).orRefuse();
         List<Long> values = coins.split(mint.amount());
-step.mayRefuse(coins.rollsWith(values.size()) > coins.rollsMax(3), LedgerStatus.LEDGER_FULL);
-coins.followChange(List.of(), step); Minted minted = issue(values, mint.receiver(), step);
+        step.mayRefuse(coins.rollsWith(values.size()) > coins.rollsMax(3), LedgerStatus.LEDGER_FULL);
+        coins.followChange(List.of(), step);
+        Minted minted = issue(values, mint.receiver(), step);
         coins.followChange(List.of(mint.receiver()), step);
         return minted;
     }
@@ -97,10 +110,14 @@ coins.followChange(List.of(), step); Minted minted = issue(values, mint.receiver
     Reply transfer(LedgerCommand command, LedgerStep step) {
         Transfer columns = command.hasTransfer() ? command.getTransfer() : command.getTransferBatch();
         int count = columns.getCoinsCount();
-        unless(count > 0 && columns.getHopsCount() == count
-                && (columns.getReceiversCount() == 1 || columns.getReceiversCount() == count)
-                && Stream.concat(columns.getHopsList().stream(), columns.getReceiversList().stream()).allMatch(number -> number >= 0)
-                && columns.getReceiverTableList().stream().allMatch(key -> key.size() == ClientId.BYTES), CoreStatus.MALFORMED_COMMAND);
+        unless(
+                count > 0
+                        && columns.getHopsCount() == count
+                        && (columns.getReceiversCount() == 1 || columns.getReceiversCount() == count)
+                        && Stream.concat(columns.getHopsList().stream(), columns.getReceiversList().stream())
+                                .allMatch(number -> number >= 0)
+                        && columns.getReceiverTableList().stream().allMatch(key -> key.size() == ClientId.BYTES),
+                CoreStatus.MALFORMED_COMMAND);
         TransferReply.Builder answer = TransferReply.newBuilder();
         for (int i = 0; i < count; i++) {
             LedgerStatus status = transferOne(columns, i, step);
@@ -110,7 +127,9 @@ coins.followChange(List.of(), step); Minted minted = issue(values, mint.receiver
             if (command.hasTransferBatch()) {
                 answer.addStatuses(status.code());
             } else if (status != LedgerStatus.DONE) {
-                unless(answer.getAgainMicros() > 0 || columns.getCoinsList().indexOf(columns.getCoins(i)) == i, LedgerStatus.COIN_NAMED_TWICE);
+                unless(
+                        answer.getAgainMicros() > 0 || columns.getCoinsList().indexOf(columns.getCoins(i)) == i,
+                        LedgerStatus.COIN_NAMED_TWICE);
                 return new Reply(false, status.code(), answer.build().toByteString());
             }
         }
@@ -124,7 +143,8 @@ coins.followChange(List.of(), step); Minted minted = issue(values, mint.receiver
 
     private LedgerStatus transferOne(Transfer columns, int i, LedgerStep step) {
         boolean isByNumber = columns.getReceiverTableCount() == 0;
-        List<ClientId> table = isByNumber ? coins.participants : Lists.transform(columns.getReceiverTableList(), ClientId::new);
+        List<ClientId> table =
+                isByNumber ? coins.participants : Lists.transform(columns.getReceiverTableList(), ClientId::new);
         int at = columns.getReceivers(i % columns.getReceiversCount()) - (isByNumber ? 1 : 0);
         if (!coins.pieces.containsKey(columns.getCoins(i))) {
             return LedgerStatus.COIN_UNKNOWN;
@@ -133,7 +153,9 @@ coins.followChange(List.of(), step); Minted minted = issue(values, mint.receiver
         }
         ClientId receiver = table.get(at);
         Optional<LedgerStatus> refusal = Stream.of(
-                        coins.judge(step.client(), new Spend(new CoinId(columns.getCoins(i)), columns.getHops(i), receiver)),
+                        coins.judge(
+                                step.client(),
+                                new Spend(new CoinId(columns.getCoins(i)), columns.getHops(i), receiver)),
                         coins.keys.statusAsReceiver(receiver),
                         coins.hasRoomFor(receiver, step) ? LedgerStatus.DONE : LedgerStatus.LEDGER_FULL)
                 .filter(status -> status != LedgerStatus.DONE)
@@ -146,7 +168,8 @@ coins.followChange(List.of(), step); Minted minted = issue(values, mint.receiver
 
     Done retire(Retire retire, LedgerStep step) {
         for (CoinAt coin : retire.coins()) {
-            LedgerStatus status = coins.judge(step.client(), new Spend(new CoinId(coin.serial()), coin.hop(), step.client()));
+            LedgerStatus status =
+                    coins.judge(step.client(), new Spend(new CoinId(coin.serial()), coin.hop(), step.client()));
             unless(status == LedgerStatus.DONE || status == LedgerStatus.COIN_MOVED_TOO_OFTEN, status);
             coins.set(coin.serial(), CoinCondition.RETIRED);
         }
@@ -171,11 +194,13 @@ coins.followChange(List.of(), step); Minted minted = issue(values, mint.receiver
         unless(amount <= coins.balance(payer), LedgerStatus.INSUFFICIENT_FUNDS);
         long movable = coins.movable(payer, payee);
         step.mayRefuse(coins.mayLackChange(), LedgerStatus.LEDGER_FULL);
-if (coins.isNearlyFull() && movable < coins.balance(payer)) {
-  // Compaction averages the moves of the coins that it merges.
-  step.mayRefuse(/* isJustified= */ true, LedgerStatus.AMOUNT_NOT_PAYABLE);
-  return step.reply().isDone() && step.answer((Request<?>) step.request()) instanceof Long part ? Math.min(amount, part) : amount;
-}
+        if (coins.isNearlyFull() && movable < coins.balance(payer)) {
+            // Compaction averages the moves of the coins that it merges.
+            step.mayRefuse(/* isJustified= */ true, LedgerStatus.AMOUNT_NOT_PAYABLE);
+            return step.reply().isDone() && step.answer((Request<?>) step.request()) instanceof Long part
+                    ? Math.min(amount, part)
+                    : amount;
+        }
         unless(movable > 0, LedgerStatus.AMOUNT_NOT_PAYABLE);
         return Math.min(amount, movable);
     }
@@ -203,10 +228,15 @@ if (coins.isNearlyFull() && movable < coins.balance(payer)) {
         step.expect("the amount", amount, payment.amount());
         coins.followChange(List.of(payee), step);
         int hops = coins.hops.size() - hopsBefore;
-        step.check(hops <= HOPS_MAX || paid.size() > HOPS_MAX / 2 || coins.isNearlyFull(), "merges beyond its bound on hops");
+        step.check(
+                hops <= HOPS_MAX || paid.size() > HOPS_MAX / 2 || coins.isNearlyFull(),
+                "merges beyond its bound on hops");
         if (payee.equals(Cashier.ACCOUNT) && hops < HOPS_MAX / 2 && !coins.mayLackChange()) {
             // This account never locks a coin, so the ledger may merge all that it has received by amount.
-            long small = small(payee).filter(coin -> !ModelCoins.isNamed(coin.newest().kind()) && coin.newest().kind() != HopKind.MINTED).count();
+            long small = small(payee)
+                    .filter(coin -> !ModelCoins.isNamed(coin.newest().kind())
+                            && coin.newest().kind() != HopKind.MINTED)
+                    .count();
             step.check(small <= SMALL_COINS_MAX, "leaves its payee with many small coins");
         }
         return payment;
@@ -222,7 +252,8 @@ if (coins.isNearlyFull() && movable < coins.balance(payer)) {
         unless(!pay.coins().isEmpty(), LedgerStatus.COIN_COUNT_OUT_OF_RANGE);
         unless(coins.hasRoomFor(pay.payee(), step), LedgerStatus.LEDGER_FULL);
         for (CoinId coin : pay.coins()) {
-            coins.judge(step.client(), coins.spendNow(coin.serial(), pay.payee())).orRefuse();
+            coins.judge(step.client(), coins.spendNow(coin.serial(), pay.payee()))
+                    .orRefuse();
             coins.set(coin.serial(), CoinCondition.IN_ESCROW);
         }
         pay.coins().forEach(coin -> coins.move(coin.serial(), pay.payee(), HopKind.PAID, step));
@@ -233,14 +264,20 @@ if (coins.isNearlyFull() && movable < coins.balance(payer)) {
 
     long collect(Money.Collect collect, LedgerStep step) {
         ClientId key = collect.formerKey();
-        unless(coins.keys.isRevoked(key) && coins.keys.collectorOf(key).equals(Optional.of(step.client())), LedgerStatus.NOT_COLLECTABLE);
+        unless(
+                coins.keys.isRevoked(key) && coins.keys.collectorOf(key).equals(Optional.of(step.client())),
+                LedgerStatus.NOT_COLLECTABLE);
         long balance = coins.balance(key);
-        return balance == 0 ? 0 : follow(key, step.client(), payable(key, step.client(), balance, step), "collected", step).amount();
+        return balance == 0
+                ? 0
+                : follow(key, step.client(), payable(key, step.client(), balance, step), "collected", step)
+                        .amount();
     }
 
     long payOut(Money.Payout payout, LedgerStep step) {
         long amount = payable(Cashier.ACCOUNT, payout.payee(), payout.amount(), step);
-        return follow(Cashier.ACCOUNT, payout.payee(), amount, payout.reference(), step).amount();
+        return follow(Cashier.ACCOUNT, payout.payee(), amount, payout.reference(), step)
+                .amount();
     }
 
     long burn(Money.Burn burn, LedgerStep step) {
@@ -253,12 +290,21 @@ if (coins.isNearlyFull() && movable < coins.balance(payer)) {
     /** A merge leaves the fewest coins, unless the table lacks room. */
     int merge(LedgerStep step) {
         ClientId holder = step.client();
-        List<Long> small = small(holder).filter(coin -> coins.mayMove(coin, holder)).map(ModelCoins.Piece::serial).toList();
+        List<Long> small = small(holder)
+                .filter(coin -> coins.mayMove(coin, holder))
+                .map(ModelCoins.Piece::serial)
+                .toList();
         int fewest = coins.split(coins.value(small)).size();
         boolean isTight = coins.isNearlyFull() || coins.rollsWith(fewest) > coins.rollsMax(0);
         int before = coins.free(holder).size();
         coins.followChange(List.of(holder), step);
-        if (isTight) { return step.answer(new MergeCoins()); }
-step.expect("the number of coins", before - small.size() + fewest, coins.free(holder).size()); return small.size() - fewest;
+        if (isTight) {
+            return step.answer(new MergeCoins());
+        }
+        step.expect(
+                "the number of coins",
+                before - small.size() + fewest,
+                coins.free(holder).size());
+        return small.size() - fewest;
     }
 }

@@ -54,7 +54,15 @@ final class ModelStatements {
         List<ModelCoins.Movement> hops = coins.hops.subList(coins.hops.size() - hopCount, coins.hops.size());
         ModelCoins.Movement first = hops.get(0);
         long amount = coins.value(Lists.transform(hops, ModelCoins.Movement::serial));
-        Payment payment = new Payment(lastNumber() + 1, now(), payer, first.receiver(), amount, Optional.of(reference), first.number(), hopCount);
+        Payment payment = new Payment(
+                lastNumber() + 1,
+                now(),
+                payer,
+                first.receiver(),
+                amount,
+                Optional.of(reference),
+                first.number(),
+                hopCount);
         Map<ClientId, StatementLine> lines = new TreeMap<>();
         for (ClientId key : ImmutableSet.of(payment.to(), first.kind() == HopKind.MINTED ? payment.to() : payer)) {
             long line = lineCounts.getOrDefault(key, 0L) + 1;
@@ -64,7 +72,8 @@ final class ModelStatements {
         if (book.size() >= coins.setup.storageBytes() / 4_096) {
             forgetOne();
         }
-        AmountClass own = new AmountClass(coins.keys.accountOf(step.client()), Long.toString(amount).length());
+        AmountClass own = new AmountClass(
+                coins.keys.accountOf(step.client()), Long.toString(amount).length());
         if (!classes.contains(own)) {
             coins.journal.add(classes, own);
         }
@@ -79,14 +88,20 @@ final class ModelStatements {
 
     private void forgetOne() {
         List<AmountClass> used = book.values().stream().map(Booked::amountClass).toList();
-        String account = mostFrequent(classes.stream().map(AmountClass::account), Lists.transform(used, AmountClass::account));
-        AmountClass largest = mostFrequent(classes.stream().filter(each -> each.account().equals(account)), used);
+        String account =
+                mostFrequent(classes.stream().map(AmountClass::account), Lists.transform(used, AmountClass::account));
+        AmountClass largest =
+                mostFrequent(classes.stream().filter(each -> each.account().equals(account)), used);
         coins.journal.remove(book, List.copyOf(book.keySet()).get(used.indexOf(largest)));
     }
 
     /** The first of the candidates that occur most often. */
     static <T> T mostFrequent(Stream<T> candidates, Collection<T> among) {
-        return candidates.distinct().reduce((best, next) -> Collections.frequency(among, next) > Collections.frequency(among, best) ? next : best).orElseThrow();
+        return candidates
+                .distinct()
+                .reduce((best, next) ->
+                        Collections.frequency(among, next) > Collections.frequency(among, best) ? next : best)
+                .orElseThrow();
     }
 
     Payment find(PaymentOf query, LedgerStep step) {
@@ -99,7 +114,8 @@ final class ModelStatements {
                 book.tailMap(query.after(), false).values().stream()
                         .flatMap(booked -> Stream.ofNullable(booked.lines().get(query.account())))
                         .limit(LedgerQueries.PAGE_PAYMENTS)
-                        .map(line -> new StatementLine(line.line(), shown(line.payment(), step.client()), line.balance()))
+                        .map(line ->
+                                new StatementLine(line.line(), shown(line.payment(), step.client()), line.balance()))
                         .toList(),
                 lineCounts.getOrDefault(query.account(), 0L),
                 coins.stake(query.account()));
@@ -108,14 +124,24 @@ final class ModelStatements {
     List<Payment> recent(RecentPayments query, LedgerStep step) {
         return book.descendingMap().values().stream()
                 .filter(booked -> query.before() == 0 || booked.payment().number() < query.before())
-                .filter(booked -> query.account().map(booked.lines()::containsKey).orElse(true))
+                .filter(booked ->
+                        query.account().map(booked.lines()::containsKey).orElse(true))
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .map(booked -> shown(booked.payment(), step.client()))
                 .toList();
     }
 
     private static Payment shown(Payment whole, ClientId reader) {
-        Optional<String> reference = whole.reference().filter(any -> reader.equals(whole.from()) || reader.equals(whole.to()));
-        return new Payment(whole.number(), whole.time(), whole.from(), whole.to(), whole.amount(), reference, whole.firstHop(), whole.coins());
+        Optional<String> reference =
+                whole.reference().filter(any -> reader.equals(whole.from()) || reader.equals(whole.to()));
+        return new Payment(
+                whole.number(),
+                whole.time(),
+                whole.from(),
+                whole.to(),
+                whole.amount(),
+                reference,
+                whole.firstHop(),
+                whole.coins());
     }
 }

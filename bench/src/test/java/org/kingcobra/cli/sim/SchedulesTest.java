@@ -27,6 +27,16 @@ class SchedulesTest {
     }
 
     @Test
+    void theFirstDozenSchedulesReachGovernanceTheLedgerAndTheMarket() {
+        List<String> names = LongStream.range(0, 12)
+                .mapToObj(PLAIN::scenario)
+                .map(Scenario::workload)
+                .toList();
+
+        assertTrue(names.containsAll(List.of("core", "consortium", "ledger", "commerce")), names::toString);
+    }
+
+    @Test
     void thePlainDrawHasUpgradesStandbysReconfigurationsAndTheCore() {
         assertEquals(
                 Set.of("usual", "core", "upgrade", "standbys", "reconfiguration"),

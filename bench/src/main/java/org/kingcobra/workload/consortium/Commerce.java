@@ -1,0 +1,216 @@
+package org.kingcobra.workload.consortium;
+
+import com.google.common.collect.Iterables;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCommands.AcceptGoods;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtRules;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands.Buy;
+import org.kingcobra.request.MarketCommands.DefineType;
+import org.kingcobra.request.MarketCommands.Deliver;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.sim.random.RandomStream;
+
+/**
+ * The payments and trades of four parties. The clients of three, one of them hostile, send any command. The fourth party is a
+ * bystander, which must be able to pay and to buy whatever the others have done.
+ */
+final class Commerce {
+    static final Identity ARBITER = ServiceHarness.identity("arbiter");
+    static final int KEYS_PER_PARTY = 4;
+    static final int FEW_ESCROWS = 64;
+    static final int ROLLS = 288;
+    static final int ROLL_BYTES = 640;
+
+    /** The hostile sellers undercut the only honest one in this type, and never answer. */
+    private static final TypeId SHOP = new TypeId(4);
+
+    private static final int HOSTILE_SELLERS = 3;
+    private static final long SHOP_PRICE = 10;
+
+    private final Venue venue;
+    private final CommerceOracle oracle;
+    private final Merchants merchants;
+    private final RandomStream random;
+    private final String hostile;
+    private final List<Identity> traders = new ArrayList<>();
+    private final Identity bystander;
+    private final Identity shop;
+    private final Hoarder hoarder;
+    private final SaleDraws sales;
+
+    /** Permits and funds the keys, and opens the market. */
+    Commerce(Venue venue, CommerceOracle oracle, String hostile, List<String> honest, RandomStream random) {
+        this.venue = venue;
+        this.oracle = oracle;
+        this.hostile = hostile;
+        this.random = random;
+        merchants = new Merchants(venue, oracle);
+        oracle.purses.parties.put(ClientId.AUTHORITY, "the authority");
+        bystander = permit(honest.get(0), venue.newKey());
+        permit(honest.get(0), ARBITER);
+        shop = permit(honest.get(1), venue.newKey());
+        Stream.of(hostile, hostile, hostile, honest.get(1), honest.get(2), honest.get(2))
+                .forEach(party -> traders.add(permit(party, venue.newKey())));
+        hoarder = new Hoarder(merchants, venue.newKey(), random);
+        venue.permit(hostile, hoarder.key()).orThrow();
+        sales = new SaleDraws(merchants, traders, random);
+        open();
+    }
+
+    /** The rules of a group allow no heap as small as this, so the ledger's mount sets it. */
+    static List<Mount> mounts(int escrows) {
+        LedgerConfiguration ample = LedgerConfiguration.usual(ClientId.AUTHORITY, 1_000_000_000);
+        LedgerConfiguration.Budget budget = ample.budget();
+        LedgerConfiguration money = new LedgerConfiguration(
+                ample.mint(),
+                ample.supplyCap(),
+                ample.denominations(),
+                new LedgerConfiguration.Budget(
+                        budget.coinMoves(), budget.periodMicros(), escrows, budget.escrowMicros()));
+        return List.of(
+                Services.mount(Ledger.TAG, Ledger.NAME, service -> {
+                    service.space().journal().storage().assumeHeap(8L * ROLLS * ROLL_BYTES);
+                    return new Ledger(money, service);
+                }),
+                RequestService.mount(ClientId.AUTHORITY),
+                Court.mount(CourtRules.usual(ClientId.AUTHORITY, List.of(ARBITER.id()))));
+    }
+
+    private Identity permit(String party, Identity key) {
+        venue.permit(party, key).orThrow();
+        oracle.purses.parties.put(key.id(), party);
+        return key;
+    }
+
+    /** The hoarder owns nearly all money, so no other key can afford the deposit for a scarce escrow. */
+    private void open() {
+        merchants.govern(new MintAmount(100_000_000, hoarder.key().id()));
+        merchants.govern(new MintAmount(10_000, bystander.id()));
+        for (int number = 1; number <= SHOP.number(); number++) {
+            TypeId type = new TypeId(number);
+            merchants.demand(shop, new DefineType(type, "goods", Optional.empty(), ModelSales.termsOf(type)));
+        }
+        for (Identity key : Iterables.concat(traders, List.of(shop))) {
+            merchants.demand(bystander, new Money.Pay(key.id(), 200L + random.below(200)));
+            merchants.demand(key, new Join("member", Optional.of(ModelPurses.LEAST_BOND + random.below(60))));
+        }
+        for (int i = 0; i <= HOSTILE_SELLERS; i++) {
+            merchants.demand(
+                    i == 0 ? shop : traders.get(i - 1),
+                    new RegisterOffer(SHOP, "goods", SHOP_PRICE - i, ModelSales.HOUR_MICROS, Optional.empty()));
+        }
+        traders.forEach(sales::offer);
+    }
+
+    /** A few steps between two rounds of other business. */
+    void round() {
+        IntStream.range(0, 3).forEach(unused -> step());
+        if (random.below(50) == 0) {
+            hoard();
+        }
+    }
+
+    void step() {
+        venue.partyKeys().forEach((party, key) -> oracle.purses.parties.put(key.id(), party));
+        Identity trader = random.pick(traders);
+        switch (random.below(40)) {
+            case 0 -> merchants.govern(new MintAmount(1L + random.below(300), anyKey()));
+            case 1, 2 -> merchants.send(trader, new Money.Pay(anyKey(), random.below(60)));
+            case 3, 4 -> merchants.send(bystander, new Money.Pay(anyKey(), random.below(100)));
+            case 5 -> collect(anyKey());
+            case 6 -> revokeForAWhile(trader);
+            default -> sales.step();
+        }
+    }
+
+    private ClientId anyKey() {
+        return random.below(2) == 0
+                ? random.pick(traders).id()
+                : random.pick(oracle.purses.parties.keySet().stream()
+                        .filter(key -> !key.equals(ClientId.AUTHORITY))
+                        .toList());
+    }
+
+    private void revokeForAWhile(Identity client) {
+        String party = oracle.purses.partyOf(client.id());
+        if (venue.partyKeys().containsKey(party)) {
+            venue.callAs(party, AuthorityCommands.revoke(client.id()));
+            sales.step();
+            collect(client.id());
+            venue.permit(party, client);
+            merchants.send(bystander, new Money.Pay(client.id(), 150));
+        }
+    }
+
+    /** Any party tries first, and then the one with the right. */
+    private void collect(ClientId key) {
+        merchants.send(random.pick(List.copyOf(venue.partyKeys().values())), new Money.Collect(key));
+        Identity heir = venue.partyKeys().get(oracle.purses.partyOf(key));
+        if (heir == null) {
+            merchants.govern(new Money.Collect(key));
+        } else {
+            merchants.send(heir, new Money.Collect(key));
+        }
+    }
+
+    /** The hostile party fills some of the ledger's tables, and the bystander does business at once. */
+    void hoard() {
+        oracle.expectHoarding(hostile);
+        if (random.below(3) == 0) {
+            hoarder.fillParticipants();
+        }
+        if (random.below(3) == 0) {
+            hoarder.fillEscrows();
+        }
+        hoarder.pinRolls(random.pick(List.of(bystander, shop)).id());
+        serveBystander();
+    }
+
+    /** I31: the bystander gets new money, pays, and buys from the honest seller after at most one silent party. */
+    void serveBystander() {
+        Reply minted = merchants.govern(new MintAmount(8_888, bystander.id()));
+        Breach.unless(minted.isDone(), "I31", "the parties cannot mint: %s", minted);
+        merchants.demand(bystander, new Money.Pay(shop.id(), 50L + random.below(1_000)));
+        RequestId id =
+                merchants.demand(bystander, new Buy(SHOP, SHOP_PRICE, "order")).request();
+        if (!oracle.market.sale(id).seller().equals(shop.id())) {
+            venue.advance(ModelSales.HOUR_MICROS);
+        }
+        while (oracle.market.sale(id).dueMicros() <= venue.state().agreedTimeMicros()) {
+            venue.advance(1_000); // Other timers may come first.
+        }
+        merchants.demand(shop, new Deliver(id, "goods"));
+        merchants.demand(bystander, new AcceptGoods(id));
+    }
+
+    /** No money may be stuck with a rotated key or an expelled party. */
+    void close() {
+        for (ClientId key : List.copyOf(oracle.purses.parties.keySet())) {
+            if (!key.equals(ClientId.AUTHORITY) && ModelPurses.isRevoked(key, venue.state())) {
+                collect(key);
+            }
+        }
+        serveBystander();
+        oracle.audit(venue);
+    }
+}

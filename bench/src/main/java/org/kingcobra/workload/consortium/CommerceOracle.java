@@ -1,0 +1,369 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.Statuses;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.schema.RecordCodec;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.court.Court;
+import org.kingcobra.court.CourtCommands.AcceptGoods;
+import org.kingcobra.court.CourtCommands.ChildReported;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.CourtCommands.Join;
+import org.kingcobra.court.CourtCommands.TradeSettled;
+import org.kingcobra.court.CourtCommands.TurnDue;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.LedgerCommands.Mint;
+import org.kingcobra.mac.LedgerCommands.MintAmount;
+import org.kingcobra.mac.LedgerEvents.Received;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.mac.Money;
+import org.kingcobra.request.MarketCommands.Buy;
+import org.kingcobra.request.MarketCommands.DeclineRequest;
+import org.kingcobra.request.MarketCommands.Deliver;
+import org.kingcobra.request.MarketCommands.ListTypes;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketCommands.Trade;
+import org.kingcobra.request.MarketCommands.TypeSupply;
+import org.kingcobra.request.MarketCommands.WithdrawOffer;
+import org.kingcobra.request.MarketEvents.RequestClosed;
+import org.kingcobra.request.MarketEvents.RequestOpened;
+import org.kingcobra.request.MessageId;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.RequestService;
+import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.request.ServiceRequest.RequestState;
+import org.kingcobra.sim.internal.model.CoreModel;
+import org.kingcobra.sim.report.SimReport;
+
+/**
+ * Compares the ledger, the market and the court with their models after each batch. It predicts the status of each command, and
+ * all money. Events tell it in which order the timers have fired, and how a case has ended. The workload {@code court} checks the votes.
+ */
+final class CommerceOracle {
+    private static final ImmutableMap<String, RecordCodec<?>> EVENTS = Maps.uniqueIndex(
+            Stream.of(
+                            Received.class,
+                            RequestOpened.class,
+                            RequestClosed.class,
+                            Verdict.class,
+                            TradeSettled.class,
+                            TurnDue.class,
+                            ChildReported.class)
+                    .<RecordCodec<?>>map(RecordCodec::of)
+                    .iterator(),
+            RecordCodec::name);
+
+    /** A transfer of single cents from a key that no model follows. */
+    record Dust(ClientId receiver, int cents) {}
+
+    final ModelPurses purses;
+    final ModelSales market;
+
+    private final ModelJournal journal;
+    private final SimReport.Marks marks;
+    private final Map<ByteString, Object> sent = new LinkedHashMap<>();
+
+    /** The settlements whose events must follow in this batch. */
+    private final List<TradeSettled> settled = new ArrayList<>();
+
+    private boolean hasChanged;
+
+    /** Full tables may refuse any escrow of this party. */
+    private Optional<String> hoarder = Optional.empty();
+
+    CommerceOracle(ModelJournal journal, SimReport.Marks marks) {
+        this.journal = journal;
+        this.marks = marks;
+        purses = new ModelPurses(journal);
+        market = new ModelSales(journal, purses);
+    }
+
+    /** Notes the meaning of a payload before it is sent. */
+    ByteString announce(ByteString payload, Object request) {
+        sent.put(payload, request);
+        return payload;
+    }
+
+    void expectHoarding(String party) {
+        hoarder = Optional.of(party);
+    }
+
+    boolean judges(ByteString payload) {
+        return sent.containsKey(payload);
+    }
+
+    /** The event, if it is one of these services. */
+    static Optional<Object> decode(String topic, ByteString payload) {
+        return EVENTS.values().stream()
+                .filter(codec -> topic.startsWith(codec.name()))
+                .findFirst()
+                .map(codec -> codec.tryDecode(payload).orElseThrow());
+    }
+
+    /** Follows any operation of the newest batch. Other models judge permits, approvals and quotas. */
+    void executed(ClientId sender, RequestedOperation operation, Reply reply, BatchExecutor state) {
+        boolean isGoverned = operation.service() == AuthorityCommands.TAG;
+        Object request = sent.get(
+                isGoverned ? CoreModel.parse(operation.payload()).getAuthority().getRequest() : operation.payload());
+        if (request == null || (reply.isDone() ? !reply.effective() : Statuses.of(reply) instanceof CoreStatus)) {
+            return;
+        }
+        hasChanged = true;
+        ClientId client = isGoverned ? ClientId.AUTHORITY : sender;
+        Reply expected = journal.atomically(() -> {
+            if (mayBeRefused(client, request, reply, state)) {
+                return reply;
+            }
+            applyPayment(client, request, state);
+            applyTrade(client, request, reply, state);
+            return Reply.DONE;
+        });
+        Breach.unless(
+                expected.statusName().equals(reply.statusName()),
+                "I6",
+                "a key of %s got %s instead of %s for %s",
+                purses.partyOf(client),
+                reply.statusName(),
+                expected.statusName(),
+                request);
+        if (!reply.isDone()) {
+            marks.refuse(reply.statusName());
+        }
+    }
+
+    /** I31: full tables may refuse only a hoarder, or a buyer whose party has other sales under way. */
+    private boolean mayBeRefused(ClientId client, Object request, Reply reply, BatchExecutor state) {
+        if (!purses.parties.containsKey(client) || request instanceof Mint) {
+            return !reply.isDone();
+        } else if (!reply.is(LedgerStatus.LEDGER_FULL) && !reply.is(LedgerStatus.TOO_MANY_ESCROWS)) {
+            return false;
+        }
+        Breach.unless(
+                request instanceof Deliver goods
+                        ? mayLackRoom(goods.request().buyer(), 1, state)
+                        : request instanceof Buy && mayLackRoom(client, 0, state),
+                "I31",
+                "%s is within its share, and gets %s for %s",
+                purses.partyOf(client),
+                reply,
+                request);
+        return true;
+    }
+
+    private boolean mayLackRoom(ClientId buyer, int ownSales, BatchExecutor state) {
+        int escrows = state.service(Ledger.class).configuration().budget().escrows();
+        boolean isScarce = hoarder.isPresent() || 3 * (market.sales.size() + 1) > escrows / 2;
+        return isScarce
+                && (hoarder.equals(Optional.of(purses.partyOf(buyer)))
+                        || market.sales.values().stream()
+                                        .filter(sale -> market.isOfParty(sale, buyer))
+                                        .count()
+                                > ownSales);
+    }
+
+    private void applyPayment(ClientId client, Object request, BatchExecutor state) {
+        if (request instanceof MintAmount mint) {
+            purses.mint(mint, state);
+        } else if (request instanceof Money.Pay pay && purses.parties.containsKey(client)) {
+            purses.pay(client, pay, state);
+        } else if (request instanceof Money.Collect collect) {
+            purses.collect(client, collect.formerKey(), state);
+        } else if (request instanceof Join join) {
+            purses.join(client, join);
+        } else if (request instanceof Dust dust) {
+            purses.free.add(dust.receiver(), dust.cents());
+        }
+    }
+
+    private void applyTrade(ClientId client, Object request, Reply reply, BatchExecutor state) {
+        if (request instanceof RegisterOffer offer) {
+            market.offer(client, offer);
+        } else if (request instanceof WithdrawOffer offer) {
+            market.withdraw(new ModelSales.Shelf(offer.type(), client));
+        } else if (request instanceof Buy order) {
+            market.buy(
+                    NamedRequest.answer(order, reply)
+                            .value()
+                            .map(Trade::request)
+                            .orElseGet(() -> new RequestId(client, new MessageId(0, 1, 1))),
+                    order);
+        } else if (request instanceof Deliver goods) {
+            market.deliver(market.awaiting(client, goods.request()));
+        } else if (request instanceof DeclineRequest decline) {
+            fail(market.awaiting(client, decline.request()), state);
+        } else if (request instanceof AcceptGoods accept) {
+            settled.add(market.pay(market.disputable(client, accept.request())));
+        } else if (request instanceof Dispute dispute) {
+            market.dispute(market.disputable(client, dispute.request()));
+        }
+    }
+
+    private void fail(ModelSales.Sale sale, BatchExecutor state) {
+        boolean isPassedOn = state.service(RequestService.class)
+                        .request(sale.id())
+                        .orElseThrow()
+                        .state()
+                == RequestState.OPEN;
+        market.fail(sale, isPassedOn || !mayLackRoom(sale.id().buyer(), 1, state));
+    }
+
+    /** Ends a batch. No batch has both a clock reading and a step of a trade. */
+    void endBatch(List<Object> events, BatchExecutor state) {
+        boolean hasAdvanced = state.agreedTimeMicros() > market.nowMicros.get();
+        market.advanceTo(state.agreedTimeMicros());
+        for (Object event : events) {
+            if (event instanceof Received received) {
+                purses.received(received.payment());
+            } else if (event instanceof RequestOpened opened && hasAdvanced) {
+                fail(due(opened.request().id(), ModelSales.SaleStage.ORDERED), state);
+            } else if (event instanceof RequestClosed closed && hasAdvanced) {
+                fail(due(closed.request().id(), ModelSales.SaleStage.ORDERED), state);
+            } else if (event instanceof Verdict verdict && verdict.ground() instanceof Verdict.Decision decision) {
+                settled.add(market.decide(market.sale(decision.request().orElseThrow()), decision.outcome()));
+            } else if (event instanceof TradeSettled actual) {
+                expect(
+                        "the settlement",
+                        actual.request(),
+                        settled.isEmpty()
+                                ? market.pay(due(actual.request(), ModelSales.SaleStage.DELIVERED))
+                                : settled.remove(0),
+                        actual);
+            }
+        }
+        Breach.unless(settled.isEmpty(), "I20", "no event announces %s", settled);
+        if (!sent.isEmpty() && (hasChanged || hasAdvanced)) {
+            compareSales(state);
+            compareMoney(state);
+        }
+        hasChanged = false;
+    }
+
+    private ModelSales.Sale due(RequestId id, ModelSales.SaleStage stage) {
+        ModelSales.Sale sale = market.sale(id);
+        Breach.unless(
+                sale.stage() == stage && sale.dueMicros() <= market.nowMicros.get(),
+                "I20",
+                "a timer ends %s too early",
+                id);
+        return sale;
+    }
+
+    private static boolean hasOverdueWork(BatchExecutor state) {
+        return state.nextDueMicros() <= state.agreedTimeMicros() + 1;
+    }
+
+    private void compareSales(BatchExecutor state) {
+        RequestService service = state.service(RequestService.class);
+        market.sales.forEach((id, sale) -> {
+            Breach.unless(
+                    sale.dueMicros() > state.agreedTimeMicros() || hasOverdueWork(state),
+                    "I20",
+                    "%s outlasts its deadline",
+                    id);
+            if (sale.stage() == ModelSales.SaleStage.ORDERED) {
+                ServiceRequest actual = service.request(id).orElseThrow();
+                expect(
+                        "state, seller, price and warranty",
+                        id,
+                        List.of(
+                                RequestState.OPEN,
+                                sale.seller(),
+                                sale.quote().price(),
+                                sale.quote().warranty()),
+                        List.of(
+                                actual.state(),
+                                actual.provider(),
+                                actual.terms().price(),
+                                actual.terms().warranty()));
+            }
+        });
+        market.offers.forEach((shelf, quote) -> expect(
+                "the offer",
+                shelf,
+                Optional.of(quote),
+                service.offer(shelf.type(), shelf.seller())
+                        .map(offer ->
+                                new ModelSales.Quotation(shelf, offer.price(), offer.warranty(), offer.lossLeft()))));
+    }
+
+    private void compareMoney(BatchExecutor state) {
+        Ledger ledger = state.service(Ledger.class);
+        Court court = state.service(Court.class);
+        boolean isIdle = !hasOverdueWork(state);
+        for (ClientId key : purses.parties.keySet()) {
+            expect(
+                    "free and locked coins",
+                    key,
+                    List.of(purses.free.of(key), market.escrowed(key)),
+                    List.of(ledger.balance(key), ledger.stake(key) - ledger.balance(key)));
+            Breach.unless(!isIdle || purses.owed.of(key) == 0, "I20", "the court does not pay its debt to %s", key);
+            if (purses.bonds.of(key) > 0) {
+                MemberRecord record = court.record(key);
+                expect(
+                        "the bond and its staked part",
+                        key,
+                        List.of(purses.bonds.of(key), market.staked(key)),
+                        List.of(record.bond(), record.staked()));
+            }
+        }
+        expect("the account", "the court", court.liabilities(), ledger.balance(Money.account(Court.TAG)));
+        if (isIdle) {
+            expect(
+                    "the burnt money",
+                    "the court",
+                    market.burnt.get(),
+                    ledger.supply().retired());
+        }
+    }
+
+    /** The rarer checks: the ledger's own audit, the supply of each type, and the sums that ended warranties must not leave behind. */
+    void audit(Venue venue) {
+        expect(
+                "the audit",
+                "the ledger",
+                List.of(),
+                venue.state().service(Ledger.class).audit());
+        for (TypeSupply supply : venue.read(new ListTypes(Optional.empty()))) {
+            expect(
+                    "the sellers",
+                    supply.type(),
+                    market.offers.values().stream()
+                            .filter(quote ->
+                                    quote.shelf().type().equals(supply.type()) && quote.warranty() <= quote.lossLeft())
+                            .map(quote -> quote.shelf().seller())
+                            .sorted()
+                            .toList(),
+                    supply.providers().stream().sorted().toList());
+        }
+        Breach.unless(
+                Services.entries(requireNonNull(venue.state().servicesInForce().get(Court.NAME)))
+                        .noneMatch(entry -> entry.collection().startsWith("warranties")
+                                && entry.value().equals(0L)),
+                "I13",
+                "the court keeps a sum without warranties");
+    }
+
+    private static void expect(String what, Object owner, Object expected, Object actual) {
+        Breach.unless(
+                expected.equals(actual), "I20", "%s of %s should be %s instead of %s", what, owner, expected, actual);
+    }
+}

@@ -1,0 +1,107 @@
+package org.kingcobra.workload.consortium;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.RequestedOperation;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
+import org.kingcobra.sim.random.RandomStream;
+import org.kingcobra.sim.report.SimReport;
+import org.kingcobra.sim.scenario.Scenario;
+
+/** The {@link Commerce} of a consortium on one executor, which takes far more steps in a second. */
+public final class CommerceWorkload implements StandaloneWorkload {
+    public static final String NAME = "commerce";
+
+    private static final List<String> PARTIES = List.of("acme", "bolt", "cedar", "delta");
+    private static final String HOSTILE = "delta";
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public int length() {
+        return 400;
+    }
+
+    @Override
+    public String unit() {
+        return "commands";
+    }
+
+    @Override
+    public SimReport run(Scenario scenario) {
+        RandomStream random = RandomStream.named(scenario.seed(), NAME);
+        LoneGroup group = new LoneGroup(
+                PARTIES, Commerce.mounts(random.pick(List.of(Commerce.FEW_ESCROWS, 1_000))), thrown -> false);
+        SimReport.Marks marks = new SimReport.Marks();
+        return group.report(scenario, marks, () -> {
+            JudgedGroup venue = new JudgedGroup(group, new CommerceOracle(new ModelJournal(), marks));
+            venue.advance(ModelSales.DAY_MICROS);
+            Commerce commerce = new Commerce(venue, venue.oracle(), HOSTILE, PARTIES.subList(0, 3), random);
+            for (int step = 0; step < scenario.load().operationsPerClient(); step++) {
+                commerce.step();
+                switch (random.below(1_000)) {
+                    case 0, 1 -> commerce.hoard();
+                    case 2, 3, 4 -> commerce.serveBystander();
+                    case 5, 6 -> group.restore();
+                    case 7, 8 -> group.changeParty(random.pick(PARTIES.subList(1, 3)), Optional.of(group.newKey()));
+                    case 9 -> expelHostileParty(group);
+                    default -> {}
+                }
+            }
+            commerce.close();
+        });
+    }
+
+    private static void expelHostileParty(LoneGroup group) {
+        if (group.partyKeys().containsKey(HOSTILE)) {
+            group.changeParty(HOSTILE, Optional.empty());
+        }
+    }
+
+    /** Shows each batch to the oracle. */
+    private record JudgedGroup(LoneGroup group, CommerceOracle oracle) implements Venue {
+        @Override
+        public BatchExecutor state() {
+            return group.state();
+        }
+
+        @Override
+        public SortedMap<String, Identity> partyKeys() {
+            return group.partyKeys();
+        }
+
+        @Override
+        public Identity newKey() {
+            return group.newKey();
+        }
+
+        @Override
+        public Reply call(Identity key, RequestedOperation operation) {
+            Reply reply = group.call(key, operation);
+            oracle.executed(key.id(), operation, reply, state());
+            endBatch();
+            return reply;
+        }
+
+        @Override
+        public void advance(long micros) {
+            group.advance(micros);
+            endBatch();
+        }
+
+        private void endBatch() {
+            oracle.endBatch(
+                    group.takeEvents().stream()
+                            .flatMap(event -> CommerceOracle.decode(event.topic(), event.payload()).stream())
+                            .toList(),
+                    state());
+        }
+    }
+}

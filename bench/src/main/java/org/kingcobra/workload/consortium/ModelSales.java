@@ -1,0 +1,358 @@
+package org.kingcobra.workload.consortium;
+
+import static java.util.Objects.requireNonNull;
+import static org.kingcobra.bft.RefusedException.unless;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.court.CourtCommands.TradeSettled;
+import org.kingcobra.court.CourtStatus;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.mac.LedgerStatus;
+import org.kingcobra.request.MarketCommands.Buy;
+import org.kingcobra.request.MarketCommands.RegisterOffer;
+import org.kingcobra.request.MarketStatus;
+import org.kingcobra.request.OrderTerms;
+import org.kingcobra.request.RequestId;
+import org.kingcobra.request.TypeId;
+import org.kingcobra.request.TypeTerms;
+
+/**
+ * The expected offers, orders and warranties. It keeps no running sums, but adds up the unsettled sales for each decision. All
+ * sellers of a type have different prices, so their quality of service never decides a route.
+ */
+final class ModelSales {
+    static final long HOUR_MICROS = 3_600_000_000L;
+    static final long DAY_MICROS = 24 * HOUR_MICROS;
+    static final long WINDOW_MICROS = 2 * HOUR_MICROS;
+
+    /** The only type without a dispute window. */
+    static final TypeId FINAL_SALE = new TypeId(3);
+
+    private static final long FEE = 5;
+
+    enum SaleStage {
+        ORDERED,
+        DELIVERED,
+        DISPUTED
+    }
+
+    record Shelf(TypeId type, ClientId seller) {}
+
+    record Quotation(Shelf shelf, long price, long warranty, long lossLeft) {}
+
+    /** @param tried the parties that have had the order, including the present one */
+    record Assignment(RequestId id, Buy order, Quotation quote, List<String> tried, long deadlineMicros) {}
+
+    /** @param ofBond the part of the warranty that the bond covers */
+    record Sale(Assignment assignment, SaleStage stage, long ofBond, long dueMicros) {
+        RequestId id() {
+            return assignment.id();
+        }
+
+        Quotation quote() {
+            return assignment.quote();
+        }
+
+        ClientId seller() {
+            return quote().shelf().seller();
+        }
+
+        long warranty() {
+            return stage == SaleStage.ORDERED ? 0 : quote().warranty();
+        }
+
+        long fee() {
+            return stage == SaleStage.DISPUTED
+                            || !isDisputable(assignment.order().type())
+                    ? 0
+                    : FEE;
+        }
+
+        /** The ledger then returns all coins, whatever the stage. */
+        long escrowEndMicros() {
+            return assignment.deadlineMicros()
+                    + (isDisputable(assignment.order().type()) ? WINDOW_MICROS + 15 * DAY_MICROS : DAY_MICROS);
+        }
+    }
+
+    private record Letdown(TypeId type, ClientId buyer, String sellingParty) {}
+
+    final Map<RequestId, Sale> sales = new TreeMap<>();
+    final Map<Shelf, Quotation> offers = new LinkedHashMap<>();
+    final ModelJournal.Cell<Long> nowMicros;
+    final ModelJournal.Cell<Long> burnt;
+
+    private final ModelJournal journal;
+    private final ModelPurses purses;
+    private final Map<Letdown, Long> setbackEndsMicros = new LinkedHashMap<>();
+
+    ModelSales(ModelJournal journal, ModelPurses purses) {
+        this.journal = journal;
+        this.purses = purses;
+        nowMicros = journal.cell(0L);
+        burnt = journal.cell(0L);
+    }
+
+    private static boolean isDisputable(TypeId type) {
+        return !type.equals(FINAL_SALE);
+    }
+
+    static TypeTerms termsOf(TypeId type) {
+        return TypeTerms.NONE.withDisputeWindowMicros(isDisputable(type) ? WINDOW_MICROS : 0);
+    }
+
+    Sale sale(RequestId id) {
+        Breach.unless(sales.containsKey(id), "I20", "%s goes on after its end", id);
+        return requireNonNull(sales.get(id));
+    }
+
+    private long sum(Predicate<Sale> which, ToLongFunction<Sale> amount) {
+        return sales.values().stream().filter(which).mapToLong(amount).sum();
+    }
+
+    long staked(ClientId seller) {
+        return sum(sale -> sale.seller().equals(seller), Sale::ofBond);
+    }
+
+    private boolean isEscrowed(Sale sale) {
+        return nowMicros.get() < sale.escrowEndMicros();
+    }
+
+    long escrowed(ClientId key) {
+        return sum(
+                        sale -> isEscrowed(sale) && sale.id().buyer().equals(key),
+                        sale -> sale.quote().price() + sale.fee())
+                + sum(sale -> isEscrowed(sale) && sale.seller().equals(key), sale -> sale.warranty() - sale.ofBond());
+    }
+
+    private long spareBond(ClientId seller) {
+        return purses.bonds.of(seller) - ModelPurses.LEAST_BOND - staked(seller);
+    }
+
+    /** The money that a seller has beyond what one more warranty for this buyer needs. A party may lock as much as stays free. */
+    long moneyMargin(Quotation quote, ClientId buyer) {
+        ClientId seller = quote.shelf().seller();
+        return spareBond(seller)
+                + purses.free.of(seller)
+                - quote.warranty()
+                - sum(sale -> sale.seller().equals(seller) && isOfParty(sale, buyer), Sale::warranty);
+    }
+
+    /** The least limit on the loss under which a seller may lock one more warranty for this buyer. */
+    long lossNeeded(Quotation quote, ClientId buyer) {
+        return quote.warranty()
+                + sum(
+                        sale -> sale.quote().shelf().equals(quote.shelf()),
+                        sale -> sale.warranty() * (isOfParty(sale, buyer) ? 2 : 1));
+    }
+
+    boolean isOfParty(Sale sale, ClientId buyer) {
+        return purses.partyOf(sale.id().buyer()).equals(purses.partyOf(buyer));
+    }
+
+    private boolean isCovered(Quotation quote, ClientId buyer) {
+        Quotation present = offers.get(quote.shelf());
+        return quote.warranty() == 0
+                || (moneyMargin(quote, buyer) >= 0
+                        && (present == null || lossNeeded(quote, buyer) <= present.lossLeft()));
+    }
+
+    void offer(ClientId seller, RegisterOffer offer) {
+        unless(purses.bonds.of(seller) > 0, MarketStatus.NOT_A_MEMBER);
+        long warranty = isDisputable(offer.type())
+                ? (offer.price() * offer.warrantyPercent().orElse(200) + 99) / 100
+                : 0;
+        Shelf shelf = new Shelf(offer.type(), seller);
+        journal.put(
+                offers,
+                shelf,
+                new Quotation(shelf, offer.price(), warranty, offer.lossMax().orElse(Long.MAX_VALUE)));
+    }
+
+    void withdraw(Shelf shelf) {
+        unless(offers.containsKey(shelf), MarketStatus.NOT_OFFERED);
+        journal.remove(offers, shelf);
+    }
+
+    void buy(RequestId id, Buy order) {
+        unless(
+                order.terms().flatMap(OrderTerms::typeTerms).stream().allMatch(termsOf(order.type())::equals),
+                MarketStatus.TERMS_NOT_MET);
+        assign(
+                id,
+                order,
+                order.seller().isPresent() ? named(id.buyer(), order) : route(id.buyer(), order, List.of()),
+                List.of());
+    }
+
+    private Quotation named(ClientId buyer, Buy order) {
+        Shelf shelf = new Shelf(order.type(), order.seller().orElseThrow());
+        unless(offers.containsKey(shelf), MarketStatus.NOT_OFFERED);
+        Quotation quote = requireNonNull(offers.get(shelf));
+        unless(!shelf.seller().equals(buyer), MarketStatus.BUYER_IS_THE_PROVIDER);
+        unless(quote.price() <= order.priceMax(), MarketStatus.PRICE_IS_NOT_THE_QUOTE);
+        unless(hasWarranty(quote, order), MarketStatus.TERMS_NOT_MET);
+        unless(isCovered(quote, buyer), MarketStatus.WARRANTY_NOT_COVERED);
+        return quote;
+    }
+
+    private static boolean hasWarranty(Quotation quote, Buy order) {
+        return 100 * quote.warranty()
+                >= quote.price()
+                        * order.terms()
+                                .flatMap(OrderTerms::warrantyPercent)
+                                .orElse(isDisputable(order.type()) ? 200 : 0);
+    }
+
+    /** Each party gets one try, and ranks last after a setback. */
+    private Quotation route(ClientId buyer, Buy order, List<String> tried) {
+        List<Quotation> fitting = offers.values().stream()
+                .filter(quote -> quote.shelf().type().equals(order.type())
+                        && quote.price() <= order.priceMax()
+                        && hasWarranty(quote, order))
+                .filter(quote -> !quote.shelf().seller().equals(buyer)
+                        && !tried.contains(purses.partyOf(quote.shelf().seller())))
+                .toList();
+        unless(!fitting.isEmpty(), MarketStatus.NOT_OFFERED);
+        return fitting.stream()
+                .filter(quote -> isCovered(quote, buyer))
+                .min(Comparator.comparing((Quotation quote) ->
+                                setbackEndsMicros.getOrDefault(letdown(quote, buyer), 0L) > nowMicros.get())
+                        .thenComparingLong(Quotation::price))
+                .orElseThrow(() -> new RefusedException(MarketStatus.WARRANTY_NOT_COVERED));
+    }
+
+    private Letdown letdown(Quotation quote, ClientId buyer) {
+        return new Letdown(
+                quote.shelf().type(), buyer, purses.partyOf(quote.shelf().seller()));
+    }
+
+    private void setBack(Sale sale) {
+        journal.put(setbackEndsMicros, letdown(sale.quote(), sale.id().buyer()), nowMicros.get() + HOUR_MICROS);
+    }
+
+    private void assign(RequestId id, Buy order, Quotation quote, List<String> tried) {
+        long deadlineMicros = nowMicros.get() + HOUR_MICROS;
+        List<String> parties = Stream.concat(
+                        tried.stream(), Stream.of(purses.partyOf(quote.shelf().seller())))
+                .toList();
+        Sale sale = new Sale(
+                new Assignment(id, order, quote, parties, deadlineMicros), SaleStage.ORDERED, 0, deadlineMicros);
+        purses.take(id.buyer(), quote.price() + sale.fee());
+        journal.put(sales, id, sale);
+    }
+
+    /** The sale, if the sender may deliver or decline it. */
+    Sale awaiting(ClientId sender, RequestId id) {
+        Sale sale = sale(id);
+        unless(sale.seller().equals(sender), MarketStatus.NOT_THE_PROVIDER);
+        unless(sale.stage() == SaleStage.ORDERED, MarketStatus.ALREADY_REPLIED);
+        unless(nowMicros.get() < sale.dueMicros(), MarketStatus.DEADLINE_PASSED);
+        return sale;
+    }
+
+    /** The sale, if the sender may accept or dispute it. */
+    Sale disputable(ClientId sender, RequestId id) {
+        unless(id.buyer().equals(sender), CourtStatus.NOT_YOUR_TURN);
+        unless(sale(id).stage() == SaleStage.DELIVERED, CourtStatus.NOT_DISPUTABLE);
+        return sale(id);
+    }
+
+    void deliver(Sale sale) {
+        if (!isDisputable(sale.assignment().order().type())) {
+            pay(sale);
+            return;
+        }
+        unless(isCovered(sale.quote(), sale.id().buyer()), MarketStatus.WARRANTY_NOT_COVERED);
+        long ofBond = Math.min(sale.quote().warranty(), spareBond(sale.seller()));
+        purses.take(sale.seller(), sale.quote().warranty() - ofBond);
+        journal.put(
+                sales,
+                sale.id(),
+                new Sale(sale.assignment(), SaleStage.DELIVERED, ofBond, nowMicros.get() + WINDOW_MICROS));
+    }
+
+    /** After a decline or an expiry, an order that names no seller goes to the next party if it can. */
+    void fail(Sale sale, boolean hasRoom) {
+        end(sale);
+        Assignment old = sale.assignment();
+        if (old.order().seller().isEmpty()) {
+            setBack(sale);
+            journal.atomically(() -> {
+                unless(hasRoom, LedgerStatus.TOO_MANY_ESCROWS);
+                assign(old.id(), old.order(), route(old.id().buyer(), old.order(), old.tried()), old.tried());
+                return Reply.DONE;
+            });
+        }
+    }
+
+    void dispute(Sale sale) {
+        journal.put(sales, sale.id(), new Sale(sale.assignment(), SaleStage.DISPUTED, sale.ofBond(), Long.MAX_VALUE));
+    }
+
+    private void unlock(Sale sale) {
+        if (isEscrowed(sale)) {
+            purses.free.add(sale.id().buyer(), sale.quote().price() + sale.fee());
+            purses.free.add(sale.seller(), sale.warranty() - sale.ofBond());
+        }
+    }
+
+    private void end(Sale sale) {
+        unlock(sale);
+        journal.remove(sales, sale.id());
+    }
+
+    TradeSettled pay(Sale sale) {
+        end(sale);
+        long price = sale.quote().price();
+        long paid = isEscrowed(sale) ? price : 0;
+        purses.take(sale.id().buyer(), paid);
+        purses.free.add(sale.seller(), paid);
+        return new TradeSettled(sale.id(), price, /* isPaidToSeller= */ paid == price, 0);
+    }
+
+    /** The loser pays the arbiter. The buyer adds what a lost warranty lacks for that, and the rest of a warranty is burnt. */
+    TradeSettled decide(Sale sale, Verdict.Outcome outcome) {
+        TradeSettled settled = switch (outcome) {
+            case CONCEDED, UNJUDGED, UPHELD -> forfeit(sale);
+            case REJECTED, ABANDONED, UNDECIDED -> pay(sale);
+        };
+        long earned = outcome == Verdict.Outcome.UPHELD || outcome == Verdict.Outcome.REJECTED ? FEE : 0;
+        purses.owed.add(Commerce.ARBITER.id(), earned);
+        purses.owed.add(sale.id().buyer(), FEE - Math.max(0, earned - settled.warrantyLost()));
+        burnt.set(burnt.get() + Math.max(0, settled.warrantyLost() - earned));
+        return settled;
+    }
+
+    private TradeSettled forfeit(Sale sale) {
+        end(sale);
+        setBack(sale);
+        long lost = isEscrowed(sale) ? sale.warranty() : sale.ofBond();
+        purses.bonds.add(sale.seller(), -sale.ofBond());
+        purses.take(sale.seller(), lost - sale.ofBond());
+        Quotation offer = offers.get(sale.quote().shelf());
+        if (offer != null) {
+            journal.put(
+                    offers,
+                    offer.shelf(),
+                    new Quotation(
+                            offer.shelf(), offer.price(), offer.warranty(), Math.max(0, offer.lossLeft() - lost)));
+        }
+        return new TradeSettled(sale.id(), sale.quote().price(), /* isPaidToSeller= */ false, lost);
+    }
+
+    void advanceTo(long micros) {
+        sales.values().stream().filter(sale -> sale.escrowEndMicros() <= micros).forEach(this::unlock);
+        nowMicros.set(micros);
+    }
+}
