@@ -22,11 +22,14 @@ groups:
         annotations:
           summary: "One more fault may stop the group. Suspend maintenance, and run kingcobra status."
       # It fires unless a quorum of the voters is known to be ready. A replica that starts does not know the quorum yet.
+      # A party that scrapes fewer replicas than a quorum relies on their own view.
       - alert: KingCobraNoQuorum
         expr: >-
           group by (job) (up{job=~"kingcobra.*"}) unless
           sum by (job) (kingcobra_health{state=~"ready|clock_ahead"} unless ignoring (state) kingcobra_is_voter == 0)
           >= (quantile by (job) (0.5, kingcobra_quorum > 0) or group by (job) (up{job=~"kingcobra.*"}))
+          unless (group by (job) (kingcobra_health{state=~"ready|clock_ahead"} == 1) and group by (job) (kingcobra_party_keys)
+          and count by (job) (present_over_time(kingcobra_quorum[1d])) < min by (job) (kingcobra_quorum))
         for: 1m
         labels: {severity: critical}
         annotations:

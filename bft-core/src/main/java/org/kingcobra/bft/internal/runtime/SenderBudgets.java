@@ -96,9 +96,9 @@ public final class SenderBudgets {
         bucket(key, nowMicros).add(-SIGNATURE_STEPS - operations * OPERATION_STEPS);
     }
 
-    /** On a frame that a suspended party sends as a client: charge so much that about ten frames or 100 kB pass in a second. */
+    /** On a frame that a suspended party sends as a client: charge so much that about ten frames or 10 kB pass in a second. */
     public synchronized void chargeSuspended(ClientId key, int bytes, long nowMicros) {
-        bucket(key, nowMicros).add(-STEPS_PER_MICRO * (100_000 + 10L * bytes));
+        bucket(key, nowMicros).add(-STEPS_PER_MICRO * (100_000 + 100L * bytes));
     }
 
     /** On a malformed frame: empty the bucket, and pause the key for at least a second. */

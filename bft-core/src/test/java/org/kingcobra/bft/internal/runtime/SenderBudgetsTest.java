@@ -109,12 +109,12 @@ class SenderBudgetsTest {
     }
 
     @Test
-    void aSuspendedKeyWaitsATenthOfASecondForEachFrameAndASecondForEach100Kilobytes() {
+    void aSuspendedKeyWaitsATenthOfASecondForEachFrameAndASecondForEachTenKilobytes() {
         SenderBudgets own = new SenderBudgets();
         ClientId key = ClientId.AUTHORITY;
         own.chargeSuspended(key, 1 << 20, 0);
         long before = own.pauseMicros(key, 0);
-        own.chargeSuspended(key, 100_000, 0);
+        own.chargeSuspended(key, 10_000, 0);
         assertEquals(before + 1_100_000, own.pauseMicros(key, 0));
     }
 }

@@ -200,6 +200,16 @@ class AlertRulesTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"ready, ''", "no_quorum, NoQuorum"})
+    void aPartyThatScrapesOnlyItsOwnReplicaReliesOnItsViewOfTheQuorum(String state, String alerts) throws Exception {
+        String own = "job=\"kingcobra\",instance=\"r0\"";
+        add("up", own, "1x10");
+        replica(own, state, new GroupSize(4), /* isVoter= */ true);
+        addByParty("keys", own, "0 0 0 0", "");
+        assertCritical(alerts);
+    }
+
     @Test
     void aReplicaThatCatchesUpBlamesNoParty() throws Exception {
         for (String party : List.of("acme", "bolt", "cedar", "delta")) {
