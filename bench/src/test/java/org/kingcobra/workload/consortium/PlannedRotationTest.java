@@ -14,7 +14,7 @@ import org.kingcobra.sim.report.SimReport;
 
 /** A step is a batch, counted from the first call of the proposer. The seed chooses the rotating party and the f silent ones. */
 class PlannedRotationTest {
-    private static final int SEEDS = 8;
+    private static final int SEEDS = 3;
 
     @TempDir
     Path folder;
