@@ -74,6 +74,19 @@ class SeveralMachinesIT {
         assertTrue(expect(0, folder, govern + "--as bob --if-configuration 1 replace 3 next")
                 .contains("Replica 4 takes the vote of replica 3"));
         assertTrue(expect(2, folder, "status --config group").contains("got a folder"));
+        decideUnderAnId(folder, govern);
+    }
+
+    private static void decideUnderAnId(Path folder, String govern) {
+
+        String change = " clients --id open-1 open";
+        expect(4, folder, govern + "--as alice" + change);
+        assertTrue(expect(0, folder, govern + "--as bob pending")
+                .contains("proposal 2: under the id open-1, serve every client"));
+        expect(0, folder, govern + "--as bob" + change);
+        expect(0, folder, govern + "--as gateway" + change);
+        assertTrue(expect(0, folder, govern + "--as gateway approve 2").contains("proposal 2 has already run: DONE"));
+        assertTrue(expect(1, folder, govern + "--as gateway approve 3").contains("no open proposal"));
     }
 
     private static void saveAndVerifyAReceipt(Path folder) {

@@ -252,7 +252,7 @@ class VerifyCommandTest {
         Files.write(folder.resolve("file"), receipt("alice", "balance").toByteArray());
         ConfigurationChain chain = config.chain();
         List<Identity> voters = new ArrayList<>(REPLICAS);
-        for (int retired = 0; retired < 2; retired++) {
+        for (int retired = 0; retired < 3; retired++) {
             Identity successor = Identities.wellKnown("successor " + retired);
             Configuration next = chain.newest().with(retired, new Configuration.Member(successor.id(), "", true));
             ChainLink link = ChainLink.unsigned(next);

@@ -327,6 +327,7 @@ class HistoryCommandIT {
         Proposal grant = parties.get(1).proposals().get(0);
         assertThrows(MoreApprovalsNeededException.class, () -> parties.get(1).approve(grant));
         assertTrue(parties.get(2).approve(grant).isDone());
+        assertTrue(parties.get(0).approve(grant).isDone());
         ByteString noKeys = CoreCommandProto.newBuilder()
                 .setAuthority(AuthorityCommandProto.newBuilder().setAuthority(AuthorityProto.getDefaultInstance()))
                 .build()
@@ -378,6 +379,7 @@ class HistoryCommandIT {
         bank Total {} -> DONE "120"
         acme Grant {"amount":"1000"} -> APPROVAL_RECORDED "proposal 1 has 1 of 3 approvals"
         cargo Grant {"amount":"1000"} -> DONE "1120" (approves proposal 1)
+        acme Grant {"amount":"1000"} -> DONE "1120" (repeats proposal 1)
         bank Close {} -> DONE "1120"
         """.lines().forEach(line -> assertTrue(calls.contains(line), line + " in " + calls));
         assertTrue(calls.stream().noneMatch(line -> line.startsWith("VALID") || line.contains("\"5000\"")));
@@ -385,7 +387,7 @@ class HistoryCommandIT {
 
     @Test
     void filtersChooseByCallerTypeAndTime() {
-        assertEquals(3, calls("--type", "Grant", "--since", "2020-01-01").size());
+        assertEquals(4, calls("--type", "Grant", "--since", "2020-01-01").size());
         assertEquals(1, calls("--type", "Grant", "--party", "cargo").size());
         assertEquals(
                 1,
