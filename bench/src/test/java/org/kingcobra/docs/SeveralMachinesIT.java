@@ -78,7 +78,6 @@ class SeveralMachinesIT {
     }
 
     private static void decideUnderAnId(Path folder, String govern) {
-
         String change = " clients --id open-1 open";
         expect(4, folder, govern + "--as alice" + change);
         assertTrue(expect(0, folder, govern + "--as bob pending")

@@ -73,6 +73,15 @@ public final class CertifiedHistory {
             OldReceipt receipt, List<Path> folders, GroupConfig trusted, HistoryReplay.Listener listener)
             throws IOException {
         long batch = receipt.call().sequence();
+        if (lineage(trusted).stream()
+                .flatMap(group -> group.succession().stream())
+                .anyMatch(from -> batch > from.sequence()
+                        && from.predecessor()
+                                .genesis()
+                                .groupId()
+                                .equals(receipt.file().group()))) {
+            return Confirmation.REFUTED; // The recovery has dropped its batch.
+        }
         CertifiedHistory history = prove(folders, trusted, batch, batch, listener);
         HistoryProof.Span span = history.newest();
         boolean isEqual = false;
