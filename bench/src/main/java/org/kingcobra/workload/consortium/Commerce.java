@@ -51,7 +51,7 @@ final class Commerce {
     private final CommerceOracle oracle;
     private final Merchants merchants;
     private final RandomStream random;
-    private final String hostile;
+
     private final List<Identity> traders = new ArrayList<>();
     private final Identity bystander;
     private final Identity shop;
@@ -62,7 +62,7 @@ final class Commerce {
     Commerce(Venue venue, CommerceOracle oracle, String hostile, List<String> honest, RandomStream random) {
         this.venue = venue;
         this.oracle = oracle;
-        this.hostile = hostile;
+
         this.random = random;
         merchants = new Merchants(venue, oracle);
         oracle.purses.parties.put(ClientId.AUTHORITY, "the authority");
@@ -175,7 +175,7 @@ final class Commerce {
 
     /** The hostile party fills some of the ledger's tables, and the bystander does business at once. */
     void hoard() {
-        oracle.expectHoarding(hostile);
+        oracle.expectHoarding(bystander.id());
         if (random.below(3) == 0) {
             hoarder.fillParticipants();
         }
@@ -186,11 +186,11 @@ final class Commerce {
         serveBystander();
     }
 
-    /** I31: the bystander gets new money, pays, and buys from the honest seller after at most one silent party. */
+    /** I31: the bystander gets new money, pays and buys from the honest seller after at most one silent party. */
     void serveBystander() {
         Reply minted = merchants.govern(new MintAmount(8_888, bystander.id()));
         Breach.unless(minted.isDone(), "I31", "the parties cannot mint: %s", minted);
-        merchants.demand(bystander, new Money.Pay(shop.id(), 50L + random.below(1_000)));
+
         RequestId id =
                 merchants.demand(bystander, new Buy(SHOP, SHOP_PRICE, "order")).request();
         if (!oracle.market.sale(id).seller().equals(shop.id())) {
@@ -199,6 +199,7 @@ final class Commerce {
         while (oracle.market.sale(id).dueMicros() <= venue.state().agreedTimeMicros()) {
             venue.advance(1_000); // Other timers may come first.
         }
+        merchants.demand(bystander, new Money.Pay(shop.id(), 20L + 100 * random.below(80)));
         merchants.demand(shop, new Deliver(id, "goods"));
         merchants.demand(bystander, new AcceptGoods(id));
     }

@@ -87,8 +87,8 @@ final class CommerceOracle {
 
     private boolean hasChanged;
 
-    /** Full tables may refuse any escrow of this party. */
-    private Optional<String> hoarder = Optional.empty();
+    /** Present once the hostile party has filled the tables. Only this buyer is sure to stay within its share. */
+    private Optional<ClientId> bystander = Optional.empty();
 
     CommerceOracle(ModelJournal journal, SimReport.Marks marks) {
         this.journal = journal;
@@ -103,8 +103,8 @@ final class CommerceOracle {
         return payload;
     }
 
-    void expectHoarding(String party) {
-        hoarder = Optional.of(party);
+    void expectHoarding(ClientId modestBuyer) {
+        bystander = Optional.of(modestBuyer);
     }
 
     boolean judges(ByteString payload) {
@@ -150,7 +150,7 @@ final class CommerceOracle {
         }
     }
 
-    /** I31: full tables may refuse only a hoarder, or a buyer whose party has other sales under way. */
+    /** I31: full tables may refuse only the escrows of a buyer that may be beyond its share. */
     private boolean mayBeRefused(ClientId client, Object request, Reply reply, BatchExecutor state) {
         if (!purses.parties.containsKey(client) || request instanceof Mint) {
             return !reply.isDone();
@@ -171,9 +171,9 @@ final class CommerceOracle {
 
     private boolean mayLackRoom(ClientId buyer, int ownSales, BatchExecutor state) {
         int escrows = state.service(Ledger.class).configuration().budget().escrows();
-        boolean isScarce = hoarder.isPresent() || 3 * (market.sales.size() + 1) > escrows / 2;
+        boolean isScarce = bystander.isPresent() || 3 * (market.sales.size() + 1) > escrows / 2;
         return isScarce
-                && (hoarder.equals(Optional.of(purses.partyOf(buyer)))
+                && (!bystander.orElse(buyer).equals(buyer)
                         || market.sales.values().stream()
                                         .filter(sale -> market.isOfParty(sale, buyer))
                                         .count()

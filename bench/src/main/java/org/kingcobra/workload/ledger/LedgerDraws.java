@@ -316,10 +316,15 @@ final class LedgerDraws {
             case 2 -> new Money.PayCoins(any.receiver(), any.coinIds(client));
             case 3 -> new Money.Payout(any.receiver(), any.amount(coins.balance(Cashier.ACCOUNT)), "prize");
             case 4 -> new Money.Burn(any.amount(coins.balance(Cashier.ACCOUNT)));
-            case 5 -> new Money.HoldFor(other, hold(other));
+            case 5 -> isScattered(other) ? hold(client) : new Money.HoldFor(other, hold(other));
             case 6 -> new Money.HoldCoins(any.receiver(), any.coinIds(client), any.timeout());
             default -> hold(client);
         };
+    }
+
+    /** An escrow of widely scattered coins counts against their holder. The model cannot know that for coins that the ledger chooses. */
+    private boolean isScattered(ClientId holder) {
+        return ModelCoins.rolls(Lists.transform(coins.free(holder), ModelCoins.Piece::serial)) > 20;
     }
 
     private void closeEscrow() {

@@ -41,6 +41,9 @@ final class ModelPayments {
     private final ModelStatements statements;
     private boolean isCashierGranted;
 
+    /** The ledger merges only the coins in a holder's list, which has a limit. */
+    private boolean mayHaveUnlistedCoins;
+
     ModelPayments(ModelCoins coins, ModelStatements statements) {
         this.coins = coins;
         this.statements = statements;
@@ -190,6 +193,7 @@ final class ModelPayments {
 
     /** The part of an amount that may move now. */
     long payable(ClientId payer, ClientId payee, long amount, LedgerStep step) {
+        noteLongList();
         unless(amount > 0, LedgerStatus.AMOUNT_NOT_POSITIVE);
         unless(amount <= coins.balance(payer), LedgerStatus.INSUFFICIENT_FUNDS);
         long movable = coins.movable(payer, payee);
@@ -231,7 +235,8 @@ final class ModelPayments {
         step.check(
                 hops <= HOPS_MAX || paid.size() > HOPS_MAX / 2 || coins.isNearlyFull(),
                 "merges beyond its bound on hops");
-        if (payee.equals(Cashier.ACCOUNT) && hops < HOPS_MAX / 2 && !coins.mayLackChange()) {
+        noteLongList();
+        if (payee.equals(Cashier.ACCOUNT) && !mayHaveUnlistedCoins && hops < HOPS_MAX / 2 && !coins.mayLackChange()) {
             // This account never locks a coin, so the ledger may merge all that it has received by amount.
             long small = small(payee)
                     .filter(coin -> !ModelCoins.isNamed(coin.newest().kind())
@@ -240,6 +245,10 @@ final class ModelPayments {
             step.check(small <= SMALL_COINS_MAX, "leaves its payee with many small coins");
         }
         return payment;
+    }
+
+    private void noteLongList() {
+        mayHaveUnlistedCoins |= coins.free(Cashier.ACCOUNT).size() > HOPS_MAX;
     }
 
     private Stream<ModelCoins.Piece> small(ClientId holder) {
