@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The pages of a {@link Column}, which stay as they were while the column changes.
+ * The pages of a {@link LongColumn}, which stay as they were while the column changes.
  *
  * <p>One batch of random writes touches every page of a large column. Copying them all would stall the replica after
  * each checkpoint. So a page first keeps only the values that were overwritten, and is copied when these are many.
@@ -24,11 +24,9 @@ final class ColumnPages {
     private static final int INITIAL_UNDO_BYTES = 64;
     private static final byte[] EMPTY = {};
     private static final VarHandle CHAR = MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private final Column column;
-    private final int elementBytes;
+    private final LongColumn column;
     private final int pageBytes;
     private final int pageShift;
     /** The newest version of each page, while it depends on the column. */
@@ -39,11 +37,10 @@ final class ColumnPages {
 
     private byte[] scratch = EMPTY;
 
-    ColumnPages(Column column, int elementBytes, int pageBytes) {
+    ColumnPages(LongColumn column, int pageBytes) {
         this.column = column;
-        this.elementBytes = elementBytes;
         this.pageBytes = pageBytes;
-        this.pageShift = Integer.numberOfTrailingZeros(pageBytes / elementBytes);
+        this.pageShift = Integer.numberOfTrailingZeros(pageBytes / Long.BYTES);
     }
 
     /** To be called before an element is overwritten. Appending needs no call. */
@@ -51,7 +48,7 @@ final class ColumnPages {
         int page = index >> pageShift;
         Version version = page < versions.length ? versions[page] : null;
         if (version != null) {
-            version.keep((index * elementBytes) & (pageBytes - 1), oldValue);
+            version.keep((index * Long.BYTES) & (pageBytes - 1), oldValue);
         }
     }
 
@@ -68,7 +65,7 @@ final class ColumnPages {
     void truncating(int size) {
         for (int page = size >> pageShift; page < versions.length; page++) {
             Version version = versions[page];
-            if (version != null && (page << pageShift) + version.length / elementBytes > size) {
+            if (version != null && (page << pageShift) + version.length / Long.BYTES > size) {
                 version.detach();
             }
         }
@@ -85,7 +82,7 @@ final class ColumnPages {
     }
 
     private Version current(int page) {
-        int length = Math.min(1 << pageShift, column.size() - (page << pageShift)) * elementBytes;
+        int length = Math.min(1 << pageShift, column.size() - (page << pageShift)) * Long.BYTES;
         Version last = versions[page];
         if (last != null && last.undoBytes == 0 && last.length == length) {
             return last;
@@ -125,17 +122,13 @@ final class ColumnPages {
         }
 
         void keep(int offset, long oldValue) {
-            int end = undoBytes + Character.BYTES + elementBytes;
+            int end = undoBytes + Character.BYTES + Long.BYTES;
             if (end > undo.length && !growUndo()) {
                 detach();
                 return;
             }
             CHAR.set(undo, undoBytes, (char) offset);
-            if (elementBytes == Long.BYTES) {
-                LONG.set(undo, undoBytes + Character.BYTES, oldValue);
-            } else {
-                INT.set(undo, undoBytes + Character.BYTES, (int) oldValue);
-            }
+            LONG.set(undo, undoBytes + Character.BYTES, oldValue);
             undoBytes = end;
         }
 
@@ -164,14 +157,12 @@ final class ColumnPages {
             } else if (newer != null) {
                 newer.read(to, bytes);
             } else {
-                column.write(page << pageShift, bytes / elementBytes, ByteBuffer.wrap(to));
+                column.write(page << pageShift, bytes / Long.BYTES, ByteBuffer.wrap(to));
             }
-            for (int at = undoBytes - elementBytes; at > 0; at -= Character.BYTES + elementBytes) {
+            for (int at = undoBytes - Long.BYTES; at > 0; at -= Character.BYTES + Long.BYTES) {
                 int offset = (char) CHAR.get(undo, at - Character.BYTES);
-                if (offset < bytes && elementBytes == Long.BYTES) {
+                if (offset < bytes) {
                     LONG.set(to, offset, (long) LONG.get(undo, at));
-                } else if (offset < bytes) {
-                    INT.set(to, offset, (int) INT.get(undo, at));
                 }
             }
             return to;

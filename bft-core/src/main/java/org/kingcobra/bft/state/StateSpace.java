@@ -69,11 +69,6 @@ public final class StateSpace {
         return add(collection, new LongColumn(collection, journal));
     }
 
-    /** Declares a dense array of {@code int} values. */
-    public IntColumn ints(String collection) {
-        return add(collection, new IntColumn(collection, journal));
-    }
-
     /**
      * Declares a collection that the service implements itself. Its changes can be undone only if it implements
      * {@link Journal.Undoable}.

@@ -34,25 +34,22 @@ class ColumnProperties {
 
     private record Step(Kind kind, int number, int value) {}
 
-    /** A mark in the journal, and the contents of the lists at that time. */
-    private record Mark(int journal, List<Long> longs, List<Integer> ints) {}
+    /** A mark in the journal, and the contents of the list at that time. */
+    private record Mark(int journal, List<Long> longs) {}
 
-    /** Both columns on one journal, and the lists that they should equal. */
+    /** A column, and the list that it should equal. */
     private static final class Pair {
         final Journal journal = new Journal();
         final LongColumn longs = new LongColumn("test", journal);
-        final IntColumn ints = new IntColumn("test", journal);
         final Deque<Mark> marks = new ArrayDeque<>();
         List<Long> longModel = new ArrayList<>();
-        List<Integer> intModel = new ArrayList<>();
 
         void take(Step step) throws MalformedStateException {
             switch (step.kind) {
                 case SET -> set(step);
                 case ADD -> add(step.value);
                 case GROW -> grow(step.number);
-                case MARK ->
-                    marks.push(new Mark(journal.mark(), new ArrayList<>(longModel), new ArrayList<>(intModel)));
+                case MARK -> marks.push(new Mark(journal.mark(), new ArrayList<>(longModel)));
                 case UNDO -> undo();
                 case COMMIT -> commit();
                 case ROOT -> assertEquals(rebuilt().longs.root(), longs.root());
@@ -65,24 +62,18 @@ class ColumnProperties {
                 int index = step.number % longModel.size();
                 longs.set(index, step.value);
                 longModel.set(index, (long) step.value);
-                ints.set(index, step.value);
-                intModel.set(index, step.value);
             }
         }
 
         private void add(int value) {
             assertEquals(longModel.size(), longs.add(value));
-            assertEquals(intModel.size(), ints.add(value));
             longModel.add((long) value);
-            intModel.add(value);
         }
 
         private void grow(int count) {
             longs.grow(count);
-            ints.grow(count);
             for (int i = 0; i < count; i++) {
                 longModel.add(0L);
-                intModel.add(0);
             }
         }
 
@@ -91,7 +82,6 @@ class ColumnProperties {
                 Mark mark = marks.pop();
                 journal.undoTo(mark.journal);
                 longModel = mark.longs;
-                intModel = mark.ints;
             }
         }
 
@@ -102,37 +92,28 @@ class ColumnProperties {
 
         private void restore() throws MalformedStateException {
             List<Page> longChunks = longs.pages();
-            List<Page> intChunks = ints.pages();
             add(77); // Old values must not reappear.
             grow(20_000);
             longs.restore(longChunks);
-            ints.restore(intChunks);
             longModel = longModel.subList(0, longs.size());
-            intModel = intModel.subList(0, ints.size());
             longModel = new ArrayList<>(longModel);
-            intModel = new ArrayList<>(intModel);
             commit();
         }
 
         Pair rebuilt() {
             Pair fresh = new Pair();
             longModel.forEach(fresh.longs::add);
-            intModel.forEach(fresh.ints::add);
             return fresh;
         }
 
         void assertEqualToModel() {
             assertEquals(longModel.size(), longs.size());
-            assertEquals(intModel.size(), ints.size());
             for (int i = 0; i < longModel.size(); i++) {
                 assertEquals(longModel.get(i), longs.get(i));
-                assertEquals(intModel.get(i), ints.get(i));
             }
             Pair rebuilt = rebuilt();
             assertEquals(rebuilt.longs.root(), longs.root());
-            assertEquals(rebuilt.ints.root(), ints.root());
             assertEquals(rebuilt.longs.pages(), longs.pages());
-            assertEquals(rebuilt.ints.pages(), ints.pages());
         }
     }
 
@@ -168,9 +149,7 @@ class ColumnProperties {
         pair.add(5);
         pair.journal.undoTo(0);
         pair.longs.grow(1);
-        pair.ints.grow(1);
         assertEquals(0, pair.longs.get(0));
-        assertEquals(0, pair.ints.get(0));
     }
 
     @Example
@@ -191,24 +170,21 @@ class ColumnProperties {
         pair.grow(3);
         assertThrows(IndexOutOfBoundsException.class, () -> pair.longs.get(3));
         assertThrows(IndexOutOfBoundsException.class, () -> pair.longs.set(-1, 0));
-        assertThrows(IndexOutOfBoundsException.class, () -> pair.ints.get(-1));
-        assertThrows(IndexOutOfBoundsException.class, () -> pair.ints.set(3, 0));
-        assertThrows(IllegalArgumentException.class, () -> pair.ints.grow(-1));
+        assertThrows(IndexOutOfBoundsException.class, () -> pair.longs.get(-1));
+        assertThrows(IndexOutOfBoundsException.class, () -> pair.longs.set(3, 0));
+        assertThrows(IllegalArgumentException.class, () -> pair.longs.grow(-1));
     }
 
     @Property(tries = 200)
     void pagesOfAnyBytesRestoreOrAreMalformed(@ForAll @Size(max = 4) List<@Size(max = 20) byte[]> bytes) {
         List<Page> pages =
                 bytes.stream().map(ByteString::copyFrom).map(Page::of).toList();
-        restoreOrRefuse(new LongColumn("test", new Journal()), pages, Long.BYTES);
-        restoreOrRefuse(new IntColumn("test", new Journal()), pages, Integer.BYTES);
+        restoreOrRefuse(new LongColumn("test", new Journal()), pages);
     }
 
-    private static void restoreOrRefuse(Column column, List<Page> pages, int elementBytes) {
+    private static void restoreOrRefuse(LongColumn column, List<Page> pages) {
         boolean isWhole = pages.size() < 2
-                && pages.stream()
-                        .map(page -> page.bytes().size())
-                        .allMatch(size -> size > 0 && size % elementBytes == 0);
+                && pages.stream().map(page -> page.bytes().size()).allMatch(size -> size > 0 && size % Long.BYTES == 0);
         if (!isWhole) {
             assertThrows(MalformedStateException.class, () -> column.restore(pages));
             return;

@@ -24,7 +24,7 @@ class FrozenStateProperties {
         final Journal journal = new Journal(PAGE_BYTES);
         final StateSpace space = new StateSpace("space", journal);
         final LongColumn longs = space.longs("longs");
-        final IntColumn ints = space.ints("ints");
+        final LongColumn others = space.longs("others");
         final ReplicatedMap<Long, String> map = space.map("map", Codec.LONG, Codec.STRING);
         final ReplicatedCell<Long> cell = space.cell("cell", Codec.LONG, 0L);
 
@@ -32,13 +32,13 @@ class FrozenStateProperties {
             int number = random.nextInt(200);
             switch (random.nextInt(5)) {
                 case 0 -> longs.add(number);
-                case 1 -> ints.grow(number % 20);
+                case 1 -> others.grow(number % 20);
                 case 2 -> map.put((long) number, "x".repeat(random.nextInt(40)));
                 case 3 -> map.remove((long) number);
                 default -> {
                     cell.set((long) number);
-                    if (ints.size() > number) {
-                        ints.set(number, random.nextInt());
+                    if (others.size() > number) {
+                        others.set(number, random.nextInt());
                     }
                     if (longs.size() > number) {
                         longs.set(number, random.nextInt());
@@ -59,8 +59,8 @@ class FrozenStateProperties {
             for (int i = 0; i < longs.size(); i++) {
                 other.longs.add(longs.get(i));
             }
-            for (int i = 0; i < ints.size(); i++) {
-                other.ints.add(ints.get(i));
+            for (int i = 0; i < others.size(); i++) {
+                other.others.add(others.get(i));
             }
             new TreeMap<>(map.view()).descendingMap().forEach(other.map::put);
             other.cell.set(cell.get());
@@ -133,12 +133,12 @@ class FrozenStateProperties {
         Random random = new Random(seed);
         Journal journal = new Journal(2_048);
         LongColumn longs = new LongColumn("test", journal);
-        IntColumn ints = new IntColumn("test", journal);
+        LongColumn others = new LongColumn("test", journal);
         List<List<Page>> kept = new ArrayList<>();
         List<ByteString> expected = new ArrayList<>();
         for (int command = 0; command < 80; command++) {
             longs.grow(1 + random.nextInt(40));
-            ints.grow(longs.size() - ints.size());
+            others.grow(longs.size() - others.size());
             int[] indexes = random.ints(random.nextInt(1 << random.nextInt(8)), 0, longs.size())
                     .toArray();
             int[] pairs = Arrays.stream(indexes)
@@ -150,9 +150,9 @@ class FrozenStateProperties {
                     pairs.length,
                     random.longs(pairs.length).toArray(),
                     random.longs(pairs.length).toArray());
-            Arrays.stream(indexes).forEach(index -> ints.set(index, random.nextInt()));
-            for (Column column : List.of(longs, ints)) {
-                ByteBuffer bytes = ByteBuffer.allocate(column.size() * (column == longs ? Long.BYTES : Integer.BYTES));
+            Arrays.stream(indexes).forEach(index -> others.set(index, random.nextInt()));
+            for (LongColumn column : List.of(longs, others)) {
+                ByteBuffer bytes = ByteBuffer.allocate(column.size() * Long.BYTES);
                 column.write(0, column.size(), bytes);
                 expected.add(ByteString.copyFrom(bytes));
                 kept.add(column.pages());

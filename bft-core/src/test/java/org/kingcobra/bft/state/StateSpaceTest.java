@@ -77,7 +77,7 @@ class StateSpaceTest {
 
     @Test
     void twoCollectionsCannotHaveOneName() {
-        assertThrows(IllegalArgumentException.class, () -> space.ints("longs"));
+        assertThrows(IllegalArgumentException.class, () -> space.cell("longs", Codec.LONG, 0L));
     }
 
     @Test

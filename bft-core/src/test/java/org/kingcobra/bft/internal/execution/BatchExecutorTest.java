@@ -27,7 +27,7 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.Codec;
-import org.kingcobra.bft.state.IntColumn;
+import org.kingcobra.bft.state.LongColumn;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.ReplicatedCell;
 import org.kingcobra.bft.state.ReplicatedMap;
@@ -259,12 +259,12 @@ class BatchExecutorTest {
         static final Mount MOUNT = new Mount(TAG, "notes", Notes::new);
 
         private final ReplicatedMap<Long, String> notes;
-        private final IntColumn lengths;
+        private final LongColumn lengths;
         private final ReplicatedCell<Long> heardTime;
 
         Notes(StateSpace state) {
             notes = state.map("notes", Codec.LONG, Codec.STRING);
-            lengths = state.ints("lengths");
+            lengths = state.longs("lengths");
             heardTime = state.cell("time", Codec.LONG, 0L);
         }
 
