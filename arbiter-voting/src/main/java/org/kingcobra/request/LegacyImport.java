@@ -90,14 +90,6 @@ public record LegacyImport(
         return ByteString.copyFrom(clean);
     }
 
-    /** How often a message with this name occurs in the file. */
-    public long occurrences(LegacyMessage.Name name) {
-        long first =
-                applied.stream().filter(message -> message.name().equals(name)).count();
-        return first
-                + duplicates.stream().filter(again -> again.name().equals(name)).count();
-    }
-
     private static final class Reading {
         private final Map<LegacyMessage.Name, LegacyMessage> applied = new LinkedHashMap<>();
         private final List<Duplicate> duplicates = new ArrayList<>();

@@ -47,12 +47,6 @@ public record PurchaseOrder(
         MarketArguments.timeFrame(timeFrameMicros);
     }
 
-    /** Accepts an offer as it stands, for a type without a schema. */
-    public static PurchaseOrder accepting(ServiceOffer offer, MessageId message, List<CoinId> coins, ByteString body) {
-        return new PurchaseOrder(
-                message, offer.type(), Optional.of(offer.provider()), offer.price(), coins, 0, body, Optional.empty());
-    }
-
     OrderTerms signed() {
         return terms.orElse(OrderTerms.USUAL);
     }

@@ -43,14 +43,4 @@ public record TypeTerms(long disputeWindowMicros, int defectPermille, long price
     public TypeTerms withDefectPermille(int permille) {
         return new TypeTerms(disputeWindowMicros, permille, priceMax, value);
     }
-
-    /** The same terms with another highest price, in the ledger's unit of value. */
-    public TypeTerms withPriceMax(long highest) {
-        return new TypeTerms(disputeWindowMicros, defectPermille, highest, value);
-    }
-
-    /** The same terms with another appraised value, in the ledger's unit of value; 0 for none. */
-    public TypeTerms withValue(long worth) {
-        return new TypeTerms(disputeWindowMicros, defectPermille, priceMax, worth);
-    }
 }

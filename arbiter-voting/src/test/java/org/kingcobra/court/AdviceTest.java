@@ -122,7 +122,11 @@ class AdviceTest {
                 APPRAISED,
                 "appraised",
                 Optional.empty(),
-                TypeTerms.NONE.withValue(45).withPriceMax(100)));
+                new TypeTerms(
+                        TypeTerms.NONE.disputeWindowMicros(),
+                        TypeTerms.NONE.defectPermille(),
+                        /* priceMax= */ 100,
+                        /* value= */ 45)));
         Map<String, Long> prices =
                 ImmutableMap.of("fair", 20L, "ring a", 50L, "ring b", 50L, "supplier", 50L, "dear", 100L);
         Map<String, Party> sellers = Maps.toMap(prices.keySet(), name -> court.seller(name, 0));

@@ -28,7 +28,6 @@ class LegacyImportTest {
         LegacyImport read = LegacyImport.of(ByteString.copyFrom(Files.readAllBytes(file.get())));
         assertEquals(35, read.records());
         assertEquals(3, read.applied().size());
-        assertEquals(33, read.occurrences(request(INITIALISATION)));
         assertEquals(32, read.duplicates().size());
         assertTrue(read.duplicates().stream()
                 .allMatch(again -> again.name().id().equals(INITIALISATION) && again.sameContent()));

@@ -162,7 +162,15 @@ final class MarketBench {
 
     PurchaseOrder haircut(Identity buyer, Identity seller, List<CoinId> coins) {
         ServiceOffer offer = market().offer(HAIRCUT, seller.id()).orElseThrow();
-        return PurchaseOrder.accepting(offer, nextId(buyer), coins, bytes("short, please"));
+        return new PurchaseOrder(
+                nextId(buyer),
+                offer.type(),
+                Optional.of(offer.provider()),
+                offer.price(),
+                coins,
+                0,
+                bytes("short, please"),
+                Optional.empty());
     }
 
     /** Bella's request to Sally, published. */

@@ -70,17 +70,6 @@ public record ReplicaFault(
         contradictedBy = List.copyOf(contradictedBy);
     }
 
-    /** An answer that f+1 others contradict. */
-    public ReplicaFault(
-            Kind kind,
-            int replica,
-            OperationId operation,
-            ByteString evidence,
-            List<ByteString> contradictedBy,
-            Reply accepted) {
-        this(kind, replica, Optional.of(operation), evidence, contradictedBy, Optional.of(accepted));
-    }
-
     /** An answer that is wrong by itself. */
     public ReplicaFault(Kind kind, int replica, ByteString evidence) {
         this(kind, replica, Optional.empty(), evidence, List.of(), Optional.empty());

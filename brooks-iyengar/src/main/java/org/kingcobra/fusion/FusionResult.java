@@ -154,10 +154,5 @@ public sealed interface FusionResult {
                         "expected lo <= hi and weight >= 1, got [" + lo + ", " + hi + "], weight " + weight);
             }
         }
-
-        /** Whether the region is a single point. */
-        public boolean isIsolatedPoint() {
-            return lo == hi;
-        }
     }
 }

@@ -19,9 +19,4 @@ public enum SensorFault {
     public boolean isProof() {
         return this == EQUIVOCATION || this == PROTOCOL_VIOLATION;
     }
-
-    /** The class that counts for sanctions. Evidence that depends on tau is only statistical. */
-    public SensorFault forSanction() {
-        return this == DISJOINT_FROM_REGIONS ? STATISTICAL : this;
-    }
 }

@@ -65,7 +65,7 @@ final class NaiveOracle {
     }
 
     static Fraction lengthWeighted(List<Region> regions) {
-        if (regions.stream().allMatch(Region::isIsolatedPoint)) {
+        if (regions.stream().allMatch(region -> region.lo() == region.hi())) {
             return brooksIyengar(regions);
         }
         Fraction moment = Fraction.of(0);

@@ -96,11 +96,9 @@ class OutcomesTest {
     }
 
     @Test
-    void aProofStandsWithoutTauAndDisjointnessRanksAsStatistical() {
+    void aProofStandsWithoutTauAndDisjointnessIsNoProof() {
         assertTrue(EQUIVOCATION.isProof() && PROTOCOL_VIOLATION.isProof());
         assertFalse(DISJOINT_FROM_REGIONS.isProof());
-        assertEquals(SensorFault.STATISTICAL, DISJOINT_FROM_REGIONS.forSanction());
-        assertEquals(EQUIVOCATION, EQUIVOCATION.forSanction());
     }
 
     @Test

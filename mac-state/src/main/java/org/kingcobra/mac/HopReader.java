@@ -56,11 +56,6 @@ public final class HopReader implements Iterator<HopReader.CoinMove> {
         mint = head.mint();
     }
 
-    /** The number of hops that this reader yields. */
-    public long total() {
-        return total;
-    }
-
     /** Extends the reader to the hops that the ledger has now. It costs one query. */
     public void extend() {
         total = ask(new HopCount()).hops();

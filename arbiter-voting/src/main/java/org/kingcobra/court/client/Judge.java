@@ -12,12 +12,4 @@ import org.kingcobra.court.Panel.Vote;
 public interface Judge {
     /** Upholds the claim against the accused, rejects it, or abstains from a matter that this judge does not know. */
     Vote judge(Matter matter);
-
-    /** A judge that asks the other one whenever this one abstains. */
-    default Judge or(Judge other) {
-        return matter -> {
-            Vote vote = judge(matter);
-            return vote == Vote.ABSTAIN ? other.judge(matter) : vote;
-        };
-    }
 }

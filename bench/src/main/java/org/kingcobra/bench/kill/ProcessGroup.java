@@ -68,10 +68,6 @@ public final class ProcessGroup implements AutoCloseable {
                 .toList();
     }
 
-    public GroupConfig config() {
-        return config;
-    }
-
     public String fileSystem() {
         return folder.fileSystem();
     }
@@ -112,32 +108,6 @@ public final class ProcessGroup implements AutoCloseable {
         command.addAll(List.of("--durability", durability.name()));
         starts[id]++;
         processes.put(id, launch(id, command));
-    }
-
-    /** Runs {@code kingcobra backup} in a process of its own, as an operator would, and returns the size of the file. */
-    public long backUp(int heapMegabytes) {
-        Path file = folder.path().resolve("backup");
-        List<String> command = List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-Xmx" + heapMegabytes + "m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "org.kingcobra.server.KingCobra",
-                "backup",
-                "--config",
-                groupFile().toString(),
-                "--out",
-                file.toString());
-        if (launch(0, command).onExit().join().exitValue() != 0) {
-            throw failure("the backup has failed");
-        }
-        try {
-            return Files.size(Files.move(
-                    file, Files.createTempDirectory(folder.path(), "taken").resolve("backup")));
-        } catch (IOException e) {
-            throw new LoadFailedException("cannot move " + file + ": " + e, e);
-        }
     }
 
     private Process launch(int id, List<String> command) {

@@ -33,8 +33,6 @@ public final class Leases<K extends Comparable<K>> {
     /** The cost in steps of examining one lease when all are taken. */
     private static final int SCAN_STEPS = 16;
 
-    private static final int SURPLUS_DIVISOR = 8;
-
     /**
      * The number of leases, and how long each is kept.
      *
@@ -239,29 +237,6 @@ public final class Leases<K extends Comparable<K>> {
         Map<ClientId, Long> shares = new TreeMap<>();
         owned.view().forEach((owner, places) -> shares.put(owner, stakes.applyAsLong(owner) / places));
         return shares;
-    }
-
-    /**
-     * The eighth of the leases that yields first, if all are taken; otherwise none. The weakest owners come first, and
-     * among equals the leases that were unused for longest. This is for data that a service keeps by itself, so that it
-     * has no client to refuse. The caller removes their data and closes them.
-     */
-    public List<K> surplus(ToLongFunction<ClientId> stakes) {
-        if (leases.size() < terms.places) {
-            return List.of();
-        }
-        work.spend((long) SCAN_STEPS * (owned.size() + leases.size()));
-        Map<ClientId, Long> shares = shares(stakes);
-        return uses.view().keySet().stream()
-                .map(use -> {
-                    Lease lease = leases.get(use.key).orElseThrow();
-                    return new Standing<>(shares.getOrDefault(lease.owner, 0L), lease, use.key);
-                })
-                .sorted(Comparator.comparingLong(
-                        Standing::share)) // The sort is stable, so equals stay in order of use.
-                .limit(Math.max(1, terms.places / SURPLUS_DIVISOR))
-                .map(Standing::key)
-                .toList();
     }
 
     /** A lease, and the figure of its owner by which it is ranked. */

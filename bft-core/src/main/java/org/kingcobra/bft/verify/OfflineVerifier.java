@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.crypto.Ed25519;
@@ -42,7 +41,6 @@ public final class OfflineVerifier {
 
     private final ConfigurationChain chain;
     private final SignatureCheck signatures;
-    private final Optional<Configuration> only;
 
     /** A verifier for a group that was never reconfigured. */
     public OfflineVerifier(Genesis genesis) {
@@ -59,18 +57,8 @@ public final class OfflineVerifier {
      * which.
      */
     public OfflineVerifier(ConfigurationChain chain, SignatureCheck signatures) {
-        this(chain, signatures, Optional.empty());
-    }
-
-    private OfflineVerifier(ConfigurationChain chain, SignatureCheck signatures, Optional<Configuration> only) {
         this.chain = chain;
         this.signatures = signatures;
-        this.only = only;
-    }
-
-    /** A verifier that accepts replies of this configuration's keys only. Each check then costs one signature. */
-    public OfflineVerifier under(Configuration keys) {
-        return new OfflineVerifier(chain, signatures, Optional.of(keys));
     }
 
     /**
@@ -159,8 +147,7 @@ public final class OfflineVerifier {
             throws InvalidProtocolBufferException {
         int replicaId = Attestation.parseFrom(reply.getAttestation()).getReplica();
         Set<ClientId> tried = new TreeSet<>();
-        return only.map(Stream::of)
-                .orElseGet(chain::newestFirst)
+        return chain.newestFirst()
                 .filter(keys -> keys.key(replicaId).filter(tried::add).isPresent())
                 .flatMap(keys -> check.apply(keys).stream())
                 .findFirst();

@@ -146,19 +146,6 @@ class LeasesTest {
     }
 
     @Test
-    void theSurplusBeginsWithTheWeakestOwners() {
-        stakes.put(ALICE, 5L);
-        open("alice", ALICE, 0);
-        open("bob 1", BOB, 1);
-        open("bob 2", BOB, 2);
-        assertEquals(List.of(), leases.surplus(client -> stakes.getOrDefault(client, 0L)));
-
-        open("bob 3", BOB, 3);
-        assertEquals(3, leases.placesOf(BOB));
-        assertEquals(List.of("bob 1"), leases.surplus(client -> stakes.getOrDefault(client, 0L)));
-    }
-
-    @Test
     void aLeaseFromBeforeTheFirstAgreedTimeDoesNotLapseAtOnce() {
         fillByStrangers(0);
 

@@ -4,14 +4,12 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
-import org.kingcobra.fusion.service.FusionRequests.ChannelRemoved;
 import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
@@ -57,16 +55,5 @@ public final class FusionClient {
         }
         return client.submit(new GetReading(config.channel(), config.digest(), client.id(), reading.round()))
                 .thenApply(earlier -> earlier.isDone() ? earlier : submitted.with(reading));
-    }
-
-    /**
-     * Subscribes to the removal of this identity's channels, by name. The service removes a channel that was idle for
-     * too long, or that a client with more at stake has displaced.
-     */
-    public Client.Subscription onRemovals(Consumer<String> listener) {
-        return client.on(
-                ChannelRemoved.class,
-                ChannelRemoved.subject(client.id()),
-                removed -> listener.accept(removed.channel()));
     }
 }

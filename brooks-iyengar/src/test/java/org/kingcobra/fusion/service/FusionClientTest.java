@@ -23,6 +23,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.fusion.FusionResult.Fused;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ChannelRules.CloseRule;
+import org.kingcobra.fusion.service.FusionRequests.ChannelRemoved;
 import org.kingcobra.fusion.service.FusionRequests.CloseRounds;
 import org.kingcobra.fusion.service.FusionRequests.CreateChannel;
 import org.kingcobra.fusion.service.FusionRequests.DeleteChannel;
@@ -196,7 +197,7 @@ class FusionClientTest {
                     .join();
         }
         List<String> removed = new ArrayList<>();
-        new FusionClient(owner).onRemovals(removed::add);
+        owner.on(ChannelRemoved.class, ChannelRemoved.subject(owner.id()), event -> removed.add(event.channel()));
         rig.harness.advanceTo(1 + FusionLimits.CHANNEL_LEASES.graceMicros());
         assertTrue(owner.submit(new CreateChannel(ROOM, rules(1, 0))).join().isDone());
         assertEquals(List.of("attic"), removed);

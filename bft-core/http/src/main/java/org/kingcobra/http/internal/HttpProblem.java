@@ -139,10 +139,6 @@ public final class HttpProblem extends Exception {
                 : HttpResponseStatus.CONFLICT;
     }
 
-    public int status() {
-        return status;
-    }
-
     public ByteString json() {
         return JsonText.of(ImmutableMap.<String, Object>builder()
                 .put("type", "about:blank")

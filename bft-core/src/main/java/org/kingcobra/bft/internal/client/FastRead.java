@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.model.GroupSize;
 
@@ -42,12 +41,11 @@ public final class FastRead {
     /** The mark in each replica's first answer. With later marks, new commands could raise the minimum for ever. */
     private final TreeMap<Integer, Long> accepted = new TreeMap<>();
 
-    /** @param membership the newest one that the client knows of */
-    public FastRead(GroupSize size, long membership) {
-        this(IntStream.range(0, size.n()).boxed().toList(), membership);
-    }
-
-    /** Only answers of these voters may be added, and only those under their configuration. */
+    /**
+     * Only answers of these voters may be added, and only those under their configuration.
+     *
+     * @param membership the newest one that the client knows of
+     */
     public FastRead(List<Integer> voters, long membership) {
         this.voters = voters;
         this.size = new GroupSize(voters.size());

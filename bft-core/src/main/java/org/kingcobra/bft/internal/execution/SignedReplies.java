@@ -87,11 +87,6 @@ public final class SignedReplies {
                 .build();
     }
 
-    /** Checks an answer of a batch against the group's keys. Any bytes yield a verified reply or a reason. */
-    public static Decoded<Verified> verify(SignedReply reply, Genesis genesis, SignatureCheck scheme) {
-        return verify(reply, genesis.groupId(), Configuration.first(genesis.replicas()), scheme);
-    }
-
     /** Checks an answer against the keys of one configuration. */
     public static Decoded<Verified> verify(SignedReply reply, Digest group, Configuration keys, SignatureCheck scheme) {
         Attestation attestation;

@@ -29,10 +29,6 @@ final class WindowCodec {
 
     private WindowCodec() {}
 
-    static ByteString encode(ClientWindow window) {
-        return encode(window, 0);
-    }
-
     /** @param forgottenAt the sequence at which the window was evicted; 0 if it is in the table */
     static ByteString encode(ClientWindow window, long forgottenAt) {
         ClientWindowState.Builder state = ClientWindowState.newBuilder()

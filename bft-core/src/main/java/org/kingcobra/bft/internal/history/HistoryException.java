@@ -9,8 +9,4 @@ public class HistoryException extends IOException {
     HistoryException(String message) {
         super(message);
     }
-
-    HistoryException(String message, Throwable cause) {
-        super(message, cause);
-    }
 }

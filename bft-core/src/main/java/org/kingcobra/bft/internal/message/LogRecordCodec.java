@@ -17,11 +17,6 @@ import org.kingcobra.bft.model.FormatVersion;
 public final class LogRecordCodec {
     private LogRecordCodec() {}
 
-    /** Encodes in the newest version. */
-    public static ByteString encode(LogRecord entry) {
-        return encode(entry, FormatVersion.NEWEST);
-    }
-
     public static ByteString encode(LogRecord entry, FormatVersion version) {
         LogRecordProto.Builder encoded = LogRecordProto.newBuilder();
         if (entry instanceof LogRecord.Wrote wrote) {

@@ -2,7 +2,6 @@ package org.kingcobra.bft.internal.message;
 
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.kingcobra.bft.model.Digest;
@@ -29,13 +28,6 @@ public record Roster(
     /** The roster before the first batch. */
     public static Roster genesis(int replicas) {
         return new Roster(0, 1, Collections.nCopies(replicas, Digest.ZERO), 0, List.of());
-    }
-
-    /** The next roster, with a new incarnation of one replica. */
-    public Roster replaced(int replicaId, Digest incarnation, long from) {
-        List<Digest> changed = new ArrayList<>(incarnations);
-        changed.set(replicaId, incarnation);
-        return new Roster(membership + 1, from, changed, configuredAt, skipped);
     }
 
     public boolean holds(int replicaId, Digest incarnation) {

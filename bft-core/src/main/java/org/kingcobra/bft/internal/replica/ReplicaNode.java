@@ -493,11 +493,6 @@ public final class ReplicaNode {
         return announcing.isRecorded() && executor.hasServices();
     }
 
-    /** The id of the current or incoming leader, as far as this replica knows. */
-    public int leader() {
-        return order.leader();
-    }
-
     /** The installed regency, as slot 0 of it. */
     public Slot regency() {
         return order.regency();

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -48,7 +49,7 @@ class FastReadProperties {
         // lag too.
         List<ReadResponse> answers = List.of(answer(6, 6), answer(6, 6), answer(7, 7));
         assertEquals(Optional.of(value(6)), byMatchingAlone(FOUR, answers)); // stale
-        FastRead read = new FastRead(FOUR, 0);
+        FastRead read = readOf(FOUR);
         read.add(3, answers.get(0));
         read.add(2, answers.get(1));
         read.add(0, answers.get(2));
@@ -67,7 +68,7 @@ class FastReadProperties {
             @ForAll @Size(10) List<@LongRange(max = 9) Long> falsehoods,
             @ForAll @Size(max = 20) List<@IntRange(max = 9) Integer> order) {
         GroupSize size = new GroupSize(n);
-        FastRead read = new FastRead(size, 0);
+        FastRead read = readOf(size);
         // The first f replicas are faulty. Together with them, a bare quorum has voted for the decision.
         for (int asked : order) {
             int replica = asked % n;
@@ -89,7 +90,7 @@ class FastReadProperties {
     void allCorrectReplicasThatCaughtUpAreEnough(
             @ForAll @IntRange(min = 1, max = 10) int n, @ForAll @LongRange(min = 0, max = 100) long falsehood) {
         GroupSize size = new GroupSize(n);
-        FastRead read = new FastRead(size, 0);
+        FastRead read = readOf(size);
         for (int replica = n - 1; replica >= 0; replica--) {
             read.add(replica, replica < size.f() ? answer(falsehood, falsehood) : answer(10, 10));
         }
@@ -98,7 +99,7 @@ class FastReadProperties {
 
     @Example
     void answersThatNeverAgreeAreOrdered() {
-        FastRead read = new FastRead(FOUR, 0);
+        FastRead read = readOf(FOUR);
         List<Next> steps = new ArrayList<>();
         for (int replica = 0; replica < 4; replica++) {
             read.add(replica, answer(1, 1L + replica));
@@ -109,7 +110,7 @@ class FastReadProperties {
 
     @Example
     void oneReplicaCountsOnceAndOtherMembershipsAndFalseDigestsNotAtAll() {
-        FastRead read = new FastRead(FOUR, 0);
+        FastRead read = readOf(FOUR);
         for (int i = 0; i < 5; i++) {
             read.add(1, answer(1, 1));
         }
@@ -119,5 +120,9 @@ class FastReadProperties {
         read.add(2, new ReadResponse(new ReadMark(0, 1, 1), Digest.of(value(1)), Optional.empty()));
         read.add(3, answer(1, 1));
         assertTrue(read.result().isPresent());
+    }
+
+    private static FastRead readOf(GroupSize size) {
+        return new FastRead(IntStream.range(0, size.n()).boxed().toList(), 0);
     }
 }

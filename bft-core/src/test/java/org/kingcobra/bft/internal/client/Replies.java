@@ -18,6 +18,7 @@ import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.model.Digest;
@@ -110,6 +111,7 @@ public final class Replies {
     }
 
     public static Decoded<Verified> verify(SignedReply reply) {
-        return SignedReplies.verify(reply, GENESIS, Ed25519.fastest());
+        return SignedReplies.verify(
+                reply, GENESIS.groupId(), Configuration.first(GENESIS.replicas()), Ed25519.fastest());
     }
 }

@@ -23,6 +23,7 @@ import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.wire.EnvelopeReply;
 import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.verify.ProofFile;
 
@@ -47,7 +48,11 @@ abstract class FaultyReplicaContract extends ContractSupport {
             assertEquals(faulty, fault.replica());
             assertEquals(Optional.of(reply), fault.accepted());
             SignedReply evidence = parse(fault);
-            var verified = SignedReplies.verify(evidence, contract.group.genesis(), Ed25519.fastest())
+            var verified = SignedReplies.verify(
+                            evidence,
+                            contract.group.genesis().groupId(),
+                            Configuration.first(contract.group.genesis().replicas()),
+                            Ed25519.fastest())
                     .toOptional();
             assertEquals(faulty, verified.orElseThrow().replica());
             ConfigurationChain chain = ConfigurationChain.of(contract.group.genesis());

@@ -41,10 +41,11 @@ class ClientWindowProperties {
             assertRemembers(model, window);
         }
         window.usedAt(1, 1, 1);
-        ClientWindow restored = WindowCodec.decode(WindowCodec.encode(window)).window();
+        ClientWindow restored =
+                WindowCodec.decode(WindowCodec.encode(window, 0)).window();
         assertRemembers(model, restored);
         assertEquals(window.bytes(), restored.bytes());
-        assertEquals(WindowCodec.encode(window), WindowCodec.encode(restored));
+        assertEquals(WindowCodec.encode(window, 0), WindowCodec.encode(restored, 0));
     }
 
     private static void execute(ClientWindow window, Map<Long, Long> model, long first, Step step) {

@@ -22,6 +22,7 @@ import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.internal.wire.SignedReply;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.MalformedStateException;
@@ -100,8 +101,9 @@ class TotalDecodingProperties {
         SignedReply genuine = REPLY;
         try {
             SignedReply touched = SignedReply.parseFrom(mutations.of(genuine.toByteString()));
-            Optional<SignedReplies.Verified> verified =
-                    SignedReplies.verify(touched, GENESIS, Ed25519.fastest()).toOptional();
+            Optional<SignedReplies.Verified> verified = SignedReplies.verify(
+                            touched, GENESIS.groupId(), Configuration.first(GENESIS.replicas()), Ed25519.fastest())
+                    .toOptional();
             verified.ifPresent(same -> assertEquals(genuine.getLeaf(), same.leaf()));
         } catch (InvalidProtocolBufferException e) {
             assertFalse(String.valueOf(e.getMessage()).isEmpty()); // This is the only allowed exception.
@@ -121,7 +123,8 @@ class TotalDecodingProperties {
                 .setSignature(ByteString.copyFrom(signature))
                 .setLeafIndex(index);
         path.forEach(sibling -> reply.addPath(ByteString.copyFrom(sibling)));
-        assertTrue(SignedReplies.verify(reply.build(), GENESIS, Ed25519.fastest())
+        assertTrue(SignedReplies.verify(
+                        reply.build(), GENESIS.groupId(), Configuration.first(GENESIS.replicas()), Ed25519.fastest())
                 .toOptional()
                 .isEmpty());
         SignedReply signed = REPLY.toBuilder()
@@ -133,7 +136,9 @@ class TotalDecodingProperties {
                 .clearPath()
                 .addAllPath(reply.getPathList())
                 .build();
-        SignedReplies.verify(signed, GENESIS, Ed25519.fastest()).toOptional().ifPresent(same -> assertEquals(1, count));
+        SignedReplies.verify(signed, GENESIS.groupId(), Configuration.first(GENESIS.replicas()), Ed25519.fastest())
+                .toOptional()
+                .ifPresent(same -> assertEquals(1, count));
     }
 
     @Property(tries = 300)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.afterRejoin;
 import static org.kingcobra.bft.internal.order.TestReplica.certificate;
 import static org.kingcobra.bft.internal.order.TestReplica.emptyStopData;
 import static org.kingcobra.bft.internal.order.TestReplica.stopData;
@@ -41,7 +42,7 @@ class HiddenLockTest {
     private static final Vote ACCEPT = vote(ME, SignedKind.ACCEPT, 1, 5, ONE);
     private static final long K = TestReplica.SETTINGS.checkpointInterval();
     private static final Roster FIRST = Roster.genesis(4);
-    private static final Roster SECOND = FIRST.replaced(2, TWO.digest(), 2);
+    private static final Roster SECOND = afterRejoin(FIRST, 2, TWO.digest(), 2);
 
     private static boolean proves(Vote accept, SignedStopData data) {
         return new HiddenLock(accept, data).isSigned(MEMBERSHIP);
@@ -190,7 +191,7 @@ class HiddenLockTest {
                     vote(ME, SignedKind.ACCEPT, slot, ONE.digest()),
                     certificate(SignedKind.WRITE, slot, ONE.digest(), 0, 1, 2)));
         }
-        TestReplica node = restarted(FIRST.replaced(0, TWO.digest(), 1), records);
+        TestReplica node = restarted(afterRejoin(FIRST, 0, TWO.digest(), 1), records);
         assertFalse(proves(
                 vote(ME, SignedKind.ACCEPT, later, ONE.digest()),
                 changeLeader(node, 1).get(0)));

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.afterRejoin;
 import static org.kingcobra.bft.internal.order.TestReplica.certificate;
 import static org.kingcobra.bft.internal.order.TestReplica.count;
 import static org.kingcobra.bft.internal.order.TestReplica.propose;
@@ -163,7 +164,7 @@ class IncarnationsTest {
 
     @Test
     void aMembershipEndsWhereTheNextBeginsAndItsRestIsFilled() {
-        Roster next = GENESIS.replaced(3, NONCE, 3);
+        Roster next = afterRejoin(GENESIS, 3, NONCE, 3);
         TestReplica leader = TestReplica.of(0);
         leader.receive(2, new Message.Decided(certificate(SignedKind.ACCEPT, 0, 1, ONE), ONE));
         List<Effect> effects = leader.handle(new Event.Executed(1, Optional.of(next), List.of()));
@@ -179,7 +180,7 @@ class IncarnationsTest {
     void aReplicaAwaitsTheLastSequencesOfAMembership() {
         TestReplica node = TestReplica.of(1);
         node.decides(1, ONE);
-        node.handle(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
+        node.handle(new Event.Executed(1, Optional.of(afterRejoin(GENESIS, 3, NONCE, 3)), List.of()));
 
         assertFalse(sent(node.waitUntil(1_000)).contains("Suspect"));
         assertTrue(sent(node.waitUntil(1_001)).contains("Suspect"));
@@ -197,7 +198,7 @@ class IncarnationsTest {
         node.receive(1, TestReplica.sync(new Slot(0, 1, 0), proofs));
         assertEquals(List.of("WRITE 1.1"), sent(node.receive(1, propose(1, 1, ONE))));
         node.decides(1, ONE);
-        node.handle(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
+        node.handle(new Event.Executed(1, Optional.of(afterRejoin(GENESIS, 3, NONCE, 3)), List.of()));
         node.decides(2, TWO);
         node.executes(2);
         assertEquals(new Slot(1, 0, 0), node.replica.regency());
@@ -264,7 +265,7 @@ class IncarnationsTest {
     void noReplicaVotesBeyondTheEndOfItsMembership() {
         TestReplica node = TestReplica.of(1);
         node.decides(1, ONE);
-        node.handle(new Event.Executed(1, Optional.of(GENESIS.replaced(3, NONCE, 3)), List.of()));
+        node.handle(new Event.Executed(1, Optional.of(afterRejoin(GENESIS, 3, NONCE, 3)), List.of()));
         assertEquals(List.of("WRITE 0.2"), sent(node.receive(0, propose(0, 2, Batch.EMPTY))));
         assertEquals(List.of(), sent(node.receive(0, propose(0, 3, ONE))));
     }
@@ -276,7 +277,7 @@ class IncarnationsTest {
         young.executesUpTo(3, STATE);
         young.decides(4, ONE);
         young.decides(5, TWO);
-        Roster next = GENESIS.replaced(1, NONCE, 6);
+        Roster next = afterRejoin(GENESIS, 1, NONCE, 6);
         young.handle(new Event.Executed(4, Optional.of(next), List.of()));
         young.handle(new Event.Reached(4, STATE));
         assertEquals(List.of("CHECKPOINT 0.4"), sent(young.executes(5)));
@@ -288,7 +289,7 @@ class IncarnationsTest {
 
     @Test
     void aReplacedIncarnationTakesNoPartAndItsSuccessorDoes() {
-        Roster next = GENESIS.replaced(1, NONCE, 3);
+        Roster next = afterRejoin(GENESIS, 1, NONCE, 3);
         TestReplica old = TestReplica.of(1);
         TestReplica young = TestReplica.of(1, Incarnation.amnesiac(4, NONCE));
         for (TestReplica node : List.of(old, young)) {
@@ -306,14 +307,14 @@ class IncarnationsTest {
     void membershipsAreConsecutive() {
         TestReplica node = TestReplica.of(1);
         node.decides(1, ONE);
-        Roster skipping = GENESIS.replaced(1, NONCE, 3).replaced(2, NONCE, 5);
+        Roster skipping = afterRejoin(afterRejoin(GENESIS, 1, NONCE, 3), 2, NONCE, 5);
         assertThrows(
                 BrokenInvariantError.class, () -> node.handle(new Event.Executed(1, Optional.of(skipping), List.of())));
     }
 
     @Test
     void aRestoredStateBringsItsMembership() {
-        Roster next = GENESIS.replaced(3, NONCE, 3);
+        Roster next = afterRejoin(GENESIS, 3, NONCE, 3);
         TestReplica node = TestReplica.of(0);
         node.handle(new Event.Restored(TestReplica.checkpoint(4, STATE), next, Optional.empty()));
         assertEquals(Optional.of(new ReadMark(1, 4, 4)), node.replica.readMark());
@@ -328,8 +329,8 @@ class IncarnationsTest {
     void aReplicaStepsDownIfARestoredStateLeadsToARegencyThatItLedBefore() {
         TestReplica node = TestReplica.of(1, remembering(new LogRecord.Led(new Slot(1, 1, 0))));
         assertEquals(List.of(), sent(node.tickAt(1)), "another leads here");
-        Event given =
-                new Event.Restored(TestReplica.checkpoint(4, STATE), GENESIS.replaced(3, NONCE, 3), Optional.empty());
+        Event given = new Event.Restored(
+                TestReplica.checkpoint(4, STATE), afterRejoin(GENESIS, 3, NONCE, 3), Optional.empty());
         assertEquals(List.of("Status", "STOP 2.0"), sent(node.handle(given)));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.TWO;
+import static org.kingcobra.bft.internal.order.TestReplica.afterRejoin;
 import static org.kingcobra.bft.internal.order.TestReplica.batch;
 import static org.kingcobra.bft.internal.order.TestReplica.sent;
 import static org.kingcobra.bft.internal.order.TestReplica.vote;
@@ -37,7 +38,7 @@ class LeaderTermTest {
     private static final OrderSettings SETTINGS =
             TestReplica.SETTINGS.withWindow(2, 64).withTermMicros(TERM);
     private static final Roster GENESIS = Roster.genesis(4);
-    private static final Roster REJOINED = GENESIS.replaced(0, TWO.digest(), 3);
+    private static final Roster REJOINED = afterRejoin(GENESIS, 0, TWO.digest(), 3);
 
     private static TestReplica replica(int me) {
         return new TestReplica(me, Incarnation.first(4), SETTINGS);

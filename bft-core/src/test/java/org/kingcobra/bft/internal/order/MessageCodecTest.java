@@ -130,7 +130,7 @@ class MessageCodecTest {
     @ParameterizedTest
     @MethodSource("records")
     void everyLogRecordSurvivesEncodingAndDecoding(LogRecord entry) {
-        assertEquals(Optional.of(entry), LogRecordCodec.decode(LogRecordCodec.encode(entry)));
+        assertEquals(Optional.of(entry), LogRecordCodec.decode(LogRecordCodec.encode(entry, FormatVersion.NEWEST)));
     }
 
     @ParameterizedTest

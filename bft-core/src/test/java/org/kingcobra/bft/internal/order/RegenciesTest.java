@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.kingcobra.bft.internal.order.TestReplica.MEMBERSHIP;
 import static org.kingcobra.bft.internal.order.TestReplica.ONE;
 import static org.kingcobra.bft.internal.order.TestReplica.SETTINGS;
+import static org.kingcobra.bft.internal.order.TestReplica.afterRejoin;
 import static org.kingcobra.bft.internal.order.TestReplica.certificate;
 import static org.kingcobra.bft.internal.order.TestReplica.vote;
 
@@ -182,7 +183,7 @@ class RegenciesTest {
     void aRosterHoldsOneIncarnationOfEachReplica() {
         Roster genesis = Roster.genesis(4);
         assertTrue(genesis.holds(2, Digest.ZERO));
-        Roster next = genesis.replaced(2, ONE.digest(), 9);
+        Roster next = afterRejoin(genesis, 2, ONE.digest(), 9);
         assertEquals(1, next.membership());
         assertEquals(9, next.firstSequence());
         assertFalse(next.holds(2, Digest.ZERO));

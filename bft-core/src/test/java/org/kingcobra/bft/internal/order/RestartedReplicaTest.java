@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.order;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.bft.internal.order.TestReplica.afterRejoin;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -226,7 +227,7 @@ class RestartedReplicaTest {
     @Test
     void aMembershipIsLoggedAfterTheDecisionsThatLedToIt() {
         List<LogRecord> written = new ArrayList<>(records(receive(0, decided())));
-        Roster next = Roster.genesis(4).replaced(2, NONCE, 2);
+        Roster next = afterRejoin(Roster.genesis(4), 2, NONCE, 2);
         written.addAll(records(replica.step(new Event.Executed(1, Optional.of(next), List.of()), 1)));
         assertTrue(written.get(0) instanceof LogRecord.Decided, written::toString);
         assertEquals(new LogRecord.Entered(new Slot(1, 0, 0)), written.get(1));
@@ -236,7 +237,7 @@ class RestartedReplicaTest {
     void aReplacedIncarnationAsksToRejoinAlthoughItKeptItsLog() {
         replica = started(List.of(new LogRecord.Entered(MEMBERSHIP.slot(0, 0))));
         receive(0, decided());
-        Roster next = Roster.genesis(4).replaced(ME, NONCE, 2);
+        Roster next = afterRejoin(Roster.genesis(4), ME, NONCE, 2);
         replica.step(new Event.Executed(1, Optional.of(next), List.of()), 1);
         assertFalse(replica.takesPart());
         List<Effect> effects = replica.step(new Event.Tick(), SETTINGS.idleStatusMicros() + 1);

@@ -14,6 +14,7 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Message.SignedStopData;
 import org.kingcobra.bft.internal.message.MessageCodec;
+import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.StopDataBody;
@@ -288,5 +289,12 @@ final class TestReplica {
         public boolean isSpent(ByteString envelope, Digest digest) {
             return envelope.startsWith(ByteString.copyFromUtf8("spent"));
         }
+    }
+
+    /** The next roster, with a new incarnation of one replica. */
+    static Roster afterRejoin(Roster roster, int replicaId, Digest incarnation, long from) {
+        List<Digest> changed = new ArrayList<>(roster.incarnations());
+        changed.set(replicaId, incarnation);
+        return new Roster(roster.membership() + 1, from, changed, roster.configuredAt(), roster.skipped());
     }
 }

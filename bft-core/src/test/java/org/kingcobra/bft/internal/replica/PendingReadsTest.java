@@ -36,7 +36,6 @@ import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -134,7 +133,7 @@ class PendingReadsTest {
         assertEquals(List.of(1), answered);
         assertEquals(responses.get(0).digest(), responses.get(1).digest());
         assertEquals(0, responses.get(1).mark().executed(), "the state from which the result came");
-        FastRead read = new FastRead(new GroupSize(1), 0);
+        FastRead read = new FastRead(List.of(0), 0);
         responses.forEach(answer -> read.add(0, answer));
         assertEquals(FastRead.Next.DONE, read.next());
 

@@ -40,10 +40,6 @@ final class History {
         return Optional.ofNullable(bySequence.get(sequence)).map(Executed::chainHead);
     }
 
-    Optional<Executed> at(long sequence) {
-        return Optional.ofNullable(bySequence.get(sequence));
-    }
-
     /** All envelopes that their clients have signed. Any other envelope is forged. */
     static final class SignedEnvelopes {
         private final Map<ByteString, Signed> byBytes = new HashMap<>(); // never iterated

@@ -61,10 +61,10 @@ class BlameTest {
                 new ReplicaFault(
                         ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
                         replica,
-                        operation,
+                        Optional.of(operation),
                         ByteString.EMPTY,
                         List.of(),
-                        Reply.DONE)));
+                        Optional.of(Reply.DONE))));
     }
 
     private boolean isOwed() {

@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.internal.order.OrderSettings;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
@@ -83,7 +84,8 @@ final class CheckFixture {
                     new ExecutionLimits(1, 1, 8, 1 << 20),
                     new Replicas(),
                     bytes -> Optional.empty(),
-                    (replica, reply) -> SignedReplies.verify(reply, genesis, keys)
+                    (replica, reply) -> SignedReplies.verify(
+                                    reply, genesis.groupId(), Configuration.first(genesis.replicas()), keys)
                             .toOptional()
                             .filter(signed -> signed.replica() == replica)
                             .isPresent(),

@@ -261,7 +261,8 @@ class ChecksTest {
 
     private ReplicaFault blame(int replica, ReplicaFault.Kind kind) {
         OperationId operation = new OperationId(fixture.alice.id(), 1);
-        return new ReplicaFault(kind, replica, operation, ByteString.EMPTY, List.of(), Reply.DONE);
+        return new ReplicaFault(
+                kind, replica, Optional.of(operation), ByteString.EMPTY, List.of(), Optional.of(Reply.DONE));
     }
 
     @Test

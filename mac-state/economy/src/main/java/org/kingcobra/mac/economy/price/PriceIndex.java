@@ -71,24 +71,10 @@ public enum PriceIndex {
         return currentCost.dividedBy(baseCost);
     }
 
-    /** Fisher's ideal index: the geometric mean of Laspeyres and Paasche. Errors are those of {@link #between}. */
-    public static double fisherIdeal(List<Sale> base, List<Sale> current) {
-        return Math.sqrt(LASPEYRES
-                .between(base, current)
-                .times(PAASCHE.between(base, current))
-                .toDouble());
-    }
-
-    /** The level of each period relative to the first. Errors are those of {@link #between}. */
-    public PriceSeries fixedBase(String name, List<List<Sale>> periods) {
-        return PriceSeries.of(
-                name,
-                periods.stream()
-                        .mapToDouble(sales -> between(periods.get(0), sales).toDouble())
-                        .toArray());
-    }
-
-    /** As {@link #fixedBase}, but links each period to the one before it, so goods may come and go. */
+    /**
+     * The level of each period relative to the first. Each period is linked to the one before it, so goods may come and
+     * go. Errors are those of {@link #between}.
+     */
     public PriceSeries chained(String name, List<List<Sale>> periods) {
         double[] levels = new double[periods.size()];
         for (int i = 0; i < levels.length; i++) {

@@ -29,8 +29,6 @@ class IndexProperties {
         assertEquals(Rational.of(55, 40), PriceIndex.LASPEYRES.between(BASE, current));
         assertEquals(Rational.of(58, 44), PriceIndex.PAASCHE.between(BASE, current));
         assertEquals(Rational.of(113, 84), PriceIndex.MARSHALL_EDGEWORTH.between(BASE, current));
-        assertEquals(Math.sqrt(1.8125), PriceIndex.fisherIdeal(BASE, current));
-        assertEquals(PriceSeries.of("", 1, 1.375, 1), PriceIndex.LASPEYRES.fixedBase("", List.of(BASE, current, BASE)));
         assertThrows(IllegalArgumentException.class, () -> PriceIndex.PAASCHE.between(BASE, List.of()));
     }
 
