@@ -3,7 +3,6 @@ package org.kingcobra.court;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.advice.ReportingTree;
@@ -187,6 +186,6 @@ public final class CourtCommands {
 
     /** The subject of the events for one key. */
     public static String subject(ClientId key) {
-        return HexFormat.of().formatHex(key.key().toByteArray());
+        return key.toHex();
     }
 }

@@ -1,7 +1,6 @@
 package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
-import java.util.HexFormat;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Invocation;
@@ -21,7 +20,7 @@ public final class MarketEvents {
     }
 
     static String subject(ClientId client) {
-        return HexFormat.of().formatHex(client.key().toByteArray());
+        return client.toHex();
     }
 
     /** Notifies the owner of an entry that was displaced. */

@@ -1,6 +1,5 @@
 package org.kingcobra.bft;
 
-import java.util.HexFormat;
 import org.kingcobra.bft.model.ClientId;
 
 /** The group's client policy does not serve this key, so its replicas refused the connection. Nothing was sent. */
@@ -11,6 +10,6 @@ public final class ClientNotPermittedException extends ClientException {
                 + (isSuspended
                         ? ": this key's party is suspended. Ask the other parties for 'kingcobra govern suspend --lift'"
                         : ": the group does not serve this key. Ask its authority for 'kingcobra govern permit "
-                                + HexFormat.of().formatHex(key.key().toByteArray()) + "'"));
+                                + key.toHex() + "'"));
     }
 }

@@ -14,7 +14,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.UnrecoverableKeyException;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -149,9 +148,7 @@ public record KeyFolder(Path path) {
     public void saveName(String name, ClientId key) {
         Path file = keyFile(name).resolveSibling(name + NAME_ENDING);
         try {
-            Path draft = Files.writeString(
-                    path.resolve(name + NAME_ENDING + ".new"),
-                    HexFormat.of().formatHex(key.key().toByteArray()) + "\n");
+            Path draft = Files.writeString(path.resolve(name + NAME_ENDING + ".new"), key.toHex() + "\n");
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new GroupStartException("cannot write " + file + ": " + e, e);

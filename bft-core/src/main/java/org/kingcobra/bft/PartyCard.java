@@ -86,9 +86,8 @@ public record PartyCard(
     }
 
     private static String textOf(Optional<Standby> standby) {
-        return standby.map(present ->
-                        HexFormat.of().formatHex(present.key().key().toByteArray()) + " " + present.address() + " "
-                                + HexFormat.of().formatHex(present.signature().toByteArray()))
+        return standby.map(present -> present.key().toHex() + " " + present.address() + " "
+                        + HexFormat.of().formatHex(present.signature().toByteArray()))
                 .orElse("none");
     }
 

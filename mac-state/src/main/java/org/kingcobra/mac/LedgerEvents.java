@@ -1,7 +1,6 @@
 package org.kingcobra.mac;
 
 import com.google.protobuf.ByteString;
-import java.util.HexFormat;
 import org.kingcobra.bft.model.ClientId;
 
 /** The events of the ledger. Clients see only {@link Received}, and services see all. See also {@link JointTransaction.Committed}. */
@@ -12,7 +11,7 @@ public final class LedgerEvents {
     public record Received(Payment payment) {
         /** The subject of a payee's events, which is its key in hexadecimal. */
         public static String subject(ClientId payee) {
-            return HexFormat.of().formatHex(payee.key().toByteArray());
+            return payee.toHex();
         }
     }
 

@@ -1,12 +1,11 @@
 package org.kingcobra.bft.membership;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.bft.internal.util.ByteStrings.hex;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.SortedMapDifference;
-import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -99,9 +98,5 @@ final class CommandText {
         return next.keys().stream()
                 .map(key -> (next.parties().isEmpty() ? "" : next.parties().get(key) + "=") + hex(key.key()))
                 .collect(Collectors.joining(" ", "hand the group over to " + next.threshold() + " of ", ""));
-    }
-
-    private static String hex(ByteString bytes) {
-        return HexFormat.of().formatHex(bytes.toByteArray());
     }
 }

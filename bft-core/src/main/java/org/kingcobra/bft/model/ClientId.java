@@ -3,7 +3,6 @@ package org.kingcobra.bft.model;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
-import java.util.HexFormat;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.ByteStrings;
@@ -31,9 +30,14 @@ public record ClientId(ByteString key) implements Comparable<ClientId> {
         checkArgument(key.size() == BYTES, "expected a public key of %s bytes, got %s", BYTES, key.size());
     }
 
+    /** All 64 hexadecimal digits, as files and the command line show a key. */
+    public String toHex() {
+        return ByteStrings.hex(key);
+    }
+
     /** The first eight hexadecimal digits, for messages and logs. */
     public String abbreviated() {
-        return HexFormat.of().formatHex(key.substring(0, 4).toByteArray());
+        return ByteStrings.hex(key.substring(0, 4));
     }
 
     @Override

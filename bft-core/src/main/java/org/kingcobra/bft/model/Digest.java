@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.ByteStrings;
@@ -93,7 +92,7 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
 
     @Override
     public String toString() {
-        return HexFormat.of().formatHex(bytes.toByteArray());
+        return ByteStrings.hex(bytes);
     }
 
     /** Computes a digest piece by piece. Add a piece of variable length with {@link #addSized}. Not thread-safe. */

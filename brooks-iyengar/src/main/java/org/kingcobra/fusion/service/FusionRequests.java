@@ -2,7 +2,6 @@ package org.kingcobra.fusion.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Answer.Done;
@@ -166,7 +165,7 @@ public final class FusionRequests {
     /** A channel was displaced from the full table. The event's subject is the owner's key in hexadecimal. */
     public record ChannelRemoved(String channel) {
         static String subject(ClientId owner) {
-            return HexFormat.of().formatHex(owner.key().toByteArray());
+            return owner.toHex();
         }
     }
 

@@ -17,7 +17,6 @@ import java.lang.reflect.RecordComponent;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +44,7 @@ public final class JsonOutput {
             new Form<>(Optional.class, value -> value.isPresent() ? value.get() : null),
             new Form<>(OptionalInt.class, value -> value.isPresent() ? value.getAsInt() : null),
             new Form<>(OptionalDouble.class, value -> value.isPresent() ? value.getAsDouble() : null),
-            new Form<>(ClientId.class, id -> HexFormat.of().formatHex(id.key().toByteArray())),
+            new Form<>(ClientId.class, ClientId::toHex),
             new Form<>(Digest.class, Digest::toString),
             new Form<>(ByteString.class, bytes -> Base64.getEncoder().encodeToString(bytes.toByteArray())),
             new Form<>(Instant.class, Instant::toString),

@@ -12,7 +12,6 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,11 +120,7 @@ public final class StandardServices {
         CourtRules court = CourtRules.usual(ClientId.AUTHORITY, List.of());
         return ImmutableMap.<String, String>builder()
                 .put(SUPPLY_CAP, "1000000000000")
-                .put(
-                        ROLL,
-                        arbiters.stream()
-                                .map(key -> HexFormat.of().formatHex(key.key().toByteArray()))
-                                .collect(Collectors.joining(" ")))
+                .put(ROLL, arbiters.stream().map(ClientId::toHex).collect(Collectors.joining(" ")))
                 .put(BOND, Long.toString(court.bond()))
                 .put(FEE_PER_SEAT, Long.toString(court.feePerSeat()))
                 .put(RESPONSE_SECONDS, Long.toString(court.responseTime().toSeconds()))

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -48,7 +47,7 @@ final class KeyNames {
                 .flatMap(channel -> channel.sensors().config().rules().sensors().stream())
                 .forEach(sensor -> chosen.put(sensor.id(), sensor.name()));
         snapshot.court().stream().flatMap(CourtState::records).forEach(record -> {
-            keys.add(hex(record.key()));
+            keys.add(record.key().toHex());
             if (!record.name().isEmpty()) {
                 // The court names an arbiter by the digits that follow each name here anyway.
                 boolean isDefault =
@@ -58,8 +57,9 @@ final class KeyNames {
         });
         snapshot.money()
                 .ifPresent(money -> money.payments()
-                        .forEach(payment -> keys.addAll(List.of(hex(payment.from()), hex(payment.to())))));
-        Stream.concat(trusted.keySet().stream(), chosen.keySet().stream()).forEach(key -> keys.add(hex(key)));
+                        .forEach(payment -> keys.addAll(
+                                List.of(payment.from().toHex(), payment.to().toHex()))));
+        Stream.concat(trusted.keySet().stream(), chosen.keySet().stream()).forEach(key -> keys.add(key.toHex()));
     }
 
     /** Whether the operator has named the key. */
@@ -85,7 +85,7 @@ final class KeyNames {
         Html name = isTrusted(key)
                 ? Html.of("<b><bdi>{}</bdi></b> ", trusted.getOrDefault(key, ""))
                 : Html.when(!chosenName.isEmpty(), "<q><bdi title='{}'>{}</bdi></q> ", chosenName, chosenName);
-        return Html.of("<span class='who'>{}<code title='{}'>{}</code></span>", name, hex(key), prefix(key));
+        return Html.of("<span class='who'>{}<code title='{}'>{}</code></span>", name, key.toHex(), prefix(key));
     }
 
     /** The same as plain text, for pictures. Different keys get different texts. */
@@ -101,14 +101,14 @@ final class KeyNames {
     }
 
     static String path(ClientId key) {
-        return "/key/" + hex(key);
+        return "/key/" + key.toHex();
     }
 
     /** The known keys that begin with a lower-case text, or have it in their name. The operator's come first. */
     Stream<ClientId> matching(String text) {
         return keys.stream()
                 .map(KeyNames::parse)
-                .filter(key -> (text.length() >= DIGITS_MIN / 2 && hex(key).startsWith(text))
+                .filter(key -> (text.length() >= DIGITS_MIN / 2 && key.toHex().startsWith(text))
                         || trusted.getOrDefault(key, chosen.getOrDefault(key, ""))
                                 .toLowerCase(Locale.ROOT)
                                 .contains(text))
@@ -124,16 +124,12 @@ final class KeyNames {
     }
 
     private String prefix(ClientId key) {
-        String hex = hex(key);
+        String hex = key.toHex();
         int shared = Stream.of(keys.lower(hex), keys.higher(hex))
                 .filter(Objects::nonNull)
                 .mapToInt(other -> Strings.commonPrefix(hex, other).length())
                 .max()
                 .orElse(0);
         return hex.substring(0, shared < DIGITS_MIN ? DIGITS_MIN : Math.min(hex.length(), shared + DIGITS_MIN / 2));
-    }
-
-    static String hex(ClientId key) {
-        return HexFormat.of().formatHex(key.key().toByteArray());
     }
 }

@@ -56,7 +56,7 @@ final class KeyPage {
                 names.text(key),
                 Html.of(
                         "{}<div class='figures'>{}</div>",
-                        Html.heading("Key", names.unlinked(key), Html.of("<code>{}</code>", KeyNames.hex(key))),
+                        Html.heading("Key", names.unlinked(key), Html.of("<code>{}</code>", key.toHex())),
                         figures.stream()),
                 sections);
     }

@@ -111,7 +111,7 @@ final class MemberSection {
                 members.stream()
                         .map(member -> Html.of(
                                 "<tr id='member-{}'>{}</tr>\n",
-                                KeyNames.hex(member.key()),
+                                member.key().toHex(),
                                 Html.cells(
                                         COLUMNS,
                                         List.of(

@@ -47,8 +47,16 @@ final class MoneyPages {
                                         payment.time(),
                                         Html.age(payment.time(), now)),
                                 Stream.of(
-                                        Html.fact("From", Html.of("<code>{}</code>", KeyNames.hex(payment.from()))),
-                                        Html.fact("To", Html.of("<code>{}</code>", KeyNames.hex(payment.to()))),
+                                        Html.fact(
+                                                "From",
+                                                Html.of(
+                                                        "<code>{}</code>",
+                                                        payment.from().toHex())),
+                                        Html.fact(
+                                                "To",
+                                                Html.of(
+                                                        "<code>{}</code>",
+                                                        payment.to().toHex())),
                                         Html.fact("Reference", reference(payment)),
                                         VerdictSection.download(
                                                 ConsolePage.PAYMENT_PATH + number, "payment-" + number))),

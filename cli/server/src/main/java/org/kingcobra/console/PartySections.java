@@ -73,7 +73,7 @@ final class PartySections {
                 "<span class='who'><b><bdi>{}</bdi></b>{}</span>",
                 party,
                 Maps.filterValues(parties, party::equals).keySet().stream()
-                        .map(key -> Html.of(" <code title='{}'>{}</code>", KeyNames.hex(key), key.abbreviated())));
+                        .map(key -> Html.of(" <code title='{}'>{}</code>", key.toHex(), key.abbreviated())));
     }
 
     /** Those with most approvals come first, so one party cannot bury them under its own. */

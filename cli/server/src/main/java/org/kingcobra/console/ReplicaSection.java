@@ -124,7 +124,7 @@ final class ReplicaSection {
                 entry.map(FaultRecord.Entry::party)
                         .filter(party -> !party.isEmpty())
                         .map(party -> " of " + party),
-                KeyNames.hex(key),
+                key.toHex(),
                 key.abbreviated(),
                 entry.map(each -> Html.of("<span class='badge'>{}</span> ", Html.words(each.role()))),
                 Html.when(isLeader, "<span class='badge leader'>leader</span> "),

@@ -146,7 +146,7 @@ public record ServiceHealth(
         int missed = attendance.missedPanels();
         return new ServiceWarning(
                 Kind.SILENT_ARBITER,
-                KeyNames.hex(arbiter),
+                arbiter.toHex(),
                 names.getOrDefault(arbiter, arbiter.abbreviated()),
                 /* isOwnerNamed= */ true,
                 attendance

@@ -338,6 +338,6 @@ final class VerdictSection {
     }
 
     private Html key(ClientId key) {
-        return names.link(KeyNames.path(key), Html.of("<code>{}</code>", KeyNames.hex(key)));
+        return names.link(KeyNames.path(key), Html.of("<code>{}</code>", key.toHex()));
     }
 }

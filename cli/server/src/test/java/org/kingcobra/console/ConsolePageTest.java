@@ -133,7 +133,7 @@ class ConsolePageTest {
             assertHas(
                     page,
                     (name.equals("alice") ? "<b><bdi>alice</bdi></b>" : "<q><bdi title='alice'>alice</bdi></q>")
-                            + " <code title='" + KeyNames.hex(ConsoleTown.key(name)));
+                            + " <code title='" + ConsoleTown.key(name).toHex());
         }
     }
 

@@ -154,7 +154,7 @@ class ConsoleSiteTest {
                         List.of(path("mallory")),
                         ConsoleTown.key("impostor").abbreviated(),
                         List.of(path("impostor")),
-                        KeyNames.hex(ConsoleTown.key("stranger")),
+                        ConsoleTown.key("stranger").toHex(),
                         List.of(path("stranger")))
                 .forEach((text, hits) -> assertEquals(hits, links(search(text), "'hit'"), text));
     }

@@ -29,7 +29,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -398,7 +397,7 @@ public final class HttpApi extends GatewayApi {
                 KEY);
         return key == null
                 ? parameters.getOrDefault(SUBJECT, "")
-                : HexFormat.of().formatHex(JsonEncoder.key(names, key).key().toByteArray());
+                : JsonEncoder.key(names, key).toHex();
     }
 
     private HttpRoutes freshRoutes() {

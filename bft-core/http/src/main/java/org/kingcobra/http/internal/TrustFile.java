@@ -1,10 +1,10 @@
 package org.kingcobra.http.internal;
 
+import static org.kingcobra.bft.internal.util.ByteStrings.hex;
+
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import com.google.protobuf.ByteString;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import org.kingcobra.bft.Statuses;
@@ -58,9 +58,5 @@ public final class TrustFile {
                 "label", member.label().name(),
                 "type", member.type(),
                 "since", member.since());
-    }
-
-    private static String hex(ByteString bytes) {
-        return HexFormat.of().formatHex(bytes.toByteArray());
     }
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.bft.internal.net;
 
+import static org.kingcobra.bft.internal.util.ByteStrings.hex;
+
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -16,7 +18,6 @@ import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -130,10 +131,6 @@ public record TlsCredential(PrivateKey key, X509Certificate certificate) {
         return (X509Certificate)
                 CertificateFactory.getInstance("X.509", JdkProvider.of("SUN", "CertificateFactory", "X.509"))
                         .generateCertificate(new ByteArrayInputStream(encoded));
-    }
-
-    private static String hex(ByteString bytes) {
-        return HexFormat.of().formatHex(bytes.toByteArray());
     }
 
     @Override

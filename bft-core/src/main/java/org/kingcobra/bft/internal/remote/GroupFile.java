@@ -1,6 +1,7 @@
 package org.kingcobra.bft.internal.remote;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static org.kingcobra.bft.internal.util.ByteStrings.hex;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.ImmutableMap;
@@ -11,7 +12,6 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,7 @@ import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 /** Reads and writes {@code group.yaml}. Every scalar is read as text, and an unknown field is an error. */
 final class GroupFile {
     private static final String HEADER = """
-# A KingCobra group (docs/network.md). This file holds no secret.
+# A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
 """;
 
@@ -254,10 +254,6 @@ final class GroupFile {
         } catch (IOException e) {
             throw new GroupStartException("cannot write " + file + ": " + e, e);
         }
-    }
-
-    private static String hex(ByteString bytes) {
-        return HexFormat.of().formatHex(bytes.toByteArray());
     }
 
     private static ByteString bytes(String text) {

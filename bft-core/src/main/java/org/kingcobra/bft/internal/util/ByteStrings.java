@@ -6,6 +6,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -50,6 +51,11 @@ public final class ByteStrings {
             }
         }
         return reader.read(bytes.toByteArray(), 0, bytes.size());
+    }
+
+    /** Two hexadecimal digits in lower case for each byte. This copies the bytes. */
+    public static String hex(ByteString bytes) {
+        return HexFormat.of().formatHex(bytes.toByteArray());
     }
 
     /** Compares lexicographically by unsigned bytes. A prefix comes before the longer string. */

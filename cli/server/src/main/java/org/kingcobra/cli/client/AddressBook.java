@@ -2,7 +2,6 @@ package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -23,15 +22,11 @@ record AddressBook(Map<String, ClientId> keys) {
                 .map(Map.Entry::getKey)
                 .filter(AddressBook::isName)
                 .findFirst()
-                .orElseGet(() -> hex(key));
+                .orElseGet(key::toHex);
     }
 
     static boolean isName(String text) {
         return text.matches("\\w[\\w.-]{0,62}");
-    }
-
-    static String hex(ClientId key) {
-        return HexFormat.of().formatHex(key.key().toByteArray());
     }
 
     /** Reads {@code BUYER/MESSAGE}. */

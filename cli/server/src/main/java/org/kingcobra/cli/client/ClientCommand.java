@@ -348,7 +348,7 @@ public final class ClientCommand implements Callable<Integer> {
             }
             spec.commandLine()
                     .getOut()
-                    .print(AddressBook.hex(key)
+                    .print(key.toHex()
                             + statement
                                     .map(digest -> ":"
                                             + HexFormat.of()

@@ -55,13 +55,13 @@ final class ProofReport {
 
     private void explain(Proven.Answered call, FaultRecord record) {
         for (Conviction conviction : record.convictions()) {
-            proves.add(
-                    "The group convicted " + conviction.describeReplica() + " (key " + AddressBook.hex(conviction.key())
-                            + ") in batch " + conviction.sequence() + ": it " + conviction.describeOffence() + "."
-                            + conviction
-                                    .lift()
-                                    .map(lift -> " The authority has lifted that: " + SafeText.line(lift.reason()))
-                                    .orElse(""));
+            proves.add("The group convicted " + conviction.describeReplica() + " (key "
+                    + conviction.key().toHex()
+                    + ") in batch " + conviction.sequence() + ": it " + conviction.describeOffence() + "."
+                    + conviction
+                            .lift()
+                            .map(lift -> " The authority has lifted that: " + SafeText.line(lift.reason()))
+                            .orElse(""));
         }
         proves.add(signed(call.signers()) + " the record of convictions in batch " + call.sequence() + "." + quorum());
         limits.add("It shows no intent. A bug, or a service that is not deterministic, leaves the same evidence.");
@@ -160,8 +160,8 @@ final class ProofReport {
 
     private void explain(List<Proven.Culprit> culprits) {
         for (Proven.Culprit culprit : culprits) {
-            proves.add("Replica " + culprit.replicaId() + " (key " + AddressBook.hex(culprit.key()) + ") is faulty: it "
-                    + offence(culprit) + ".");
+            proves.add("Replica " + culprit.replicaId() + " (key "
+                    + culprit.key().toHex() + ") is faulty: it " + offence(culprit) + ".");
         }
         limits.add("It shows no intent. A bug, a restored disk or a stolen key leaves the same evidence.");
         limits.add("It does not show that the other replicas are correct, or that the group has acted on it.");

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -102,7 +101,7 @@ public final class ConvictionsCommand implements Callable<Integer> {
         evidence.forEach((conviction, bytes) -> text.append(String.join(
                 "\n",
                 "conviction " + conviction.number() + ": " + summary(record, conviction),
-                "  key       " + hex(conviction.key()),
+                "  key       " + conviction.key().toHex(),
                 "  when      " + conviction.time() + ", in batch " + conviction.sequence(),
                 "  accuser   " + accuser(record, conviction.accuser()),
                 "  evidence  " + ground(conviction) + "; " + bytes.size() + " bytes, SHA-256 "
@@ -212,9 +211,5 @@ public final class ConvictionsCommand implements Callable<Integer> {
         Json json =
                 new Json("kingcobra.convictions", 1, replicas, convictions, record.replacementsLeft(), record.advice());
         return JsonOutput.of(json) + "\n";
-    }
-
-    private static String hex(ClientId key) {
-        return HexFormat.of().formatHex(key.key().toByteArray());
     }
 }

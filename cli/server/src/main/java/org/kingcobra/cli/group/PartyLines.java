@@ -6,7 +6,6 @@ import com.google.common.collect.Maps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +49,7 @@ final class PartyLines {
                 : permits.stream()
                         .sorted(Comparator.comparingLong(Permit::batch))
                         .map(permit -> "batch " + permit.batch() + " "
-                                + HexFormat.of().formatHex(permit.key().key().toByteArray()) + " "
+                                + permit.key().toHex() + " "
                                 + SafeText.line(byKey.getOrDefault(permit.key(), "(no name)")) + ": "
                                 + Ascii.toLowerCase(permit.state().name())
                                 + (permit.hasConsented() ? "" : ", without its consent"))

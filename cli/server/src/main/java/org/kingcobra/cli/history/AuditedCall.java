@@ -4,7 +4,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -146,6 +145,6 @@ public record AuditedCall(
     }
 
     public String caller() {
-        return HexFormat.of().formatHex(signed.caller().client().key().toByteArray());
+        return signed.caller().client().toHex();
     }
 }

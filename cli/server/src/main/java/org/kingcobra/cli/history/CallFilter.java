@@ -4,7 +4,6 @@ import com.google.common.base.Ascii;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -69,10 +68,7 @@ final class CallFilter {
                         SafeText.line("unknown --key " + key + ": expected 8 to 64 hexadecimal digits, or one of "
                                 + group.keys().names().keySet()));
             }
-            prefixes.add(
-                    named == null
-                            ? Ascii.toLowerCase(key)
-                            : HexFormat.of().formatHex(named.key().toByteArray()));
+            prefixes.add(named == null ? Ascii.toLowerCase(key) : named.toHex());
         }
         return caller -> prefixes.isEmpty() || prefixes.stream().anyMatch(caller::startsWith);
     }

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -219,8 +218,7 @@ final class PaymentSource {
                             : ": the rest needs the code of the group's other services; give --service"));
         }
         Map<ClientId, String> keys = new HashMap<>();
-        Function<ClientId, String> hex = id -> keys.computeIfAbsent(
-                id, absent -> HexFormat.of().formatHex(id.key().toByteArray()));
+        Function<ClientId, String> hex = id -> keys.computeIfAbsent(id, ClientId::toHex);
         if (executor.hasServices()) {
             new HopReader(query -> executor.read(NamedRequest.TAG, query))
                     .forEachRemaining(move -> consumer.accept(PaymentRow.of(move, hex)));

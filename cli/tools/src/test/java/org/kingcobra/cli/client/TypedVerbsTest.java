@@ -90,7 +90,7 @@ class TypedVerbsTest {
 
     /** Each line is "command => reply", where the reply may be a pattern. */
     private void assertDialogue(String dialogue) {
-        dialogue.replace("$ALICE", AddressBook.hex(ALICE))
+        dialogue.replace("$ALICE", ALICE.toHex())
                 .lines()
                 .forEach(line -> assertLinesMatch(
                         List.of(line.substring(line.indexOf(" => ") + 4)),
@@ -180,7 +180,7 @@ class TypedVerbsTest {
                 """);
         group.advance(Duration.ofSeconds(1));
         assertEquals(
-                List.of("{\"hold\":{\"id\":\"1\",\"owner\":\"" + AddressBook.hex(ALICE)
+                List.of("{\"hold\":{\"id\":\"1\",\"owner\":\"" + ALICE.toHex()
                         + "\",\"sku\":\"tea\",\"amount\":3,\"timer\":{\"dueMicros\":\"500000\",\"number\":\"1\"}}}"),
                 lines);
     }

@@ -276,8 +276,7 @@ class VerifyCommandTest {
         ByteString file = ProofFile.of(ProofFile.Kind.FAULTY_REPLY, config.chain(), replies)
                 .encode();
         CommandRun run = verify(file);
-        assertSays(
-                ExitCode.OK, "Replica 3 (key " + AddressBook.hex(REPLICAS.get(3).id()) + ") is faulty", run);
+        assertSays(ExitCode.OK, "Replica 3 (key " + REPLICAS.get(3).id().toHex() + ") is faulty", run);
 
         assertSays(ExitCode.OK, "\"offence\":\"SIGNED_NONSENSE\",\"sequence\":9", verify(file, "--json"));
     }
