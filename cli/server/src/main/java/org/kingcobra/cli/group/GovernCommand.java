@@ -73,11 +73,6 @@ public final class GovernCommand implements Callable<Integer> {
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
-    enum Served {
-        OPEN,
-        LISTED
-    }
-
     @Spec
     private CommandSpec spec;
 
@@ -398,12 +393,12 @@ public final class GovernCommand implements Callable<Integer> {
             name = "clients",
             description =
                     "Lists this party's clients. With an argument, serves every key (open) or only the permitted ones (listed).")
-    int clients(@Parameters(paramLabel = "open|listed", arity = "0..1") @Nullable Served served) throws UsageException {
+    int clients(@Parameters(paramLabel = "open|listed", arity = "0..1") @Nullable ClientPolicy served)
+            throws UsageException {
         Map<String, ClientId> names = group.load().keys().names();
         return served == null
                 ? run(authority -> PartyLines.of(authority.permits(), names))
-                : perform(
-                        authority -> authority.serve(served == Served.OPEN ? ClientPolicy.OPEN : ClientPolicy.LISTED));
+                : perform(authority -> authority.serve(served));
     }
 
     @Command(name = "permit", description = "Adds a client to the list of permitted clients. A party does this alone.")
