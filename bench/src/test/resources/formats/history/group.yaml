@@ -1,4 +1,4 @@
-# A KingCobra group (docs/network.md). This file holds no secret.
+# A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
 group: 677e79fa266fe638ef53e11e8d55e85ca8f311cc0bbeacec9ff7fbcbcfe34725
 replicas:
