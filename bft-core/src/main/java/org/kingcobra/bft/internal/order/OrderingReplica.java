@@ -211,7 +211,9 @@ public final class OrderingReplica {
 
     /** On the status timer, if this incarnation is up to date and no member: submit REJOIN (rule 11). */
     private void askToRejoin() {
-        if (!state.isMember() && mayRejoin && state.mayRejoin()) {
+        // A quorum may need a learner soon after its REJOIN, and would then wait for its backlog.
+        boolean isReady = state.membership.isVoter(state.me) || retransmission.hasCaughtUp();
+        if (!state.isMember() && mayRejoin && state.mayRejoin() && isReady) {
             state.emit(new Effect.Rejoin(state.incarnation()));
         }
     }

@@ -101,6 +101,16 @@ final class Retransmission {
         }
     }
 
+    /** Whether f+1 voters were at most one checkpoint interval and one window ahead in their last STATUS. */
+    boolean hasCaughtUp() {
+        long near = state.instances.executed() + state.settings.checkpointInterval() + state.settings.window();
+        return latest.entrySet().stream()
+                        .filter(peer -> state.membership.isVoter(peer.getKey())
+                                && peer.getValue().executed() <= near)
+                        .count()
+                >= state.membership.size().oneCorrect();
+    }
+
     private void fetchMissing(boolean isStalled) {
         for (Instance instance : state.instances.after(state.instances.executed())) {
             instance.missing(state.quorum())

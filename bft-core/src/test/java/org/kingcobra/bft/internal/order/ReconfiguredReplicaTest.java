@@ -63,6 +63,26 @@ class ReconfiguredReplicaTest {
     }
 
     @Test
+    void aLearnerAsksForItsVoteOnlyWhenItHasCaughtUp() {
+        TestReplica node = follower();
+        learn(node, now -> now.with(4, new Member(NEW.id(), "", true)));
+        learn(node, now -> now.with(1, new Member(TestReplica.KEYS.get(1).id(), "", false)));
+        long id = Membership.idAfter(0, 2);
+        node.decides(1, TestReplica.ONE);
+        node.handle(new Event.Executed(
+                1,
+                Optional.of(new Roster(id, 2, Collections.nCopies(5, TestReplica.ONE.digest()), 2, List.of())),
+                List.of()));
+        node.handle(new Event.UpToDate());
+        node.receive(0, new Message.Status(id, 0, true, 0, 100, 0));
+        node.receive(2, new Message.Status(id, 0, true, 0, 1, 0));
+        assertEquals(0, TestReplica.count(node.tickAt(node.now + 200), Effect.Rejoin.class));
+
+        node.receive(3, new Message.Status(id, 0, true, 0, 1, 0));
+        assertEquals(1, TestReplica.count(node.tickAt(node.now + 200), Effect.Rejoin.class));
+    }
+
+    @Test
     void theVoteOfALearnerIsNotCountedUnverified() {
         TestReplica node = reconfigured(false);
         node.receive(
