@@ -371,6 +371,7 @@ class RelayVectorsTest {
                     .toOptional()
                     .filter(proven -> proven instanceof Proven.Answered answered
                             && answered.historyId().equals(FIRST.groupId())
+                            && answered.signers().retired().isEmpty() // A fresh answer needs a current quorum.
                             && hex(file).contains(hex(envelope)))
                     .isPresent();
             assertEquals(name.startsWith("a quorum"), isValid, name);
