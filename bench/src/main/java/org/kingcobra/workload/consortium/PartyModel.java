@@ -204,8 +204,8 @@ final class PartyModel {
     /** A party must approve its own new replica, unless it also gets a new key. */
     private boolean lacksOwner(AuthorityCommandProto command, Proposal proposal) {
         Map<String, ClientId> keys = chain.newest().authority().orElseThrow().keysByParty();
-        return Stream.concat(Stream.of(command.getReconfigure()), command.getReplicasList().stream())
-                .filter(change -> !change.getKey().isEmpty())
+        return (command.hasAuthority() ? command.getReplicasList().stream() : Stream.of(command.getReconfigure()))
+                .filter(change -> change.getKind().name().startsWith("ADD"))
                 .flatMap(change -> Stream.ofNullable(keys.get(change.getParty())))
                 .filter(key -> !command.hasAuthority()
                         || command.getAuthority().getKeysList().contains(key.key()))

@@ -78,11 +78,14 @@ public final class AuthorityCommands {
                     && !encoded.getAuthority().getKeysList().contains(key.key());
         }
 
-        /** Whether the command adds a replica in this party's name. */
+        /** Whether the command adds a replica in this party's name. Fields that execution ignores do not count. */
         public boolean addsReplicaOf(String party) {
-            return Stream.concat(Stream.of(encoded.getReconfigure()), encoded.getReplicasList().stream())
-                    .anyMatch(change ->
-                            !change.getKey().isEmpty() && change.getParty().equals(party));
+            return (encoded.hasAuthority() ? encoded.getReplicasList().stream() : Stream.of(encoded.getReconfigure()))
+                    .anyMatch(change -> switch (change.getKind()) {
+                        case ADD, ADD_STANDBY, ADD_SUCCESSOR ->
+                            change.getParty().equals(party);
+                        default -> false;
+                    });
         }
 
         /** The command in words, with all that it would change. */

@@ -76,6 +76,9 @@ final class Approvals {
     private final Configurations configurations;
     private final Journal journal;
     private final ReplicatedMap<Long, Proposal> open;
+    /** The decision of each open proposal for a service. It spares each approval the parsing of a rival's large commands. */
+    private final ReplicatedMap<Long, ByteString> decisions;
+
     private final ReplicatedMap<Long, Outcome> outcomes;
     private final ReplicatedCell<Long> lastNumber;
 
@@ -83,6 +86,7 @@ final class Approvals {
         this.configurations = configurations;
         this.journal = space.journal();
         this.open = space.map("proposals", Codec.LONG, RecordCodec.of(Proposal.class));
+        this.decisions = space.map("proposal-decisions", Codec.LONG, Codec.BYTES);
         this.lastNumber = space.cell("last-proposal", Codec.LONG, 0L);
         this.outcomes = space.map("proposal-outcomes", Codec.LONG, RecordCodec.of(Outcome.class));
         this.executedIds = RunMap.in(space, "proposal-ids");
@@ -141,14 +145,13 @@ final class Approvals {
         }
 
         ByteString encoded = command.toBuilder().clearProposal().build().toByteString();
-        Digest decision = decisionOf(command);
+        Optional<ByteString> decision = Optional.of(decisionOf(command).bytes());
         boolean mayJoin = !command.hasRequest() || !command.getId().isEmpty();
         Proposal found = open.view().values().stream()
                 .filter(each -> command.getProposal() == 0 ? mayJoin : each.number() == command.getProposal())
                 .filter(each -> isChange(each)
                         ? each.encoded().equals(encoded)
-                        : each.command().id().equals(command.getId())
-                                && decisionOf(each.command()).equals(decision))
+                        : decisions.get(each.number()).equals(decision))
                 .findFirst()
                 .orElseGet(() -> new Proposal(lastNumber.get() + 1, command.getConfiguration(), encoded, List.of()));
         if (command.getProposal() != 0 && !open.contains(found.number())) {
@@ -156,7 +159,7 @@ final class Approvals {
         }
         Proposal approved = with(found, Stream.concat(without(found, own.key()).approvals().stream(), Stream.of(own)));
         if (authority().isMetBy(approved.approvers())
-                && approved.missingParties(authority()).isEmpty()) {
+                && (command.hasRequest() || approved.missingParties(authority()).isEmpty())) {
             Reply reply = effect.get();
             if (reply.effective()) {
                 finish(approved.number(), command, reply);
@@ -189,8 +192,8 @@ final class Approvals {
         update(other -> ends.test(other) ? with(other, Stream.empty()) : other);
     }
 
-    private static boolean isChange(Proposal proposal) {
-        return proposal.command().request().isEmpty();
+    private boolean isChange(Proposal proposal) {
+        return !decisions.contains(proposal.number());
     }
 
     private static SortKey idOf(AuthorityCommandProto command) {
@@ -223,6 +226,9 @@ final class Approvals {
             return Reply.refused(CoreStatus.PROPOSAL_REFUSED, CoreReason.PROPOSAL_TOO_LARGE.with(COMMAND_BYTES_MAX));
         }
         lastNumber.set(Math.max(lastNumber.get(), proposal.number()));
+        if (!open.contains(proposal.number()) && proposal.command().request().isPresent()) {
+            decisions.put(proposal.number(), decisionOf(proposal.command()).bytes());
+        }
         store(proposal);
         return Reply.ended(
                 CoreStatus.APPROVAL_RECORDED,
@@ -288,6 +294,9 @@ final class Approvals {
             open.put(proposal.number(), proposal);
         } else if (open.contains(proposal.number())) {
             open.remove(proposal.number());
+            if (!isChange(proposal)) {
+                decisions.remove(proposal.number());
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
@@ -25,6 +26,9 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.RequestIds;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.ReconfigureProto;
+import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -120,6 +124,25 @@ class NamedProposalsTest {
         assertRefused(CoreStatus.PROPOSAL_REFUSED, () -> send("d", "x", greedy));
         assertRefused(CoreStatus.MALFORMED_COMMAND, () -> as("d").withId("x\ny").call(TEN));
         assertEquals(10, supply());
+    }
+
+    @Test
+    void aHiddenReplicaGivesASquatterNoVetoOverAnId() {
+        AuthorityCommandProto poisoned = AuthorityCommandProto.newBuilder()
+                .setId("x")
+                .setRequest(NamedRequest.payloadOf(TEN))
+                .addReplicas(ReconfigureProto.newBuilder().setParty("d").setKey(ByteString.copyFromUtf8("key")))
+                .build();
+        pending(() -> group.client("d")
+                .execute(
+                        AuthorityCommands.TAG,
+                        AuthorityCommands.Command.decode(poisoned.toByteString())
+                                .in(0))
+                .orThrow());
+        pending(() -> send("a", "x", TEN));
+        as("d").retract();
+        pending(() -> send("b", "x", TEN));
+        assertEquals(10, send("c", "x", TEN));
     }
 
     @Test

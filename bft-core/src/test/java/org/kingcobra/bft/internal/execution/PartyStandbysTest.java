@@ -10,6 +10,8 @@ import static org.kingcobra.bft.internal.execution.GovernedExecutor.expect;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import java.lang.management.ManagementFactory;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
+import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
@@ -126,6 +130,44 @@ class PartyStandbysTest {
             expect(CoreStatus.DONE, order("g", command));
             group.endorseAll();
         }
+    }
+
+    @Test
+    void aHiddenKeyGivesAPartyNoVetoOverItsRemovalOrSuspension() {
+        ReconfigureProto.Builder hidden =
+                ReconfigureProto.newBuilder().setParty("b").setKey(key("hidden").key());
+        for (AuthorityCommandProto.Builder poisoned : List.of(
+                AuthorityCommandProto.newBuilder()
+                        .setSuspend("b")
+                        .addReplicas(hidden.setKind(ReconfigureProto.Kind.ADD)),
+                AuthorityCommandProto.newBuilder()
+                        .setReconfigure(
+                                hidden.setKind(ReconfigureProto.Kind.REMOVE).setReplica(7)))) {
+            AuthorityCommands.Command command =
+                    AuthorityCommands.Command.decode(poisoned.build().toByteString());
+            OPERATORS.subList(2, 6).forEach(party -> expect(CoreStatus.APPROVAL_RECORDED, order(party, command)));
+            expect(CoreStatus.DONE, order("a", command));
+        }
+    }
+
+    @Test
+    void anApprovalDoesNotParseTheOtherProposals() {
+        AuthorityCommandProto.Builder padded = AuthorityCommandProto.newBuilder()
+                .setResume(true)
+                .addAllReplicas(Collections.nCopies(2_690, ReconfigureProto.getDefaultInstance()));
+        for (int id = 0; id < 16; id++) {
+            expect(
+                    CoreStatus.APPROVAL_RECORDED,
+                    order(
+                            "g",
+                            AuthorityCommands.Command.decode(
+                                    padded.setId("junk-" + id).build().toByteString())));
+        }
+        var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        expect(CoreStatus.APPROVAL_RECORDED, order("g", AuthorityCommands.resume()));
+        long bytes = threads.getCurrentThreadAllocatedBytes() - before;
+        assertTrue(bytes < 1 << 20, bytes + " bytes");
     }
 
     @Test

@@ -450,17 +450,16 @@ public final class GovernCommand implements Callable<Integer> {
                     String service,
             @Parameters(paramLabel = "VERSION") int version)
             throws UsageException {
-        int tag = tagOf(service);
+        int tag = service.matches("[0-9]{1,9}")
+                ? Integer.parseInt(service)
+                : tagOf(service, Clients.status(group.load(), STATUS_TIMEOUT));
         return perform(authority -> authority.upgrade(tag, version));
     }
 
-    /** A name counts if f+1 replicas report it under one tag, so that no faulty replica redirects the order. */
-    private int tagOf(String service) throws UsageException {
-        if (service.matches("[0-9]{1,9}")) {
-            return Integer.parseInt(service);
-        }
-        GroupStatus status = Clients.status(group.load(), STATUS_TIMEOUT);
+    /** A name counts if f+1 voters report it under one tag, so that no faulty replica redirects the order. */
+    static int tagOf(String service, GroupStatus status) throws UsageException {
         List<Integer> tags = status.replicas().stream()
+                .filter(GroupStatus.MemberStatus::votes)
                 .flatMap(replicaId -> replicaId.report().stream())
                 .flatMap(report -> report.services().stream()
                         .filter(each -> each.name().equals(service))
