@@ -73,10 +73,10 @@ record Schedules(
             case 11 -> new Schedules(seed, replicas, kinds, Optional.of("upgrade"), 0, 0, geography);
             case 15 -> new Schedules(seed, replicas, kinds, workload, 0, further, geography);
             case 20 -> new Schedules(seed, replicas, kinds, workload, further, 0, geography);
-            case 2, 7, 13, 19 -> standalone(CoreWorkload.NAME);
-            case 5, 12, 16, 18, 22 -> standalone(LedgerWorkload.NAME);
-            case 9, 17, 21 -> standalone(CommerceWorkload.NAME);
-            case 10 -> standalone(ConsortiumWorkload.NAME);
+            case 2, 7, 13, 17, 19 -> standalone(CoreWorkload.NAME);
+            case 5, 12, 16, 18 -> standalone(LedgerWorkload.NAME);
+            case 9, 21 -> standalone(CommerceWorkload.NAME);
+            case 10, 22 -> standalone(ConsortiumWorkload.NAME);
             case 23 -> standalone(AccidentsWorkload.NAME);
             default -> this;
         };

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -100,18 +101,28 @@ final class LedgerDraws {
         actions.addAll(Collections.nCopies(weight * random.pick(List.of(1, 2, 2, 6)), action));
     }
 
-    /** Some runs begin with so many reaped rolls that their index has two levels. */
+    /** Some runs begin with a table full of pinned rolls, or with so many reaped rolls that their index has two levels. */
     void begin() {
         oracle.advance(LedgerSetup.DAY_MICROS + random.below(1_000));
-        if (any.isOneIn(10)) {
-            oracle.send(LedgerSetup.MINT, new Mint(1, 1_100, LedgerSetup.MINT.id()));
-            oracle.send(
-                    LedgerSetup.MINT,
-                    new Retire(LongStream.rangeClosed(1, 1_090)
-                            .mapToObj(serial -> new CoinAt(serial, 0))
-                            .toList()));
+        if (coins.rollsMax(0) < 100 && any.isOneIn(3)) {
+            mintAndRetire(32 * (int) coins.rollsMax(2), serial -> serial % 32 != 0);
+        } else if (any.isOneIn(10)) {
+            mintAndRetire(1_100, serial -> serial <= 1_090);
         }
         IntStream.range(0, 10).forEach(unused -> mint());
+    }
+
+    private void mintAndRetire(int cents, LongPredicate isRetired) {
+        oracle.send(LedgerSetup.MINT, new Mint(1, cents, LedgerSetup.MINT.id()));
+        oracle.send(
+                LedgerSetup.MINT,
+                new Retire(LongStream.rangeClosed(1, cents)
+                        .filter(isRetired)
+                        .mapToObj(serial -> new CoinAt(serial, 0))
+                        .toList()));
+        if (any.isOneIn(2)) {
+            oracle.advance(10 * LedgerSetup.SECOND_MICROS);
+        }
     }
 
     void step() {
