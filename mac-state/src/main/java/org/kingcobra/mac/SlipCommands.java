@@ -14,6 +14,7 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.mac.LedgerCommands.Redeem;
 import org.kingcobra.mac.LedgerCommands.Redeemed;
 import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
+import org.kingcobra.mac.internal.ledger.Coins;
 import org.kingcobra.mac.internal.ledger.HopHistory.Stamp;
 import org.kingcobra.mac.ledger.Hop;
 import org.kingcobra.mac.ledger.HopKind;
@@ -92,6 +93,8 @@ final class SlipCommands {
                 return status;
             }
             long coin = spend.coin().serial();
+            // A slip to its own payer could name a coin at successive hops.
+            call.require(Coins.hop(state.coins.newest(coin)) <= state.hops.size() - i, LedgerStatus.COIN_NAMED_TWICE);
             state.move(coin, state.participants.register(slip.receiver()), stamp, i, HopKind.TRANSFERRED);
             if (receiver == TransferRule.NEWCOMER) {
                 state.countNewcomer(coin);

@@ -84,6 +84,14 @@ class MoneyTest {
     }
 
     @Test
+    void aSlipToItsOwnPayerCannotCountACoinTwice() {
+        List<Spend> twice = List.of(new Spend(new CoinId(3), 0, BOB.id()), new Spend(new CoinId(3), 1, BOB.id()));
+        Redeem redeem = new Redeem(PaymentSlip.sign(ServiceHarness.groupId(), BOB, 0, twice, Long.MAX_VALUE));
+
+        refused(LedgerStatus.COIN_NAMED_TWICE, () -> cast.harness.client(BOB).call(redeem));
+    }
+
+    @Test
     void anAmountIsPaidExactlyWithChange() {
         Payment payment = viaShop(BOB, new Money.Pay(CAROL.id(), 37));
         List<CoinId> paid =

@@ -199,7 +199,7 @@ final class Commerce {
         while (oracle.market.sale(id).dueMicros() <= venue.state().agreedTimeMicros()) {
             venue.advance(1_000); // Other timers may come first.
         }
-        merchants.demand(bystander, new Money.Pay(shop.id(), 20L + 100 * random.below(80)));
+        merchants.demand(bystander, new Money.Pay(shop.id(), 20L + 100L * random.below(80)));
         merchants.demand(shop, new Deliver(id, "goods"));
         merchants.demand(bystander, new AcceptGoods(id));
     }

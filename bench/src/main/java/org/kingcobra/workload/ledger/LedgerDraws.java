@@ -364,7 +364,7 @@ final class LedgerDraws {
                 .findFirst()
                 .orElseGet(any::signer);
         ClientId collector = coins.keys.collectorOf(key).orElse(key);
-        if (coins.keys.partyCount() > 0 && collector.equals(ClientId.AUTHORITY) != any.isOneIn(6)) {
+        if (coins.keys.partyCount() > 0 && (collector.equals(ClientId.AUTHORITY) != any.isOneIn(6))) {
             oracle.govern(new Money.Collect(key));
         } else {
             oracle.send(any.mostly(collector), new Money.Collect(key));

@@ -16,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.CoreStatus;
@@ -131,8 +132,10 @@ final class ModelContracts {
                 .map(ModelEscrows.Locked::pledge)
                 .filter(ModelEscrows.Pledge::isForSlips)
                 .ifPresent(pledge -> escrows.close(pledge.id()));
+        Set<CoinId> moved = new TreeSet<>();
         for (Spend spend : slip.spends()) {
             coins.judge(slip.payer(), spend).orRefuse();
+            unless(moved.add(spend.coin()), LedgerStatus.COIN_NAMED_TWICE);
             coins.move(spend.coin().serial(), slip.receiver(), HopKind.TRANSFERRED, step);
         }
         statements.add(slip.payer(), slip.spends().size(), "", step);

@@ -96,7 +96,7 @@ final class ModelStatements {
     }
 
     /** The first of the candidates that occur most often. */
-    static <T> T mostFrequent(Stream<T> candidates, Collection<T> among) {
+    private static <T> T mostFrequent(Stream<T> candidates, Collection<T> among) {
         return candidates
                 .distinct()
                 .reduce((best, next) ->
