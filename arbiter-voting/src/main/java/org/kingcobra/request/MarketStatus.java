@@ -31,7 +31,7 @@ public enum MarketStatus {
     PRICE_ABOVE_THE_LIMIT,
     /** The chosen provider does not offer this type. If the order names none, no provider matches it. */
     NOT_OFFERED,
-    /** The provider is under a sentence, is leaving, or has no full bond. */
+    /** The provider is under a sentence, is leaving, has no full bond, or is revoked, or its party is suspended. */
     PROVIDER_OUT_OF_SERVICE,
     BUYER_IS_THE_PROVIDER,
     /** The provider's quote is above the order's price, or differs from it in an order with coins. */

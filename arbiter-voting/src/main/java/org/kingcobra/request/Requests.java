@@ -175,7 +175,7 @@ final class Requests {
         }
         ServiceOffer offer = registry.offer(order.type(), order.provider().get())
                 .orElseThrow(() -> new RefusedException(MarketStatus.NOT_OFFERED));
-        call.require(Router.maySell(offer.provider(), call), MarketStatus.PROVIDER_OUT_OF_SERVICE);
+        call.require(router.maySell(offer.provider(), call), MarketStatus.PROVIDER_OUT_OF_SERVICE);
         call.require(!offer.provider().equals(call.client()), MarketStatus.BUYER_IS_THE_PROVIDER);
         call.require(order.allowsPrice(offer.price()), MarketStatus.PRICE_IS_NOT_THE_QUOTE);
         call.require(

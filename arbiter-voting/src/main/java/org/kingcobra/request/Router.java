@@ -122,8 +122,11 @@ final class Router {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    static boolean maySell(ClientId provider, Invocation call) {
-        return call.standing(provider) == Standing.GOOD;
+    /** A key that the group no longer serves can neither reply nor withdraw its offers. */
+    boolean maySell(ClientId provider, Invocation call) {
+        return call.standing(provider) == Standing.GOOD
+                && !call.context().isRevoked(provider)
+                && !service.space().journal().storage().accounts().isSuspended(provider);
     }
 
     static boolean isCovered(ServiceOffer offer, ClientId buyer, Invocation call) {

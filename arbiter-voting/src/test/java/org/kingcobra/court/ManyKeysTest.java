@@ -1,15 +1,22 @@
 package org.kingcobra.court;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.kingcobra.court.CourtFixture.GOODS;
 import static org.kingcobra.court.CourtFixture.PRICE;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Governance.MoreApprovalsNeededException;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.court.CourtCommands.Concede;
 import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.Join;
@@ -53,6 +60,26 @@ class ManyKeysTest {
         market.harness.advance(Duration.ofHours(1));
         assertEquals(honest.id(), buyer.call(new LookUpTrade(first)).seller());
         assertEquals(honest.id(), buyer.call(new Buy(GOODS, PRICE, "second")).seller());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSellersOfASuspendedOrExpelledPartyGetNoOrder(boolean isExpelled) {
+        Client honest = seller("sam", PRICE);
+        seller("eve 1", PRICE - 1);
+        Consumer<String> approve = party -> {
+            GroupAuthority authority = new GroupAuthority(market.client(party));
+            if (isExpelled) {
+                authority.expel("eve", OptionalInt.of(3), /* mayLowerF= */ false);
+            } else {
+                authority.suspend("eve");
+            }
+        };
+        List.of("ann", "bob")
+                .forEach(party -> assertThrows(MoreApprovalsNeededException.class, () -> approve.accept(party)));
+        approve.accept("sam");
+
+        assertEquals(honest.id(), buyer.call(new Buy(GOODS, PRICE, "order")).seller());
     }
 
     @Test

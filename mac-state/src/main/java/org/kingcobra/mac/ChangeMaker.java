@@ -99,7 +99,7 @@ final class ChangeMaker {
      * Exchanges free coins of one holder for fewer, if it can. It merges as many of the smallest as the hops allow, and is never refused.
      * Returns the coins that it has left alone, and the new ones.
      */
-    List<Long> merge(Collection<Long> coins, long hopsMax, Stamp stamp) {
+    List<Long> merge(Collection<Long> coins, long hopsMax, Stamp stamp, boolean isCompaction) {
         List<Long> sorted = largestFirst(coins);
         int from = (int) sorted.stream().filter(coin -> !isSmall(coin)).count();
         while (from < sorted.size()) {
@@ -123,7 +123,8 @@ final class ChangeMaker {
             }
             long excess = (long) old.size() + lacking.size() - hopsMax;
             if (excess <= 0) {
-                kept.addAll(state.admitsExchange(old.size(), lacking.size()) ? exchange(old, lacking, stamp) : old);
+                boolean hasRoom = state.admitsExchange(old.size(), lacking.size(), isCompaction);
+                kept.addAll(hasRoom ? replace(old, lacking, stamp, /* keepsSpares= */ true) : old);
                 return kept;
             }
             from += (int) ((excess + 1) / 2);
@@ -175,7 +176,7 @@ final class ChangeMaker {
 
     private List<Long> exchange(List<Long> old, List<Integer> pieces, Stamp stamp) {
         RefusedException.unless(
-                state.admitsExchange(old.size(), pieces.size()),
+                state.admitsExchange(old.size(), pieces.size(), /* isCompaction= */ false),
                 LedgerStatus.LEDGER_FULL,
                 LedgerState.NO_ROOM_FOR_COINS);
         return replace(old, pieces, stamp, /* keepsSpares= */ true);

@@ -170,11 +170,14 @@ final class CoinIndex {
         }
     }
 
-    /** One living coin keeps a whole roll in the heap. So each advance of time empties sparse rolls of a crowded table. */
+    /**
+     * One living coin keeps a whole roll in the heap. So each advance of time empties sparse rolls of a crowded table.
+     * In a full table it empties dense rolls too, because a refused request undoes its own compaction.
+     */
     void onTime(Stamp stamp) {
         state.beginRequest();
         for (int rolls = 0; rolls + state.hopsOfRequest() < COMPACTED_PER_TICK_MAX; rolls++) {
-            if (!state.isCrowded() || !emptyRoll(Rolls.COINS / 4, stamp)) {
+            if (!state.isCrowded() || !emptyRoll(state.isInLastReserve() ? Rolls.COINS : Rolls.COINS / 4, stamp)) {
                 return;
             }
         }
@@ -194,7 +197,7 @@ final class CoinIndex {
     private boolean emptyRoll(int livingMax, Stamp stamp) {
         return change.emptyRoll(livingMax, stamp, (holder, coins) -> {
             Set<Long> all = free(holder, Longs.concat(listed(holder), Longs.toArray(coins)));
-            store(holder, change.merge(all, HOPS_MAX, stamp));
+            store(holder, change.merge(all, HOPS_MAX, stamp, /* isCompaction= */ true));
         });
     }
 
@@ -206,7 +209,7 @@ final class CoinIndex {
         compact(stamp);
         Search search = new Search(holder, Long.MAX_VALUE, /* toNewcomer= */ false, ChangeMaker.COINS_MAX);
         search.run(free(holder, listed(holder)), change::isSmall);
-        List<Long> merged = change.merge(search.found, Integer.MAX_VALUE, stamp);
+        List<Long> merged = change.merge(search.found, Integer.MAX_VALUE, stamp, /* isCompaction= */ false);
         receive(holder, merged, Optional.empty());
         return search.found.size() - merged.size();
     }
@@ -222,7 +225,7 @@ final class CoinIndex {
             return coins;
         }
         long left = HOPS_MAX - state.hopsOfRequest() - comingHops;
-        return change.merge(coins, left < 0 ? Integer.MAX_VALUE : left, stamp);
+        return change.merge(coins, left < 0 ? Integer.MAX_VALUE : left, stamp, /* isCompaction= */ false);
     }
 
     /** Tests whether a search for this holder would reach a coin. */

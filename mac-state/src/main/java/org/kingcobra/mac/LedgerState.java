@@ -185,8 +185,9 @@ final class LedgerState {
         return hasNumbers(count, count) && leavesFree(count, 2);
     }
 
-    boolean admitsExchange(int old, int pieces) {
-        return hasNumbers(pieces, old + pieces) && leavesFree(pieces, 0);
+    /** A merge takes places before it frees any. So compaction may exceed the table by one part, or a full table would stay full. */
+    boolean admitsExchange(int old, int pieces, boolean isCompaction) {
+        return hasNumbers(pieces, old + pieces) && leavesFree(pieces, isCompaction ? -1 : 0);
     }
 
     /** Whether more than half of the table of coins is taken. */
@@ -197,6 +198,11 @@ final class LedgerState {
     /** Whether the table of coins is close to stopping the mint. */
     boolean isNearlyFull() {
         return !leavesFree(0, 3);
+    }
+
+    /** Whether the table of coins is close to stopping all change. */
+    boolean isInLastReserve() {
+        return !leavesFree(0, 1);
     }
 
     boolean hasParties() {

@@ -63,6 +63,24 @@ class CompactionTest {
         assertEquals(List.of(), ledger.pure.restored().ledger.audit());
     }
 
+    /** Transferred coins are not listed, so the four rolls of one request rarely hold two that can be merged. */
+    @Test
+    void timeAloneMakesRoomInATableThatIsFullOfTransferredDust() {
+        int rolls = 256;
+        int count = rolls * Rolls.COINS - 1;
+        ledger.mint(1_000_000_000, PAYER);
+        for (int i = 0; i < count; i++) {
+            ledger.mint(1, 1, key(i % 400));
+        }
+        ledger.pure.journal.storage().assumeHeap(8L * rolls * Rolls.BYTES);
+        Money.Pay pay = new Money.Pay(key(0), 123_456_789);
+        for (int second = 1; second <= 10; second++) {
+            ledger.pure.advanceTo(PAYER, DAY_MICROS + second * 1_000_000L);
+        }
+        ledger.run(PAYER, pay);
+        assertEquals(List.of(), ledger.pure.restored().ledger.audit());
+    }
+
     private void attack(Pin pin, int parties, int rolls, int roundsPerTick) {
         ledger.pure.journal.storage().assumeHeap(8L * rolls * Rolls.BYTES);
         ledger.pure.journal.storage().shareAmong(new Accounts() {

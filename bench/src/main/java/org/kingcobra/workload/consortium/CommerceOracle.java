@@ -205,7 +205,8 @@ final class CommerceOracle {
                             .value()
                             .map(Trade::request)
                             .orElseGet(() -> new RequestId(client, new MessageId(0, 1, 1))),
-                    order);
+                    order,
+                    state);
         } else if (request instanceof Deliver goods) {
             market.deliver(market.awaiting(client, goods.request()));
         } else if (request instanceof DeclineRequest decline) {
@@ -223,7 +224,7 @@ final class CommerceOracle {
                         .orElseThrow()
                         .state()
                 == RequestState.OPEN;
-        market.fail(sale, isPassedOn || !mayLackRoom(sale.id().buyer(), 1, state));
+        market.fail(sale, isPassedOn || !mayLackRoom(sale.id().buyer(), 1, state), state);
     }
 
     /** Ends a batch. No batch has both a clock reading and a step of a trade. */

@@ -13,6 +13,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.court.CourtCommands.TradeSettled;
 import org.kingcobra.court.CourtStatus;
@@ -184,21 +185,28 @@ final class ModelSales {
         journal.remove(offers, shelf);
     }
 
-    void buy(RequestId id, Buy order) {
+    void buy(RequestId id, Buy order, BatchExecutor state) {
         unless(
                 order.terms().flatMap(OrderTerms::typeTerms).stream().allMatch(termsOf(order.type())::equals),
                 MarketStatus.TERMS_NOT_MET);
         assign(
                 id,
                 order,
-                order.seller().isPresent() ? named(id.buyer(), order) : route(id.buyer(), order, List.of()),
+                order.seller().isPresent()
+                        ? named(id.buyer(), order, state)
+                        : route(id.buyer(), order, List.of(), state),
                 List.of());
     }
 
-    private Quotation named(ClientId buyer, Buy order) {
+    private static boolean isServed(ClientId seller, BatchExecutor state) {
+        return !ModelPurses.isRevoked(seller, state) && !state.isSuspended(seller);
+    }
+
+    private Quotation named(ClientId buyer, Buy order, BatchExecutor state) {
         Shelf shelf = new Shelf(order.type(), order.seller().orElseThrow());
         unless(offers.containsKey(shelf), MarketStatus.NOT_OFFERED);
         Quotation quote = requireNonNull(offers.get(shelf));
+        unless(isServed(shelf.seller(), state), MarketStatus.PROVIDER_OUT_OF_SERVICE);
         unless(!shelf.seller().equals(buyer), MarketStatus.BUYER_IS_THE_PROVIDER);
         unless(quote.price() <= order.priceMax(), MarketStatus.PRICE_IS_NOT_THE_QUOTE);
         unless(hasWarranty(quote, order), MarketStatus.TERMS_NOT_MET);
@@ -215,12 +223,13 @@ final class ModelSales {
     }
 
     /** Each party gets one try, and ranks last after a setback. */
-    private Quotation route(ClientId buyer, Buy order, List<String> tried) {
+    private Quotation route(ClientId buyer, Buy order, List<String> tried, BatchExecutor state) {
         List<Quotation> fitting = offers.values().stream()
                 .filter(quote -> quote.shelf().type().equals(order.type())
                         && quote.price() <= order.priceMax()
                         && hasWarranty(quote, order))
                 .filter(quote -> !quote.shelf().seller().equals(buyer)
+                        && isServed(quote.shelf().seller(), state)
                         && !tried.contains(purses.partyOf(quote.shelf().seller())))
                 .toList();
         unless(!fitting.isEmpty(), MarketStatus.NOT_OFFERED);
@@ -283,14 +292,14 @@ final class ModelSales {
     }
 
     /** After a decline or an expiry, an order that names no seller goes to the next party if it can. */
-    void fail(Sale sale, boolean hasRoom) {
+    void fail(Sale sale, boolean hasRoom, BatchExecutor state) {
         end(sale);
         Assignment old = sale.assignment();
         if (old.order().seller().isEmpty()) {
             setBack(sale);
             journal.atomically(() -> {
                 unless(hasRoom, LedgerStatus.TOO_MANY_ESCROWS);
-                assign(old.id(), old.order(), route(old.id().buyer(), old.order(), old.tried()), old.tried());
+                assign(old.id(), old.order(), route(old.id().buyer(), old.order(), old.tried(), state), old.tried());
                 return Reply.DONE;
             });
         }

@@ -267,7 +267,7 @@ final class ModelCoins {
         knowsSpares &= !isCrowded();
         long most = rollOf(pieces.size()) + 1 - Collections.frequency(ended.values(), ROLL_COINS);
         step.check(actual == most || (actual < most && !knowsSpares), "leaves another number of rolls");
-        step.check(actual <= rollsMax(0), "overfills the table of coins");
+        step.check(actual <= rollsMax(-1), "overfills the table of coins");
         rollsBefore = actual;
         coinsBefore = pieces.size();
     }

@@ -51,17 +51,13 @@ final class BatchExecution {
         this.executed = Digest.hasher().add(chainHead).add(sequence);
     }
 
-    void execute(ByteString bytes, Digest digest, ThreadTime time) {
-        time.start();
+    void execute(ByteString bytes, Digest digest) {
+        env.threadTime().get().start();
         Optional<Envelope> valid = env.check().check(bytes, digest).toOptional();
         executed.add(digest);
         // An envelope that the reader refuses changes nothing (rule 2), nor does one from the future (rule 16).
         valid.filter(envelope -> envelope.isPossibleAt(sequence)).ifPresent(envelope -> {
-            long timeBefore = now();
             boolean isSignersCost = execute(envelope);
-            if (isSignersCost && now() == timeBefore) { // No replica pays for the timers that its clock reading fires.
-                time.charge(envelope.client());
-            }
             env.journal().work().start(Long.MAX_VALUE);
             PartyKeys parties = env.state().parties;
             parties.payerOf(envelope.client())
@@ -70,7 +66,7 @@ final class BatchExecution {
         });
     }
 
-    /** Returns whether only the signer's party can have caused this cost. */
+    /** Returns whether only the signer's party can have caused these ordered bytes. */
     private boolean execute(Envelope envelope) {
         ClientTable windows = env.state().clients;
         if (windows.hasExpiredWithoutWindow(envelope)) {
@@ -139,6 +135,7 @@ final class BatchExecution {
                         ? runUnmetered(envelope, index)
                         : ofClient.apply(index));
         long stepsBefore = share.ownLeft;
+        long timeBefore = now();
         List<Reply> replies =
                 execution.replies(resultBytes -> hasCapacityAfter(resultBytes) && (isReplica || share.left(0) >= 0));
         ByteString leaf = WindowCodec.answer(envelope, party, replies);
@@ -159,7 +156,11 @@ final class BatchExecution {
                 leaf,
                 execution.hasUsedNumber() ? ByteString.EMPTY : envelope.digest().bytes());
         // A leader could repeat a rival's envelope, leave it little work in each batch, or use a stolen, revoked key.
-        return execution.hasProgressed() && (isFinished || answers.size() == 1) && (isReplica || !party.isEmpty());
+        boolean isNewWork = execution.hasProgressed() && (isReplica || !party.isEmpty());
+        if (isNewWork && now() == timeBefore) { // No replica pays for the timers that its clock reading fires.
+            env.threadTime().get().charge(envelope.client());
+        }
+        return isNewWork && (isFinished || answers.size() == 1);
     }
 
     /**

@@ -419,7 +419,11 @@ final class CommandContext {
         @Override
         public Reply attempt(Ordered cause, Supplier<String> description, Function<Context, Reply> step) {
             CommandContext own = new CommandContext(env, cause);
+            env.threadTime().get().start();
             Reply reply = own.attempt(position, description, step);
+            if (!cause.client().equals(command.client())) { // It is a client's timer or lease.
+                env.threadTime().get().charge(cause.client());
+            }
             publications.addAll(own.publications);
             return reply;
         }

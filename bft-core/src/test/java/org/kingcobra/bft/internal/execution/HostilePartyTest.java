@@ -278,6 +278,31 @@ class HostilePartyTest {
     }
 
     @Test
+    void aPartyPaysThreadTimeForEachPartOfAnUnfinishedEnvelope() {
+        RequestedOperation costly = new RequestedOperation(
+                NamedRequest.TAG, NamedRequest.payloadOf(new Compute(EnvelopeWork.CLIENT_STEPS_MAX * 9 / 10)));
+        ByteString endless = new EnvelopeSigner(executor.configurations().groupId(), newClient("delta"))
+                .sign(1, 1, Collections.nCopies(100, costly));
+        Identity clerk = newClient("acme");
+        ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
+        assertEquals(Map.of(), time.totals(executor.timedBy(time)));
+
+        IntStream.range(0, 5).forEach(batch -> group.orderTogether(List.of(envelope(clerk, new Whose()), endless)));
+        assertEquals(Duration.ofNanos(5), time.totals(executor).get("delta"));
+    }
+
+    @Test
+    void aPartyPaysThreadTimeForItsTimers() {
+        group.advance(Duration.ofSeconds(1));
+        group.client(newClient("delta")).call(new Repeat(1));
+        ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
+        assertEquals(Map.of(), time.totals(executor.timedBy(time)));
+
+        IntStream.range(0, 5).forEach(second -> group.advance(Duration.ofSeconds(1)));
+        assertEquals(Map.of("delta", Duration.ofNanos(5)), time.totals(executor));
+    }
+
+    @Test
     void aSuspendedPartyKeepsOnlyItsVoteUntilTheSuspensionIsLifted() {
         Identity eve = newClient("delta");
         group.client(eve).call(new Store("kept"));
