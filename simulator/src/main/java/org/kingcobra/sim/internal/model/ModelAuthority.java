@@ -201,11 +201,11 @@ final class ModelAuthority {
         return false;
     }
 
-    /** A command that brings a replica's key needs the approval of that replica's party. */
+    /** A command that adds a replica needs the approval of that replica's party. */
     private boolean hasOperatorsApproval(ClientId sender, AuthorityCommandProto command) {
         String party = command.getReconfigure().getParty();
         return party.isEmpty()
-                || command.getReconfigure().getKey().isEmpty()
+                || !command.getReconfigure().getKind().name().startsWith("ADD")
                 || partyOf(sender).equals(party)
                 || open.stream()
                         .anyMatch(each -> each.command.equals(command)
