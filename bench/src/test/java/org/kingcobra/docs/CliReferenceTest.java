@@ -123,7 +123,8 @@ class CliReferenceTest {
 
     @Test
     void anInnerCommandHasHelpAndSaysWhereAnOuterOptionBelongs() {
-        assertTrue(printed("govern", "approve", "--help").startsWith("Usage: kingcobra govern approve NUMBER"));
+        assertTrue(
+                printed("govern", "approve", "--help").startsWith("Usage: kingcobra govern approve [--id=ID] NUMBER"));
         assertTrue(printed("govern", "pending", "--timeout", "3").contains("put --timeout before 'pending'"));
     }
 

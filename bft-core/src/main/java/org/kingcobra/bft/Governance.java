@@ -26,7 +26,7 @@ public interface Governance {
 
         MoreApprovalsNeededException(long proposal, String message) {
             super(message + ". The others use kingcobra govern approve " + proposal
-                    + ", unless all send it under one id");
+                    + ", unless all send the same card or id");
             this.proposal = proposal;
         }
 

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.membership;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
@@ -76,6 +77,12 @@ public final class AuthorityCommands {
         public boolean dismisses(ClientId key) {
             return encoded.hasAuthority()
                     && !encoded.getAuthority().getKeysList().contains(key.key());
+        }
+
+        /** Whether the command gives the authority a key that is not among these. */
+        public boolean addsKeyTo(Authority present) {
+            return !Lists.transform(present.keys(), ClientId::key)
+                    .containsAll(encoded.getAuthority().getKeysList());
         }
 
         /** Whether the command adds a replica in this party's name. Fields that execution ignores do not count. */

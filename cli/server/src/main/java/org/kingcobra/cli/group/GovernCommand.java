@@ -71,6 +71,8 @@ public final class GovernCommand implements Callable<Integer> {
     private static final String THRESHOLD =
             "the approvals that a command needs afterwards (default: a quorum of the parties)";
 
+    private static final String LEAVES =
+            "done: this key leaves the authority. With a new key, run kingcobra govern refresh";
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     @Spec
@@ -148,9 +150,14 @@ public final class GovernCommand implements Callable<Integer> {
                                     new RequestText(client).request(request).isPresent())
                             .orElse(true),
                     "this request cannot be shown, so it was not approved: ask for a plain command");
+            Authority present = authority.configuration().authority().orElseThrow();
+            checkArgument(
+                    present.parties().isEmpty() || !proposal.command().addsKeyTo(present),
+                    "not approved, because a rival can propose its own key in another party's name: get the card or key"
+                            + " from its owner, and run the same 'govern admit', 'renew' or 'authority' yourself");
             Reply reply = authority.approve(proposal);
             if (proposal.command().dismisses(client.id())) {
-                return "done: this key leaves the authority. With a new key, run kingcobra govern refresh";
+                return LEAVES;
             }
             return proposal.command()
                     .request()
@@ -211,7 +218,10 @@ public final class GovernCommand implements Callable<Integer> {
             description = "Rotates a party's keys to those of a new card. Its replica hands over to that of the card.")
     int renew(@Parameters(paramLabel = "CARD") Path file) throws UsageException {
         PartyCard card = card(file);
-        return run(authority -> describe(record(authority, authority.renew(card))));
+        return run(authority -> {
+            Configuration now = authority.renew(card);
+            return now.isAuthorityKey(card.key()) ? describe(record(authority, now)) : LEAVES;
+        });
     }
 
     @Command(name = "expel", description = "Removes a party with its replicas. A party that leaves names itself.")
@@ -223,7 +233,8 @@ public final class GovernCommand implements Callable<Integer> {
             throws UsageException {
         return connected((client, authority) -> {
             PartyLines.strandedCoins(party, client, authority).ifPresent(this::warn);
-            return describe(record(authority, authority.expel(party, optional(threshold), mayLowerF)));
+            Configuration now = authority.expel(party, optional(threshold), mayLowerF);
+            return now.parties().containsValue(party) ? LEAVES : describe(record(authority, now));
         });
     }
 
