@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: 677e79fa266fe638ef53e11e8d55e85ca8f311cc0bbeacec9ff7fbcbcfe34725
+group: ea52c7896278f157c22c8ce7fc6c4bd4b1f204ec8423a3cf99ed8218fc4efa34
 replicas:
-  0: localhost:21501
+  0: localhost:15001
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: baa85d4e7c1abe9e0b17107631eef9637a43aae3ce2306d36880d104de203e9d
-  authority: 181635fa6ba85171b331eba3d7920c42a180fc180002c74456927e49069399e6
+  nonce: 8b80957b12089a92199728a581c9b0077a43aae3ce2306d36880d104de203e9d
+  authority: 125227852484a148b430229fcac527b306cc0891c282d1c1dc67d1fb22a0b157
   keys:
-    0: 76592b0c0ddbf660c0332d1ce62a1e9406abd5126acc09edca82cfe5ef463279
+    0: 166a1483e26dd7a17a49f550d8c16ede56d03a42da8c6ba4120786ded6620cad
   parties: acme
   operators: acme
 rules:
