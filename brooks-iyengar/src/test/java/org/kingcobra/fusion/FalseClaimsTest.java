@@ -144,7 +144,7 @@ class FalseClaimsTest {
     void aFaultTolerantIntervalDoesNotMeanThatAPointQualifies() {
         assertEquals(
                 interval("[3,5]"),
-                ScalarAlgorithms.faultTolerantInterval(intervals("[0,2] [6,8] [3,5]"), 1)
+                RelatedAlgorithms.faultTolerantInterval(intervals("[0,2] [6,8] [3,5]"), 1)
                         .orElseThrow());
         assertEquals(Outcome.NO_QUORUM, fuse("[0,2] [6,8] [3,5]", 1).outcome());
     }

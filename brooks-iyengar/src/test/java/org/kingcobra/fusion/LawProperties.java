@@ -129,7 +129,7 @@ class LawProperties {
     @Property
     void theFaultTolerantIntervalContainsTheBounds(@ForAll("samples") Sample sample) {
         Assume.that(sample.fuses());
-        Interval outer = ScalarAlgorithms.faultTolerantInterval(sample.readings(), sample.tau())
+        Interval outer = RelatedAlgorithms.faultTolerantInterval(sample.readings(), sample.tau())
                 .orElseThrow();
         assertTrue(outer.contains(sample.fused().bounds()));
     }
@@ -140,7 +140,7 @@ class LawProperties {
         List<Long> widths =
                 sample.readings().stream().map(Interval::width).sorted().toList();
         long limit = widths.get(2 * sample.tau());
-        ScalarAlgorithms.faultTolerantInterval(sample.readings(), sample.tau())
+        RelatedAlgorithms.faultTolerantInterval(sample.readings(), sample.tau())
                 .ifPresent(outer -> assertTrue(outer.width() <= limit));
         Assume.that(sample.fuses());
         assertTrue(sample.fused().bounds().width() <= limit);

@@ -130,7 +130,7 @@ class OracleProperties {
             case BOUNDS_MIDPOINT ->
                 middle(NaiveOracle.bounds(sample.readings(), sample.needed()).orElseThrow());
             case FTI_MIDPOINT ->
-                middle(ScalarAlgorithms.faultTolerantInterval(sample.readings(), sample.tau())
+                middle(RelatedAlgorithms.faultTolerantInterval(sample.readings(), sample.tau())
                         .orElseThrow());
             case MEDIAN -> NaiveOracle.median(sample.readings());
         };

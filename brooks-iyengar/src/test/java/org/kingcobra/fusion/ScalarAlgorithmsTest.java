@@ -28,10 +28,10 @@ class ScalarAlgorithmsTest {
 
     @Test
     void approximateAgreementOnTheClassicMidpoints() {
-        assertEquals(Fraction.of(26, 10), ScalarAlgorithms.approximateAgreement(E1, 1));
-        assertEquals(Fraction.of(73, 30), ScalarAlgorithms.approximateAgreement(E3, 1));
-        assertEquals(Fraction.of(26, 10), ScalarAlgorithms.trimmedMean(E1, 1));
-        assertEquals(Fraction.of(73, 30), ScalarAlgorithms.trimmedMean(E3, 1));
+        assertEquals(Fraction.of(26, 10), RelatedAlgorithms.approximateAgreement(E1, 1));
+        assertEquals(Fraction.of(73, 30), RelatedAlgorithms.approximateAgreement(E3, 1));
+        assertEquals(Fraction.of(26, 10), RelatedAlgorithms.trimmedMean(E1, 1));
+        assertEquals(Fraction.of(73, 30), RelatedAlgorithms.trimmedMean(E3, 1));
     }
 
     @Test
@@ -40,28 +40,28 @@ class ScalarAlgorithmsTest {
                 .map(value -> Fraction.of(value))
                 .toList();
         // -90 0 | 1 2 3 4 5 | 90 99 leaves 1, 3 and 5
-        assertEquals(Fraction.of(3), ScalarAlgorithms.approximateAgreement(values, 2));
-        assertEquals(ScalarAlgorithms.mean(values), ScalarAlgorithms.approximateAgreement(values, 0));
+        assertEquals(Fraction.of(3), RelatedAlgorithms.approximateAgreement(values, 2));
+        assertEquals(RelatedAlgorithms.mean(values), RelatedAlgorithms.approximateAgreement(values, 0));
     }
 
     @Test
     void fastConvergenceIsThePlainMeanWhenAllAreAcceptable() {
         Fraction delta = Fraction.of(31, 10);
-        assertEquals(Optional.of(Fraction.of(282, 100)), ScalarAlgorithms.fastConvergence(E1, 1, delta));
-        assertEquals(Optional.of(Fraction.of(272, 100)), ScalarAlgorithms.fastConvergence(E3, 1, delta));
+        assertEquals(Optional.of(Fraction.of(282, 100)), RelatedAlgorithms.fastConvergence(E1, 1, delta));
+        assertEquals(Optional.of(Fraction.of(272, 100)), RelatedAlgorithms.fastConvergence(E3, 1, delta));
     }
 
     @Test
     void fastConvergenceReplacesWhatIsFarFromTheRestAndDetectsChaos() {
         List<Fraction> values = decimals("1", "2", "3", "100");
-        assertEquals(Optional.of(Fraction.of(2)), ScalarAlgorithms.fastConvergence(values, 1, Fraction.of(2)));
-        assertEquals(Optional.empty(), ScalarAlgorithms.fastConvergence(values, 0, Fraction.of(2)));
+        assertEquals(Optional.of(Fraction.of(2)), RelatedAlgorithms.fastConvergence(values, 1, Fraction.of(2)));
+        assertEquals(Optional.empty(), RelatedAlgorithms.fastConvergence(values, 0, Fraction.of(2)));
     }
 
     @Test
     void faultySensorsWithinDeltaCanPullFastConvergenceOutOfTheHonestHull() {
         List<Fraction> values = decimals("0", "0", "0", "0", "1", "-1", "-1");
-        assertEquals(Optional.of(Fraction.of(-1, 7)), ScalarAlgorithms.fastConvergence(values, 2, Fraction.of(1)));
+        assertEquals(Optional.of(Fraction.of(-1, 7)), RelatedAlgorithms.fastConvergence(values, 2, Fraction.of(1)));
     }
 
     @Test
@@ -87,7 +87,7 @@ class ScalarAlgorithmsTest {
         assertNtp("[10,12]", "[8,12] [11,13] [10,12]");
         assertNtp("[8,12]", "[8,9] [8,12] [10,12]");
         assertNtp("[0,0]", "[-10,10] [-1,1] [0,0]");
-        assertEquals(Optional.empty(), ScalarAlgorithms.ntpIntersection(intervals("[1,3] [4,5]")));
+        assertEquals(Optional.empty(), RelatedAlgorithms.ntpIntersection(intervals("[1,3] [4,5]")));
     }
 
     @Test
@@ -97,16 +97,16 @@ class ScalarAlgorithmsTest {
     }
 
     private static void assertNtp(String expected, String readings) {
-        assertEquals(Optional.of(interval(expected)), ScalarAlgorithms.ntpIntersection(intervals(readings)));
+        assertEquals(Optional.of(interval(expected)), RelatedAlgorithms.ntpIntersection(intervals(readings)));
     }
 
     @Test
     void anInvertedFaultTolerantIntervalIsNone() {
-        assertEquals(Optional.empty(), ScalarAlgorithms.faultTolerantInterval(intervals("[0,1] [2,3] [4,5]"), 0));
-        assertTrue(ScalarAlgorithms.faultTolerantInterval(intervals("[0,1] [2,3] [4,5]"), 1)
+        assertEquals(Optional.empty(), RelatedAlgorithms.faultTolerantInterval(intervals("[0,1] [2,3] [4,5]"), 0));
+        assertTrue(RelatedAlgorithms.faultTolerantInterval(intervals("[0,1] [2,3] [4,5]"), 1)
                 .isPresent());
         assertEquals(
                 Optional.of(interval("[5,10]")),
-                ScalarAlgorithms.faultTolerantInterval(intervals("[0,5] [5,10] [20,30]"), 1));
+                RelatedAlgorithms.faultTolerantInterval(intervals("[0,5] [5,10] [20,30]"), 1));
     }
 }

@@ -72,8 +72,8 @@ class ScalarProperties {
     @Property
     void approximateAgreementContractsWithinTheHonestHull(@ForAll("hearings") Inputs hearings) {
         int faultySensors = hearings.faultySensors();
-        Fraction one = ScalarAlgorithms.approximateAgreement(hearings.one(), faultySensors);
-        Fraction other = ScalarAlgorithms.approximateAgreement(hearings.other(), faultySensors);
+        Fraction one = RelatedAlgorithms.approximateAgreement(hearings.one(), faultySensors);
+        Fraction other = RelatedAlgorithms.approximateAgreement(hearings.other(), faultySensors);
         int contraction = (hearings.size() - 2 * faultySensors - 1) / faultySensors + 1;
         assertTrue(one.minus(other).abs().times(contraction).compareTo(hearings.spread()) <= 0);
         assertTrue(one.compareTo(Collections.min(hearings.honest())) >= 0);
@@ -85,9 +85,9 @@ class ScalarProperties {
     void fastConvergenceContractsNearTheHonestHull(@ForAll("hearings") Inputs hearings) {
         int faultySensors = hearings.faultySensors();
         Fraction delta = hearings.spread();
-        Fraction one = ScalarAlgorithms.fastConvergence(hearings.one(), faultySensors, delta)
+        Fraction one = RelatedAlgorithms.fastConvergence(hearings.one(), faultySensors, delta)
                 .orElseThrow();
-        Fraction other = ScalarAlgorithms.fastConvergence(hearings.other(), faultySensors, delta)
+        Fraction other = RelatedAlgorithms.fastConvergence(hearings.other(), faultySensors, delta)
                 .orElseThrow();
         assertTrue(one.minus(other).abs().times(hearings.size()).compareTo(delta.times(2L * faultySensors)) <= 0);
         Fraction room = delta.times(faultySensors).dividedBy(hearings.size());
@@ -107,9 +107,9 @@ class ScalarProperties {
             moved.add(new Interval(reading.lo() + shift, reading.hi() + shift));
             raised.add(new Interval(reading.lo() + Math.abs(shift), reading.hi() + Math.abs(shift)));
         }
-        Optional<Interval> before = ScalarAlgorithms.faultTolerantInterval(sample.readings(), sample.tau());
-        Optional<Interval> after = ScalarAlgorithms.faultTolerantInterval(moved, sample.tau());
-        Optional<Interval> above = ScalarAlgorithms.faultTolerantInterval(raised, sample.tau());
+        Optional<Interval> before = RelatedAlgorithms.faultTolerantInterval(sample.readings(), sample.tau());
+        Optional<Interval> after = RelatedAlgorithms.faultTolerantInterval(moved, sample.tau());
+        Optional<Interval> above = RelatedAlgorithms.faultTolerantInterval(raised, sample.tau());
         Assume.that(before.isPresent() && after.isPresent() && above.isPresent());
         assertTrue(Math.abs(before.get().lo() - after.get().lo()) <= reach);
         assertTrue(Math.abs(before.get().hi() - after.get().hi()) <= reach);
@@ -139,6 +139,6 @@ class ScalarProperties {
                                     .count()
                             <= allowed);
         }
-        assertEquals(expected, ScalarAlgorithms.ntpIntersection(sample.readings()));
+        assertEquals(expected, RelatedAlgorithms.ntpIntersection(sample.readings()));
     }
 }
