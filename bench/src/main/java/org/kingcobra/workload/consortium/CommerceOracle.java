@@ -275,8 +275,10 @@ final class CommerceOracle {
     private void compareSales(BatchExecutor state) {
         RequestService service = state.service(RequestService.class);
         market.sales.forEach((id, sale) -> {
+            // A dispute window is a delay, which a running clock lengthens by the age limit.
+            long lateMicros = sale.stage() == ModelSales.SaleStage.DELIVERED ? ModelDelays.AGE_MICROS_MAX : 0;
             Breach.unless(
-                    sale.dueMicros() > state.agreedTimeMicros() || hasOverdueWork(state),
+                    sale.dueMicros() > state.agreedTimeMicros() - lateMicros || hasOverdueWork(state),
                     "I20",
                     "%s outlasts its deadline",
                     id);

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 
 /** The model of a service's short delays, which count from the clock reading after their command. */
 final class ModelDelays {
-    private static final long AGE_MICROS_MAX = 5_000_000;
+    static final long AGE_MICROS_MAX = 5_000_000;
     private static final long KEPT_MICROS = 600_000_000 + AGE_MICROS_MAX;
 
     private final ModelJournal journal;

@@ -248,6 +248,21 @@ class PartiesIT {
         return rebuilt.complete(List.of(consents), key("new-" + name).id(), folder.resolve("new-" + name));
     }
 
+    private void assertForgedCardNeedsConfirmation(Path backup, GroupConfig old, Consortium parties)
+            throws IOException {
+        List<PartyCard> forged = new ArrayList<>(parties.cards());
+        forged.set(2, PartyCard.sign("c", key("forged"), key("new-c"), FreeAddresses.next(), Instant.now()));
+        Consortium withForged = new Consortium(forged, 3);
+        assertRefused(
+                "c has an unexpected key", () -> Backups.rebuild(backup, old, withForged, RULES, Registry.HONEST, IDS));
+        Backups.OldGroup confirmed = Backups.OldGroup.of(old)
+                .confirming("c", Optional.of(key("forged").id()));
+        assertEquals(
+                old.chain().newest().authority().orElseThrow(),
+                Backups.rebuild(backup, confirmed, withForged, RULES, Registry.HONEST, IDS)
+                        .oldAuthority());
+    }
+
     @Test
     void aRecoveryNeedsThreePartiesThatHaveRebuiltTheSameState() throws IOException, InterruptedException {
         clerkOf("a").call(new Note("bank C"));
@@ -282,17 +297,7 @@ class PartiesIT {
                         a,
                         b,
                         new Consent("c", c.successor(), c.sequence(), c.state(), c.key(), c.signature(), b.vote())));
-        List<PartyCard> forged = new ArrayList<>(parties.cards());
-        forged.set(2, PartyCard.sign("c", key("forged"), key("new-c"), FreeAddresses.next(), Instant.now()));
-        Consortium withForged = new Consortium(forged, 3);
-        assertRefused(
-                "c has an unexpected key", () -> Backups.rebuild(backup, old, withForged, RULES, Registry.HONEST, IDS));
-        Backups.OldGroup confirmed = Backups.OldGroup.of(old)
-                .confirming("c", Optional.of(key("forged").id()));
-        assertEquals(
-                honest.oldAuthority(),
-                Backups.rebuild(backup, confirmed, withForged, RULES, Registry.HONEST, IDS)
-                        .oldAuthority());
+        assertForgedCardNeedsConfirmation(backup, old, parties);
         assertRefused("not signed by that party", () -> honest.consent(key("d"), key("new-c")));
         assertRefused(
                 "key of an old replica", () -> Backups.rebuild(backup, old, founders, RULES, Registry.HONEST, IDS));
