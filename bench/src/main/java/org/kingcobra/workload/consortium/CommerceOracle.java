@@ -363,6 +363,13 @@ final class CommerceOracle {
                                 && entry.value().equals(0L)),
                 "I13",
                 "the court keeps a sum without warranties");
+        Breach.unless(
+                market.sales.values().stream().anyMatch(sale -> sale.stage() == ModelSales.SaleStage.DISPUTED)
+                        || Services.entries(requireNonNull(
+                                        venue.state().servicesInForce().get(Court.NAME)))
+                                .noneMatch(entry -> entry.collection().equals("fees")),
+                "I13",
+                "the court keeps the fees of a closed case");
     }
 
     private static void expect(String what, Object owner, Object expected, Object actual) {

@@ -408,7 +408,7 @@ final class ConsortiumLife implements AutoCloseable {
     /** Each hostile party's voter is convicted, while that party or a rival has a standby. */
     private void convict() throws IOException {
         List<String> hostile = group.forger.parties.stream()
-                .filter(business.partyKeys::containsKey)
+                .filter(party -> business.partyKeys.containsKey(party))
                 .toList();
         for (String party : hostile) {
             changes().addStandby(random.below(2) == 0 ? party : random.pick(business.honestParties(group)));

@@ -494,6 +494,10 @@ final class ConsortiumOracle {
                     Reply actual = given.get(i);
                     compare(journal.atomically(() -> expect(operation, call, actual)), actual, operation, call);
                     least += given.get(i).effective() ? 0 : EnvelopeWork.REFUSAL_STEPS;
+                    // Parsing a core command costs at least a step for each byte of its first 64 KiB.
+                    least += operation.service() == CoreCommands.TAG
+                            ? Math.min(operation.payload().size(), 1 << 16) - 1
+                            : 0;
                     record(envelope, i, given.get(i));
                 } else {
                     compare(Reply.refused(CoreStatus.CLIENT_NOT_PERMITTED), given.get(i), operation, call);

@@ -36,7 +36,7 @@ final class KeptReceipts {
                     "I30",
                     "a receipt with %s signers that still vote proves %s",
                     voting,
-                    proven);
+                    String.valueOf(proven));
         }
     }
 }

@@ -98,7 +98,7 @@ final class PartyChanges {
     void admit(String party, int step) throws IOException {
         group.links.silence(
                 group.forger.parties.stream()
-                        .filter(business.partyKeys::containsKey)
+                        .filter(each -> business.partyKeys.containsKey(each))
                         .toList(),
                 step);
         Identity key = group.keys.identity("party");

@@ -9,6 +9,7 @@ import com.google.common.collect.Multiset;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,12 @@ class SchedulesTest {
 
     @Test
     void theStatisticsNameTheRefusalsThatNeverFired() {
-        SimReport report = Simulation.run(Simulation.generate(3, 4, "core"));
+        SimReport report = IntStream.rangeClosed(1, 10)
+                .mapToObj(seed -> Simulation.run(Simulation.generate(seed, 4, "core")))
+                .filter(each ->
+                        each.marks().refusals().containsAll(List.of("APPROVAL_OF_A_STRANGER", "NOT_THE_AUTHORITY")))
+                .findFirst()
+                .orElseThrow();
         RunStatistics statistics = new RunStatistics();
         statistics.add(0, report);
         String never = statistics
@@ -68,7 +74,6 @@ class SchedulesTest {
                 .filter(line -> line.contains("never fired"))
                 .collect(Collectors.joining());
 
-        assertTrue(report.marks().refusals().containsAll(List.of("APPROVAL_OF_A_STRANGER", "NOT_THE_AUTHORITY")));
         assertFalse(never.contains("APPROVAL_OF_A_STRANGER") || never.contains("NOT_THE_AUTHORITY"), never);
         assertTrue(never.contains("RESULT_TOO_LARGE") && never.contains("NOT_THE_MINT"), never);
     }

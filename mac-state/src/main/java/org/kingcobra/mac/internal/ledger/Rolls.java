@@ -98,7 +98,8 @@ public final class Rolls {
 
     /** The roll in a pseudorandom place. It is negative if that place is free. */
     long sample(long seed) {
-        return rolls.get((int) ((seed * SCATTER >>> Integer.SIZE) * rolls.size() >>> Integer.SIZE));
+        long fraction = (seed * SCATTER) >>> Integer.SIZE;
+        return rolls.get((int) ((fraction * rolls.size()) >>> Integer.SIZE));
     }
 
     void open(long roll) {
