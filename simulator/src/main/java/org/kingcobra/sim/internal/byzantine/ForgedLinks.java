@@ -66,7 +66,9 @@ final class ForgedLinks implements Misbehaviour {
     private Configuration invented() {
         Configuration newest = chain().newest();
         int victim = context.random.pick(newest.voters());
-        return newest.with(victim, new Member(newest.key(victim).orElseThrow(), "forger:1", true));
+        Member old = newest.holder(victim).orElseThrow();
+        return newest.with(
+                victim, new Member(old.key(), "forger:1", /* votes= */ true, /* isStandby= */ false, old.party()));
     }
 
     /** The true links, so that a lagging receiver gets as far as the forged one. */

@@ -161,7 +161,7 @@ final class ModelMembers {
     private Configuration next(Consumer<Map<Integer, Member>> edit) {
         TreeMap<Integer, Member> members = new TreeMap<>(newest().members());
         edit.accept(members);
-        require(members.values().stream().anyMatch(Member::votes), CoreRefusal.CHANGE_LEAVES_NO_VOTER);
+        require(members.values().stream().anyMatch(Member::votes), CoreRefusal.CHANGE_MALFORMED);
         requireOneVoteEach(members.values(), newest().parties().values());
         return new Configuration(chain.size(), members, newest().authority());
     }
