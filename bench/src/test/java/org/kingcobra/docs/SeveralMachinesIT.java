@@ -48,8 +48,9 @@ class SeveralMachinesIT {
             background.shutdownNow();
             assertTrue(background.awaitTermination(2, TimeUnit.MINUTES));
         }
+        // The file also lists the successor of replica 3, which has never started.
         assertTrue(expect(3, folder, "status --config group/group.yaml --wait 1")
-                .endsWith("0 of 4 ready; the group needs 3\n"));
+                .endsWith("0 of 5 ready; the group needs 3\n"));
         assertTrue(
                 expect(2, folder, "status --config group/group.yaml --wait -1").contains("invalid --wait"));
     }

@@ -27,6 +27,7 @@ import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
 import org.kingcobra.bft.internal.wire.ReconfigureProto;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.membership.AuthorityCommands;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Charter;
 import org.kingcobra.bft.model.ClientId;
@@ -85,6 +86,12 @@ class PartyStandbysTest {
 
     private static ClientId key(String name) {
         return ServiceHarness.identity(name).id();
+    }
+
+    @Test
+    void aConfigurationNeedsAVoter() {
+        var refusal = assertThrows(IllegalArgumentException.class, () -> Configuration.first(List.of()));
+        assertTrue(refusal.toString().contains("no voter"), refusal::toString);
     }
 
     @Test
