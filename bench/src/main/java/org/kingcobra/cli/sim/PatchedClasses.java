@@ -68,11 +68,13 @@ final class PatchedClasses extends ClassLoader {
         }
         synchronized (getClassLoadingLock(name)) {
             Class<?> loaded = findLoadedClass(name);
-            return loaded != null ? loaded : define(name);
+            return loaded != null ? loaded : findClass(name);
         }
     }
 
-    private Class<?> define(String name) throws ClassNotFoundException {
+    /** The JDK calls this directly for a {@code package-info}, which holds the namespace of requests. */
+    @Override
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
         byte[] bytes = patched.containsKey(name) ? patched.get(name) : SHIPPED.get(name);
         if (bytes == null) {
             bytes = shipped(name);
