@@ -61,10 +61,12 @@ public final class BackupTaker {
     /** How long the last replicas may take after a quorum has answered. */
     private static final Duration GRACE = Duration.ofMillis(250);
 
-    /** The pause before all replicas are asked again. A replica's quota is renewed by then. */
+    /** The pause before all replicas are asked again. */
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    private static final int ROUNDS = 3;
+    /** Their pauses last twice as long as the period of a replica's quota, so that a large backup survives a used-up quota. */
+    private static final int ROUNDS = 5;
+
     private static final int CHUNKS_PER_REQUEST = 16;
 
     /** Sends requests to the replicas. */
