@@ -303,7 +303,7 @@ final class ServiceBugs {
                 bug(
                         "one-buyer-counted-twice",
                         "the test observes each trade of one buyer",
-                        new Edit(COURT + "TradeSamples", "pausing.contains(pair)", "false")),
+                        new Edit(COURT + "TradeSamples", "pausing.put(pair, ofAccount);", "")),
                 bug(
                         "observations-out-of-order",
                         "the test takes trades as they are settled, so a buyer can save up defects",
