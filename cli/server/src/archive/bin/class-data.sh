@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2086 # the options are words
-# Starts short commands from a class-data archive: docs/how-to/deploy.md. Both scripts named kingcobra read this file.
+# Starts short commands and servers from a class-data archive: docs/how-to/deploy.md. Both scripts named kingcobra read this file.
 # They set $java, $class_path (only jars, without a wildcard) and $class_data, a folder inside the installation.
 # The archive is code. There, nobody can replace it who could not also replace the jars.
 
@@ -13,24 +13,29 @@ esac
 # Compiling a method costs more than interpreting it a few hundred times.
 short_options="$short_options -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=500"
 short_options="$short_options -XX:Tier3CompileThreshold=5000 -XX:Tier3BackEdgeThreshold=20000"
+# Code that a server runs only while it starts is not worth compiling.
+server_options="-Dio.netty.jfr.enabled=false
+    -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=5000
+    -XX:Tier4InvocationThreshold=15000 -XX:Tier4MinInvocationThreshold=2000 -XX:Tier4CompileThreshold=40000"
 # The lines of a class list that go into the archive: all classes, and the lambdas of the packages that have most.
 archived='^([^@]|@lambda-form-invoker|@lambda-proxy (java|jdk|sun|com/google|org/snakeyaml|org/kingcobra/bft)/)'
 
 # Java archives no class of a signed jar on the class path, so Bouncy Castle goes to the boot class path.
 # The optional native libraries take longer to unpack than they save in a short command.
 divide_jars() {
-    boot_jars='' other_jars=''
+    boot_jars='' other_jars='' native_jars=''
     set -f
     IFS=:
     for jar in $class_path; do
         case ${jar##*/} in
-            *AmazonCorrettoCryptoProvider-* | *netty-tcnative-*) ;;
+            *AmazonCorrettoCryptoProvider-* | *netty-tcnative-*) native_jars=$native_jars:$jar ;;
             *bcprov-* | *bcpkix-* | *bcutil-*) boot_jars=${boot_jars:+$boot_jars:}$jar ;;
             *) other_jars=${other_jars:+$other_jars:}$jar ;;
         esac
     done
-    # All releases may have the same time of modification, so the time of the last change of status counts.
-    jars_key=$({ TZ=UTC0 stat -L -c '%n %s %z' $class_path || stat -L -f '%N %z %Fc' $class_path; } 2>/dev/null | cksum) || jars_key=0
+    # All releases may have the same time of modification, and a container image keeps no other time. So the contents count too.
+    set -- $boot_jars $other_jars
+    jars_key=$({ stat -L -c %Y "$@" || stat -L -f %m "$@"; cksum "$@"; } </dev/null 2>/dev/null | cksum) || jars_key=0
     jars_key=${jars_key%% *}
     unset IFS
     set +f
@@ -82,7 +87,7 @@ make_archive() {
 }
 
 # Replaces this shell with Java. The arguments are the name of the command, and all arguments of Java but the class path.
-exec_short_command() {
+exec_with_class_data() {
     name=$1
     shift
     divide_jars
@@ -93,10 +98,15 @@ exec_short_command() {
         remove_if_damaged </dev/null >/dev/null 2>&1
         [ -e "$archive" ] || make_archive
     fi
+    # A server never waits for a new archive. It keeps its native libraries: an archive still fits a class path with more jars at its end.
+    case $name in
+        replica | gateway) options=$server_options other_jars=$other_jars$native_jars ;;
+        *) options=$short_options ;;
+    esac
     if [ "${KINGCOBRA_CLASS_DATA:-}" != off ] && is_protected "$class_data" && is_protected "$archive"; then
         # Java does without an archive that is damaged or does not fit. Its warning must not reach standard output.
-        exec "$java" $short_options "-XX:SharedArchiveFile=$archive" -XX:+VerifySharedSpaces \
+        exec "$java" $options "-XX:SharedArchiveFile=$archive" -XX:+VerifySharedSpaces \
             -Xlog:disable -Xlog:all=warning:stderr "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "$@"
     fi
-    exec "$java" $short_options -cp "$other_jars${boot_jars:+:$boot_jars}" "$@"
+    exec "$java" $options -cp "$other_jars${boot_jars:+:$boot_jars}" "$@"
 }

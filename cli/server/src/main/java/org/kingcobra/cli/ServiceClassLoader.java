@@ -62,7 +62,13 @@ final class ServiceClassLoader extends URLClassLoader {
 
     private @Nullable URL own(String resource) {
         URL found = SHARED.matcher(resource).matches() ? null : findResource(resource);
-        return found == null || getPlatformClassLoader().getResource(resource) != null ? null : found;
+        return found == null || isInJdk(resource) ? null : found;
+    }
+
+    /** With a class-data archive, the platform's loader also finds the server's Bouncy Castle, on the boot class path. */
+    private static boolean isInJdk(String resource) {
+        URL found = getPlatformClassLoader().getResource(resource);
+        return found != null && found.getProtocol().equals("jrt");
     }
 
     /** @throws UsageException if the class path holds a newer version of a library that the server shares with the services */

@@ -142,6 +142,20 @@ class ArchiveIT {
             replica.destroy();
             replica.waitFor();
         }
+        checkRestartFromClassData(hosts.get(1));
+    }
+
+    private void checkRestartFromClassData(String monitor) throws IOException, InterruptedException {
+        ProcessBuilder restart = kingcobra("replica --config group.yaml --id 0 --monitor " + monitor);
+        restart.environment().put("KINGCOBRA_JAVA_OPTIONS", "-Xlog:class+load:file=restarted");
+        Process replica = restart.redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        try {
+            assertTrue(replica.inputReader(StandardCharsets.UTF_8).lines().anyMatch("replica 0 is ready"::equals));
+        } finally {
+            replica.destroy();
+            replica.waitFor();
+        }
+        checkShared("restarted", "ReplicaNode", "MonitorServer");
     }
 
     /** Java shares no classes if its modules are limited, so this command has them all. */
@@ -149,8 +163,12 @@ class ArchiveIT {
         ProcessBuilder call = kingcobra("client --config group.yaml --timeout 120 --as alice call mac.Reap {}");
         call.environment().put("KINGCOBRA_JAVA_OPTIONS", "-Xlog:class+load:file=loaded");
         assertEquals("0\n", output(call));
-        String loaded = Files.readString(folder.resolve("loaded"));
-        for (String name : List.of("ClientCommand", "SslHandler", "BouncyCastleProvider")) {
+        checkShared("loaded", "ClientCommand", "SslHandler", "BouncyCastleProvider");
+    }
+
+    private void checkShared(String log, String... classes) throws IOException {
+        String loaded = Files.readString(folder.resolve(log));
+        for (String name : classes) {
             assertTrue(loaded.contains("." + name + " source: shared objects file"), name);
         }
     }

@@ -1,6 +1,7 @@
 package org.kingcobra.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.io.MoreFiles;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -84,12 +86,32 @@ class ClassDataTest {
     }
 
     @Test
-    void theFirstClientMakesTheArchiveAndOnlyShortCommandsUseIt() throws IOException {
+    void theFirstClientMakesTheArchiveAndShortCommandsAndServersUseIt() throws IOException {
+        assertEquals("plain", run("replica"));
         assertEquals("plain", run("status"));
         assertEquals("archive 1", run("client"));
         assertEquals("archive 1", run("client"));
         assertEquals("archive 1", run("status"));
-        assertEquals("plain", run("replica"));
+        assertEquals("archive 1", run("replica"));
+        assertEquals("archive 1", run("gateway"));
+        assertEquals("plain", run("backup"));
+    }
+
+    @Test
+    void aServerKeepsItsOptimizingCompilerAndItsNativeLibraries() throws IOException {
+        write("lib/AmazonCorrettoCryptoProvider-2.jar", "native");
+        write("bin/java", "#!/bin/sh\necho \"$*\"");
+        String arguments = run("replica");
+        assertTrue(arguments.contains("/a.jar:" + home.toRealPath() + "/lib/AmazonCorretto"), arguments);
+        assertFalse(arguments.contains("TieredStopAtLevel"), arguments);
+    }
+
+    @Test
+    void theArchiveOfAnImageFitsAfterItsJarsAreUnpacked() throws IOException {
+        assertEquals("archive 1", run("client"));
+        Path jar = home.resolve("lib/a.jar");
+        Files.copy(Files.move(jar, home.resolve("layer")), jar, StandardCopyOption.COPY_ATTRIBUTES);
+        assertEquals("archive 1", run("replica"));
     }
 
     @Test
