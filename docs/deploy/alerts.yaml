@@ -49,6 +49,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Requests are pending, and nothing executes. Run kingcobra status."
+      # The increase of a counter would miss the failures before its first scrape. Refused and invalid requests raise nothing.
+      - alert: KingCobraHandlerFails
+        expr: min by (job, service, request) (kingcobra_request_failure_age_seconds < 300)
+        labels: {severity: warning}
+        annotations:
+          summary: "The service {{ $labels.service }} throws in {{ $labels.request }}. A replica's log has the stack trace. Fix the handler."
       - alert: KingCobraProofAgainstReplica
         expr: count by (job, peer) (kingcobra_misbehaviour_total{kind="proof"} > 0)
         labels: {severity: critical}

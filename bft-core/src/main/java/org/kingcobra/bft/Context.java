@@ -140,9 +140,10 @@ public interface Context {
      * too much work or a listener's refusal is logged, and becomes the reply {@link CoreStatus#SERVICE_FAILED}.
      *
      * @param cause the step and its calls run as this command
+     * @param type names the step in the metrics, so it must come from a small, fixed set
      * @param description names the step in the log
      */
-    default Reply attempt(Ordered cause, Supplier<String> description, Function<Context, Reply> step) {
+    default Reply attempt(Ordered cause, String type, Supplier<String> description, Function<Context, Reply> step) {
         return step.apply(this);
     }
 

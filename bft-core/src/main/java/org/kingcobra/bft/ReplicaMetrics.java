@@ -46,7 +46,7 @@ public interface ReplicaMetrics {
     /** How long this replica's thread has worked for each party since its start, by the party's name. */
     Map<String, Duration> threadTime();
 
-    /** Adds a listener, which cannot be removed. Phases are timed only if there is a listener. */
+    /** Adds a listener, which cannot be removed. Phases and requests are measured only if there is a listener. */
     void listen(MetricsListener listener);
 
     /** The replica's health. The first constant that applies counts. */
@@ -156,10 +156,30 @@ public interface ReplicaMetrics {
         SYNC
     }
 
+    /** What has caused a piece of work in a service. */
+    enum RequestKind {
+        COMMAND,
+        QUERY,
+        /** A timer, an expiry, a migration or a callback, for which no client waits. */
+        BACKGROUND
+    }
+
+    /** Receives the measurements of one type of request. The replica's thread calls it, so it must neither block nor throw. */
+    @FunctionalInterface
+    interface RequestRecorder {
+        /** Reports one execution, with its duration in nanoseconds. A replay of the replica's own log is not reported. */
+        void record(RequestOutcome outcome, long nanos);
+    }
+
     /** Receives measurements. The replica's threads call it, so it must neither block nor throw. */
     interface MetricsListener {
         /** Is called at least once for each of the {@link #parties}. */
         default void partyKnown(String party) {}
+
+        /** Is called once for each type of request, at its first execution. The names come from the services, never from a client. */
+        default RequestRecorder requestKnown(RequestKind kind, String service, String request) {
+            return (outcome, nanos) -> {};
+        }
 
         /** Reports the duration of one phase, in microseconds. */
         void phaseEnded(Phase phase, long micros);

@@ -258,7 +258,7 @@ final class EscrowCommands {
     /** If a listener refuses or throws, the refund stands without its event. So no listener can keep any coins locked. */
     private void refundAtDeadline(EscrowId id, Escrow escrow, Ordered reading, Context context) {
         state.books.balance();
-        Reply outcome = context.attempt(reading, () -> "the refund of " + id, own -> {
+        Reply outcome = context.attempt(reading, "(refund)", () -> "the refund of " + id, own -> {
             refundAndBroadcast(id, escrow, true, reading, own);
             state.books.balance();
             return Reply.DONE;

@@ -212,6 +212,11 @@ public final class Ledger implements Service, StakeRegistry {
         }
     }
 
+    @Override
+    public String untypedRequestName() {
+        return "Transfer";
+    }
+
     private Reply transfer(Framed framed, Ordered command, Context context) throws InvalidProtocolBufferException {
         boolean isBatch = framed.field() == LedgerCommand.TRANSFER_BATCH_FIELD_NUMBER;
         if (!isBatch && framed.field() != LedgerCommand.TRANSFER_FIELD_NUMBER) {

@@ -27,6 +27,8 @@ import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.ReplicaMetrics.Phase;
+import org.kingcobra.bft.ReplicaMetrics.RequestKind;
+import org.kingcobra.bft.ReplicaMetrics.RequestRecorder;
 import org.kingcobra.bft.model.Usage;
 
 /**
@@ -89,6 +91,12 @@ public final class ReplicaMeters implements MeterBinder {
                 if (parties.add(party)) {
                     bindParty(registry, party);
                 }
+            }
+
+            @Override
+            public RequestRecorder requestKnown(RequestKind kind, String service, String request) {
+                return new RequestMeters(
+                        registry, tags.and("kind", word(kind), "service", service, "request", request));
             }
 
             @Override
@@ -198,7 +206,7 @@ public final class ReplicaMeters implements MeterBinder {
         return "kingcobra." + word(meter).replace('_', '.');
     }
 
-    private static String word(Enum<?> constant) {
+    static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT);
     }
 }

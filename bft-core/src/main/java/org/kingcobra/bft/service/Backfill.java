@@ -121,7 +121,7 @@ final class Backfill<K, V> {
     private boolean rewrite(SortKey key, StoredValue<V> stored, Ordered reading, Context context) {
         Supplier<String> during =
                 () -> "the backfill of " + map.name() + " at " + map.keyCodec().decode(key);
-        Reply reply = context.attempt(reading, during, own -> {
+        Reply reply = context.attempt(reading, "(migration)", during, own -> {
             map.work().count(-OVERDRAFT_STEPS);
             try {
                 map.rewrite(key, stored);

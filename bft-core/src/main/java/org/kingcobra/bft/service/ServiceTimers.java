@@ -293,10 +293,11 @@ final class ServiceTimers {
         Reply reply;
         firing = new TimerId(run.scheduledMicros, id.number());
         try {
-            reply = context.attempt(cause, () -> "the timer " + service.timerValue(timer.name, timer.body), own -> {
-                attempts.add(own);
-                return service.runTimer(timer.name, timer.body, cause, own);
-            });
+            reply = context.attempt(
+                    cause, timer.name, () -> "the timer " + service.timerValue(timer.name, timer.body), own -> {
+                        attempts.add(own);
+                        return service.runTimer(timer.name, timer.body, cause, own);
+                    });
         } finally {
             firing = null;
         }

@@ -536,7 +536,7 @@ final class TypedService implements Dispatcher {
         while (lapsed.isPresent() && hasBudget.getAsBoolean()) {
             K key = lapsed.get();
             Ordered cause = reading.as(map.owner(key).orElseThrow());
-            Reply reply = context.attempt(cause, () -> "the lapse of " + key, own -> {
+            Reply reply = context.attempt(cause, "(expiry)", () -> "the lapse of " + key, own -> {
                 work().spend(REQUEST_STEPS);
                 map.lapse(key, new Invocation(this, cause, own));
                 return Reply.DONE;
@@ -555,6 +555,11 @@ final class TypedService implements Dispatcher {
     @Override
     public Reply apply(Ordered command, Context context) {
         return untyped.apply(command, context);
+    }
+
+    @Override
+    public String untypedRequestName() {
+        return untyped.untypedRequestName();
     }
 
     @Override

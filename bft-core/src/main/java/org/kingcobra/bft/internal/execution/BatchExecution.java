@@ -15,6 +15,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Ordered.Origin;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
@@ -52,7 +53,7 @@ final class BatchExecution {
     }
 
     void execute(ByteString bytes, Digest digest) {
-        env.threadTime().get().start();
+        env.meter().time().start();
         Optional<Envelope> valid = env.check().check(bytes, digest).toOptional();
         executed.add(digest);
         // An envelope that the reader refuses changes nothing (rule 2), nor does one from the future (rule 16).
@@ -121,10 +122,12 @@ final class BatchExecution {
             // Admission limits the envelopes of a suspended party, so one operation in each also limits its work.
             boolean mayRun =
                     isPermitted && (!isSuspended || (index == 0 && CoreCommands.survivesSuspension(operation)));
+            env.meter().begin(RequestKind.COMMAND);
             // A client without a permit may still learn what it was answered.
-            return mayRun || CoreCommands.recallOf(operation).isPresent()
+            Reply reply = mayRun || CoreCommands.recallOf(operation).isPresent()
                     ? reported(envelope, index, run(envelope, index, share))
                     : env.state().permitted.refusalOf(envelope.client());
+            return env.meter().end(reply);
         };
         EnvelopeExecution execution = new EnvelopeExecution(
                 envelope,
@@ -158,7 +161,7 @@ final class BatchExecution {
         // A leader could repeat a rival's envelope, leave it little work in each batch, or use a stolen, revoked key.
         boolean isNewWork = execution.hasProgressed() && (isReplica || !party.isEmpty());
         if (isNewWork && now() == timeBefore) { // No replica pays for the timers that its clock reading fires.
-            env.threadTime().get().charge(envelope.client());
+            env.meter().time().charge(envelope.client());
         }
         return isNewWork && (isFinished || answers.size() == 1);
     }
@@ -240,6 +243,7 @@ final class BatchExecution {
     private Transition runGuarded(Ordered command, int tag) {
         CommandContext context = new CommandContext(env, command);
         if (tag == CoreCommands.TAG) {
+            env.meter().name(RequestKind.COMMAND, CoreState.NAME, "(untyped)");
             return guarded(CoreState.NAME, context, () -> runCoreCommand(command, context));
         }
         Route route = env.services().route(tag, command.payload());

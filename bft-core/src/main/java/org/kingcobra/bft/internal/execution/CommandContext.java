@@ -19,6 +19,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.internal.execution.MountedServices.Route;
@@ -109,9 +110,14 @@ final class CommandContext {
         return services.at(position);
     }
 
+    private void begin(Route route) {
+        env.requests().begin(services.requestName(route), command);
+        services.name(env.meter(), RequestKind.COMMAND, route);
+    }
+
     /** Executes the command in its service, and passes on the events that follow from it. */
     Reply apply(Route route) {
-        env.requests().begin(services.requestName(route), command);
+        begin(route);
         Reply reply = execute(route, command, OptionalInt.empty());
         if (reply.effective()) {
             deliverEvents();
@@ -127,7 +133,7 @@ final class CommandContext {
                 .refusalOrOutcome(command.client(), approval)
                 .or(route::refusal)
                 .orElseGet(() -> {
-                    env.requests().begin(services.requestName(route), command);
+                    begin(route);
                     ((Dispatcher) services.at(route.position()))
                             .check(route.request().orElseThrow());
                     return approvals.approve(command, approval, () -> {
@@ -339,7 +345,11 @@ final class CommandContext {
 
         @Override
         public Reply forward(int service, ByteString payload, String id) {
-            return nested(service, payload, (route, inner) -> CommandContext.this.forward(route, inner, id));
+            Reply reply = nested(service, payload, (route, inner) -> CommandContext.this.forward(route, inner, id));
+            if (!id.isEmpty()) {
+                env.meter().forwarded(reply);
+            }
+            return reply;
         }
 
         @Override
@@ -417,12 +427,14 @@ final class CommandContext {
         }
 
         @Override
-        public Reply attempt(Ordered cause, Supplier<String> description, Function<Context, Reply> step) {
+        public Reply attempt(Ordered cause, String type, Supplier<String> description, Function<Context, Reply> step) {
             CommandContext own = new CommandContext(env, cause);
-            env.threadTime().get().start();
-            Reply reply = own.attempt(position, description, step);
+            env.meter().time().start();
+            env.meter().begin(RequestKind.BACKGROUND);
+            env.meter().name(RequestKind.BACKGROUND, services.name(position), type);
+            Reply reply = env.meter().end(own.attempt(position, description, step));
             if (!cause.client().equals(command.client())) { // It is a client's timer or lease.
-                env.threadTime().get().charge(cause.client());
+                env.meter().time().charge(cause.client());
             }
             publications.addAll(own.publications);
             return reply;

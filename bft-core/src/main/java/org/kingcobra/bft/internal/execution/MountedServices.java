@@ -25,6 +25,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Requester;
 import org.kingcobra.bft.Service;
@@ -370,6 +371,14 @@ final class MountedServices {
         return route.request().isPresent()
                 ? route.request().get().name()
                 : mounted.get(route.position()).untypedRequest;
+    }
+
+    /** Gives the meter the names of a routed request. */
+    void name(RequestMeter meter, RequestKind kind, Route route) {
+        String request = route.request().isPresent()
+                ? route.request().get().name()
+                : at(route.position()).untypedRequestName();
+        meter.name(kind, name(route.position()), request);
     }
 
     /** Whether all changes of the service can be undone. */

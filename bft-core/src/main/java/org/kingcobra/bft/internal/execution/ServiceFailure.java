@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.execution;
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.RefusedException;
@@ -60,7 +61,12 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
         private final List<ServiceFailure> failures = new ArrayList<>();
         private final List<RefusedWork> refusals = new ArrayList<>();
 
+        private final Consumer<ServiceFailure> listener;
         private @Nullable Error local;
+
+        Log(Consumer<ServiceFailure> listener) {
+            this.listener = listener;
+        }
 
         /** As {@link Invariants#stopUnlessCommon}, and remembers the error, because a calling service may catch it. */
         void stopUnlessCommon(Throwable thrown) {
@@ -74,7 +80,11 @@ public record ServiceFailure(String service, String during, Throwable thrown) {
 
         /** A lost page is no bug of a service, and the replica reports it itself. */
         void add(ServiceFailure failure) {
-            if (failures.size() < KEPT_MAX && !(failure.thrown instanceof TileException)) {
+            if (failure.thrown instanceof TileException) {
+                return;
+            }
+            listener.accept(failure);
+            if (failures.size() < KEPT_MAX) {
                 failures.add(failure);
             }
         }

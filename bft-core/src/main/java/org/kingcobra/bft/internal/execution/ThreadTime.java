@@ -10,7 +10,7 @@ import org.kingcobra.bft.model.ClientId;
 
 /**
  * Measures how long one replica's thread works for each party. It is no replicated state, and is not thread-safe.
- * Only {@link #totals} looks up the party of a key, and a group without parties never reads the clock.
+ * Only {@link #totals} looks up the party of a key, and a group without parties reads the clock only for the {@link RequestMeter}.
  */
 public final class ThreadTime {
     private final LongSupplier clockNanos;
@@ -18,6 +18,8 @@ public final class ThreadTime {
     private final Map<String, Duration> byParty = new TreeMap<>();
     private boolean hasParties;
     private long startNanos;
+    private long lapNanos;
+    private boolean hasLapStart;
 
     public ThreadTime(LongSupplier clockNanos) {
         this.clockNanos = clockNanos;
@@ -26,6 +28,23 @@ public final class ThreadTime {
     /** Begins a piece of work. Nobody pays for the time since the last charge. */
     public void start() {
         startNanos = hasParties ? clockNanos.getAsLong() : 0;
+        lapNanos = startNanos;
+        hasLapStart = hasParties;
+    }
+
+    /** Begins to time one request of the current piece of work. It reuses the last clock reading of that piece, if there is one. */
+    void beginLap() {
+        if (!hasLapStart) {
+            lapNanos = clockNanos.getAsLong();
+            hasLapStart = true;
+        }
+    }
+
+    /** The duration of that request, in nanoseconds. */
+    long endLap() {
+        long sinceNanos = lapNanos;
+        lapNanos = clockNanos.getAsLong();
+        return lapNanos - sinceNanos;
     }
 
     /** Charges a key or an account for the time since the last start or charge. */

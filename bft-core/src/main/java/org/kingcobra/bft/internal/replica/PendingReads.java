@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.kingcobra.bft.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
@@ -268,6 +269,7 @@ public final class PendingReads {
     private ReadResponse run(ReadRequest request, Debt debt, ReadMark at) {
         BatchExecutor state = executor.get();
         state.threadTime().start();
+        state.meter().begin(RequestKind.QUERY);
         check(at.executed() == state.sequence(), "%s with the state of %s", at, state.sequence());
         boolean isPermitted = state.permits(request.client());
         Reply reply = isPermitted
@@ -276,6 +278,7 @@ public final class PendingReads {
                         request.query().service(),
                         request.query().payload())
                 : state.refusalOf(request.client());
+        state.meter().end(reply);
         long steps = (isPermitted ? state.readSteps() : 0) + reply.result().size() / BYTES_PER_STEP;
         stepsLeft -= steps;
         debt.steps += steps;

@@ -28,6 +28,8 @@ import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
+import org.kingcobra.bft.internal.execution.RequestMeter;
+import org.kingcobra.bft.internal.execution.ThreadTime;
 import org.kingcobra.bft.internal.message.Admission;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
@@ -173,6 +175,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             progress.levelMicros = NEVER;
             progress.targetMicros = NEVER;
         }
+    }
+
+    /** A meter that reports to this monitor's listeners. */
+    RequestMeter requestMeter(ThreadTime clock) {
+        return new RequestMeter(clock, listeners);
     }
 
     void stopped() {

@@ -45,6 +45,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.execution.RequestMeter;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.bft.internal.execution.ThreadTime;
 import org.kingcobra.bft.internal.execution.UnfitServicesException;
@@ -127,6 +128,7 @@ public final class RunningReplica implements ReplicaHandle {
     private final NetworkDriver network;
     private final ReplySender replies;
     private final ReplicaMonitor monitor;
+    private final RequestMeter requests;
     private final PeerLog peerLog;
     private final FailureLog failures;
     private final HandlerWatchdog watchdog;
@@ -164,6 +166,7 @@ public final class RunningReplica implements ReplicaHandle {
         setup.heapCheck().warning().ifPresent(text -> LOG.warn("replica {}: {}", self.replicaId(), text));
         this.monitor = new ReplicaMonitor(replicaId, RunningReplica::nowMicros);
         this.watchdog = new HandlerWatchdog(replicaId);
+        this.requests = monitor.requestMeter(threadTime);
         this.peerLog = new PeerLog(monitor);
         this.failures = new FailureLog(genesis.groupId(), replicaId, FailureLog.LOG);
     }
@@ -538,7 +541,7 @@ public final class RunningReplica implements ReplicaHandle {
             Supplier<BatchExecutor> newExecutor = () -> BatchExecutor.upgradable(
                             genesis, envelopes.decided(), setup.mounts(), setup.limits(), setup.signatures())
                     .inHistory(membership.historyId())
-                    .timedBy(threadTime)
+                    .meteredBy(requests)
                     .observedBy(watchdog);
 
             config = new ReplicaConfig(
@@ -953,6 +956,7 @@ public final class RunningReplica implements ReplicaHandle {
         public Execution execute(DecidedBatch batch, Supplier<Execution> execution) {
             network.flush(); // Peers may need this replica's vote for the same batch.
             monitor.executing(batch);
+            requests.beginBatch(/* isReplay= */ batch.sequence() <= node.lastAnswered());
             boolean isFirst =
                     process.map(shared -> shared.begin(batch.sequence())).orElse(true)
                             && batch.sequence() > node.lastAnswered();

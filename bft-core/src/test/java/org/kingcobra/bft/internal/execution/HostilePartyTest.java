@@ -269,7 +269,7 @@ class HostilePartyTest {
         ByteString old = envelope(newClient("acme"), new Whose());
         ByteString junk = envelope(stolen, new Whose());
         ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
-        assertEquals(Map.of(), time.totals(executor.timedBy(time)));
+        assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
         long before = usageOf("acme").orderedBytes();
         List.of(old, old, junk).forEach(each -> group.orderTogether(List.of(each)));
         assertEquals(before + 2L * old.size() + junk.size(), usageOf("acme").orderedBytes());
@@ -285,7 +285,7 @@ class HostilePartyTest {
                 .sign(1, 1, Collections.nCopies(100, costly));
         Identity clerk = newClient("acme");
         ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
-        assertEquals(Map.of(), time.totals(executor.timedBy(time)));
+        assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
 
         IntStream.range(0, 5).forEach(batch -> group.orderTogether(List.of(envelope(clerk, new Whose()), endless)));
         assertEquals(Duration.ofNanos(5), time.totals(executor).get("delta"));
@@ -296,7 +296,7 @@ class HostilePartyTest {
         group.advance(Duration.ofSeconds(1));
         group.client(newClient("delta")).call(new Repeat(1));
         ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
-        assertEquals(Map.of(), time.totals(executor.timedBy(time)));
+        assertEquals(Map.of(), time.totals(executor.meteredBy(new RequestMeter(time, List.of()))));
 
         IntStream.range(0, 5).forEach(second -> group.advance(Duration.ofSeconds(1)));
         assertEquals(Map.of("delta", Duration.ofNanos(5)), time.totals(executor));

@@ -29,6 +29,7 @@ import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.DecidedBatch;
 import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.execution.RequestMeter;
 import org.kingcobra.bft.internal.execution.ThreadTime;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
@@ -241,7 +242,7 @@ class PendingReadsTest {
             return service;
         }));
         ThreadTime time = new ThreadTime(new AtomicLong()::incrementAndGet);
-        BatchExecutor state = group.unwrap(BatchExecutor.class).timedBy(time);
+        BatchExecutor state = group.unwrap(BatchExecutor.class).meteredBy(new RequestMeter(time, List.of()));
         assertTrue(time.totals(state).isEmpty());
         PendingReads held = new PendingReads(
                 () -> state, () -> Optional.of(new ReadMark(0, state.sequence(), state.sequence())), 500_000);
