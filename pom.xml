@@ -72,6 +72,7 @@
         <jspecify.version>1.0.1</jspecify.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
         <jmh.version>1.37</jmh.version>
+        <ycsb.version>0.17.0</ycsb.version>
 
         <!-- tests -->
         <junit.version>5.14.4</junit.version>
@@ -405,6 +406,18 @@
                 <groupId>org.hdrhistogram</groupId>
                 <artifactId>HdrHistogram</artifactId>
                 <version>${hdrhistogram.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>site.ycsb</groupId>
+                <artifactId>core</artifactId>
+                <version>${ycsb.version}</version>
+                <exclusions>
+                    <!-- Only YCSB's JSON exporters use Jackson 1. -->
+                    <exclusion>
+                        <groupId>org.codehaus.jackson</groupId>
+                        <artifactId>*</artifactId>
+                    </exclusion>
+                </exclusions>
             </dependency>
             <dependency>
                 <groupId>org.openjdk.jmh</groupId>

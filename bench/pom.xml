@@ -72,6 +72,10 @@
             <groupId>org.openjdk.jmh</groupId>
             <artifactId>jmh-core</artifactId>
         </dependency>
+        <dependency>
+            <groupId>site.ycsb</groupId>
+            <artifactId>core</artifactId>
+        </dependency>
         <!-- The second engine. The benchmark also compares with its artifact. -->
         <dependency>
             <groupId>org.kingcobra</groupId>

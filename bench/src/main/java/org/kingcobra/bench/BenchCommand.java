@@ -21,6 +21,7 @@ import org.kingcobra.bench.report.JsonReport;
 import org.kingcobra.bench.report.Machine;
 import org.kingcobra.bench.report.Report;
 import org.kingcobra.bench.report.TextTable;
+import org.kingcobra.bench.ycsb.YcsbCommand;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.OutputFile;
 import org.kingcobra.cli.ProgressPrinter;
@@ -36,7 +37,7 @@ import picocli.CommandLine.Spec;
         name = "bench",
         description = "Measures rate, latency and the cost of a faulty leader. It also measures Raft or "
                 + "your own service.",
-        subcommands = {FaultsCommand.class, RecordCallsCommand.class, CheckCallsCommand.class},
+        subcommands = {FaultsCommand.class, YcsbCommand.class, RecordCallsCommand.class, CheckCallsCommand.class},
         mixinStandardHelpOptions = true,
         footer = {
             "",

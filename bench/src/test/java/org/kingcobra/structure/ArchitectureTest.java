@@ -288,6 +288,7 @@ class ArchitectureTest {
             org.kingcobra.bft.internal.bftsmart | bft.internal.bftsmart bench.peer
             io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
             io.micrometer..                     | bft.metrics cli..
+            site.ycsb..                         | bench.ycsb bench.compare
             com.hivemq..                        | cli.mqtt
             ch.qos.logback..                    | cli
             ..parquet..                         | cli.table

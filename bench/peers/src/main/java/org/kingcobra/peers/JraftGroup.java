@@ -5,12 +5,14 @@ import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.RaftGroupService;
 import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.alipay.sofa.jraft.option.NodeOptions;
+import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.option.RpcOptions;
 import com.alipay.sofa.jraft.rpc.RaftRpcServerFactory;
 import com.alipay.sofa.jraft.rpc.RpcClient;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -45,21 +48,37 @@ public final class JraftGroup implements Supplier<UnaryOperator<byte[]>>, AutoCl
 
     public JraftGroup(Path folder, List<Integer> ports, boolean isSynced, Supplier<UnaryOperator<byte[]>> machines)
             throws IOException, InterruptedException {
+        this(folder, ports, isSynced, machines, request -> false);
+    }
+
+    /**
+     * The leader answers queries by ReadIndex, which is linearizable without assumptions about clocks. They run beside the
+     * commands, so the state machines must be thread-safe.
+     */
+    public JraftGroup(
+            Path folder,
+            List<Integer> ports,
+            boolean isSynced,
+            Supplier<UnaryOperator<byte[]>> machines,
+            Predicate<byte[]> isQuery)
+            throws IOException, InterruptedException {
         System.setProperty("logging.path", folder.toString()); // Bolt would write to the home folder.
         List<PeerId> peers = ports.stream().map(port -> new PeerId(HOST, port)).toList();
         for (PeerId peer : peers) {
             Path own = Files.createDirectories(folder.resolve("replica" + peer.getPort()));
             NodeOptions options = new NodeOptions();
             options.setInitialConf(new Configuration(peers));
-            options.setFsm(new Machine(machines.get()));
+            UnaryOperator<byte[]> machine = machines.get();
+            options.setFsm(new Machine(machine));
             options.setLogUri(own.resolve("log").toString());
             options.setRaftMetaUri(own.resolve("meta").toString());
             options.setElectionTimeoutMs(ELECTION_TIMEOUT_MILLIS);
             options.getRaftOptions().setSync(isSynced);
+            options.getRaftOptions().setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
             RpcServer server = new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(HOST, peer.getPort(), true));
             RaftRpcServerFactory.addRaftRequestProcessors(server);
             RaftGroupService service = new RaftGroupService("bench", peer, options, server);
-            server.registerProcessor(new Processor(service.start(false)));
+            server.registerProcessor(new Processor(service.start(false), machine, isQuery));
             server.init(null);
             services.add(service);
         }
@@ -126,10 +145,20 @@ public final class JraftGroup implements Supplier<UnaryOperator<byte[]>>, AutoCl
         }
     }
 
-    private record Processor(Node node) implements RpcProcessor<Request> {
+    private record Processor(Node node, UnaryOperator<byte[]> machine, Predicate<byte[]> isQuery)
+            implements RpcProcessor<Request> {
         @Override
         public void handleRequest(RpcContext context, Request request) {
-            node.apply(new Task(ByteBuffer.wrap(request.command), new Pending(context)));
+            if (isQuery.test(request.command)) {
+                node.readIndex(new byte[0], new ReadIndexClosure() {
+                    @Override
+                    public void run(Status status, long index, byte[] unused) {
+                        context.sendResponse(status.isOk() ? machine.apply(request.command) : status.toString());
+                    }
+                });
+            } else {
+                node.apply(new Task(ByteBuffer.wrap(request.command), new Pending(context)));
+            }
         }
 
         @Override

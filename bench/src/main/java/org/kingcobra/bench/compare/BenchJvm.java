@@ -34,6 +34,11 @@ public final class BenchJvm implements AutoCloseable {
      * @param serviceOptions {@link MeasuredService.Options}, as on the command line
      */
     public BenchJvm(String classPath, List<String> serviceOptions) {
+        this(classPath, BenchJvmMain.class, serviceOptions);
+    }
+
+    /** Starts another program of the harness, which calls {@link BenchJvmMain#serve}. */
+    public BenchJvm(String classPath, Class<?> main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
@@ -44,8 +49,8 @@ public final class BenchJvm implements AutoCloseable {
         try {
             Path harness = folder.path().resolve("harness");
             ClassPaths.copyHarness(harness);
-            command.addAll(List.of("-cp", harness + File.pathSeparator + classPath, BenchJvmMain.class.getName()));
-            command.addAll(serviceOptions);
+            command.addAll(List.of("-cp", harness + File.pathSeparator + classPath, main.getName()));
+            command.addAll(arguments);
             process = new ProcessBuilder(command).redirectError(log.toFile()).start();
         } catch (IOException e) {
             folder.close();
@@ -56,7 +61,12 @@ public final class BenchJvm implements AutoCloseable {
 
     /** The group starts with the first window, and runs until {@link #stopGroups}. */
     public Load load(GroupSpec group, Traffic traffic, int clients) {
-        return nanos -> Window.decode(ask(group.encode() + " " + traffic + " " + clients + " " + nanos, nanos));
+        return load(group.encode() + " " + traffic + " " + clients);
+    }
+
+    /** Each window sends this request, followed by its length in nanoseconds. */
+    public Load load(String request) {
+        return nanos -> Window.decode(ask(request + " " + nanos, nanos));
     }
 
     /** An idle group uses the processor too. */

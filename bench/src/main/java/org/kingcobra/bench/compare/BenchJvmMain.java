@@ -31,21 +31,32 @@ public final class BenchJvmMain {
 
     /** The arguments are {@link MeasuredService.Options}. */
     public static void main(String[] arguments) throws IOException {
+        BenchJvmMain jvm = new BenchJvmMain(arguments);
+        serve(request -> request.equals(STOP) ? jvm.stop() : jvm.run(request));
+    }
+
+    /** Answers one request of a {@link BenchJvm}. */
+    @FunctionalInterface
+    public interface Handler {
+        String answer(String request) throws IOException;
+    }
+
+    /** Answers the lines of standard input, and then ends the JVM. */
+    public static void serve(Handler handler) throws IOException {
         PrintStream answers = System.out;
         System.setOut(System.err);
-        BenchJvmMain jvm = new BenchJvmMain(arguments);
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String request = requests.readLine(); request != null; request = requests.readLine()) {
-            answers.println(jvm.answer(request));
+            answers.println(answer(handler, request));
             answers.flush();
         }
         Runtime.getRuntime().halt(0); // Threads of a peer would keep the JVM alive.
     }
 
     @SuppressWarnings("IllegalCatch") // the other process reports every failure
-    private String answer(String request) {
+    private static String answer(Handler handler, String request) {
         try {
-            return DONE + (request.equals(STOP) ? stop() : run(request));
+            return DONE + handler.answer(request);
         } catch (IOException | RuntimeException | LinkageError e) {
             String reason = e instanceof LoadFailedException ? String.valueOf(e.getMessage()) : e.toString();
             return FAILED

@@ -24,10 +24,11 @@ import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
+import site.ycsb.DB;
 
 /** The class paths of the measured systems. */
 public final class ClassPaths {
-    private static final List<String> HARNESS = List.of("compare", "measure", "peer");
+    private static final List<String> HARNESS = List.of("compare", "measure", "peer", "ycsb");
     private static final String PEERS = "bench/peers";
 
     private ClassPaths() {}
@@ -90,6 +91,7 @@ public final class ClassPaths {
                             target.resolve("classes"),
                             Files.readString(jars).strip(),
                             locationOf(Histogram.class),
+                            locationOf(DB.class),
                             locationOf(Throwables.class))
                     .map(Object::toString)
                     .collect(joining(File.pathSeparator));

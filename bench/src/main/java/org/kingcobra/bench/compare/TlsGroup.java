@@ -21,7 +21,7 @@ import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.model.Identity;
 
 /** Replicas in this JVM that reach each other and their clients only over loopback TLS. */
-final class TlsGroup implements KingCobraGroup.Hosting {
+public final class TlsGroup implements KingCobraGroup.Hosting {
     private static final Duration READY_TIME_MAX = Duration.ofMinutes(2);
 
     private final GroupConfig config;
@@ -31,7 +31,7 @@ final class TlsGroup implements KingCobraGroup.Hosting {
     private final Optional<DelayRelay> relay;
     private final List<ReplicaServer> servers = new ArrayList<>();
 
-    TlsGroup(GroupSpec spec, EngineSettings settings, Path folder, Mount... mounts) {
+    public TlsGroup(GroupSpec spec, EngineSettings settings, Path folder, Mount... mounts) {
         int n = spec.replicas();
         List<Integer> ports = LoopbackPorts.free(2 * n);
         this.mounts = mounts;

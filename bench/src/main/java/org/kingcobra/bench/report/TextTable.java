@@ -17,8 +17,13 @@ public final class TextTable {
     private TextTable() {}
 
     public static String of(Report report) {
+        return of(report, "the replicas and clients of a group share one process");
+    }
+
+    /** As {@link #of(Report)}, with another description of where the replicas run. */
+    public static String of(Report report, String placement) {
         StringBuilder text = new StringBuilder();
-        header(report).forEach(line -> text.append(line).append('\n'));
+        header(report, placement).forEach(line -> text.append(line).append('\n'));
         line(
                 text,
                 LINE,
@@ -59,7 +64,7 @@ public final class TextTable {
                 + number(figure.target().getAsDouble());
     }
 
-    private static List<String> header(Report report) {
+    private static List<String> header(Report report, String placement) {
         Machine machine = report.machine();
         return List.of(
                 "machine     " + machine.cores() + " cores of " + machine.processor() + ", "
@@ -67,7 +72,7 @@ public final class TextTable {
                         + format("%.1f", machine.load()),
                 "system      " + machine.system() + ", " + machine.java(),
                 "signatures  Ed25519 by " + machine.signatures(),
-                "engine      " + report.engine() + "; the replicas and clients of a group share one process",
+                "engine      " + report.engine() + "; " + placement,
                 "method      " + report.pace().windows() + " windows of "
                         + report.pace().windowMillis()
                         + " ms after a warm-up; peers take turns window by window; ratios are of neighbouring windows",
