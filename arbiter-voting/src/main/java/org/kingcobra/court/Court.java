@@ -12,6 +12,7 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.CourtCommands.ListMembers;
+import org.kingcobra.court.CourtCommands.ListSuspended;
 import org.kingcobra.court.CourtCommands.LookUpMember;
 import org.kingcobra.court.CourtCommands.LookUpRules;
 import org.kingcobra.court.Scores.ScoreKey;
@@ -113,6 +114,12 @@ public final class Court implements StandingRegistry, MarketCourt {
             return record(key);
         };
         service.query(LookUpMember.class, query -> chargedRecord.apply(query.key()));
+        service.query(
+                ListSuspended.class,
+                query -> members.suspendedAfter(query.after())
+                        .limit(CourtLimits.LISTED_MEMBERS)
+                        .map(chargedRecord)
+                        .toList());
         service.query(
                 ListMembers.class,
                 query -> members.keysAfter(query.after())

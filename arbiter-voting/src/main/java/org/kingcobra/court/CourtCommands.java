@@ -147,6 +147,9 @@ public final class CourtCommands {
     /** Asks for at most {@link CourtLimits#LISTED_MEMBERS} members, by key. */
     public record ListMembers(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
 
+    /** Asks for at most {@link CourtLimits#LISTED_MEMBERS} suspended keys, by key. They need not be members. */
+    public record ListSuspended(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
+
     /** Asks for an open case. */
     public record LookUpCase(long caseNumber) implements Query<CourtCase> {}
 

@@ -231,6 +231,10 @@ final class Members {
         return key.map(members::after).orElse(members).keys();
     }
 
+    Stream<ClientId> suspendedAfter(Optional<ClientId> key) {
+        return key.map(sentences::after).orElse(sentences).keys();
+    }
+
     String name(ClientId key) {
         return members.get(key).map(Member::name).orElse("");
     }

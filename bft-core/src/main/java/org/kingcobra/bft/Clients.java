@@ -33,6 +33,8 @@ public final class Clients {
     /**
      * Asks every replica for its status. A replica that is silent for the timeout is reported as down. The call needs
      * no key and no quorum.
+     *
+     * <p>Delays of this process, such as slow TLS handshakes, do not count towards the timeout. So the call can take longer.
      */
     public static GroupStatus status(GroupConfig config, Duration timeout) {
         return Replicas.network().status(config, timeout);

@@ -62,6 +62,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param certificateExpiry when its TLS certificate expires
      * @param historyId the id of its history; empty while it waits with an empty folder
      * @param foreignPeers the replicas that last announced another history to it
+     * @param distrustedPeers the replicas that it has seen misbehave since its start. That is testimony, and convicts nobody
      * @param damagedFiles how many it has found and replaced since its start
      * @param envelopes how many it has executed since its start
      * @param services its mounts and their versions, by ascending tag; empty until it has started
@@ -78,6 +79,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Instant certificateExpiry,
             Optional<Digest> historyId,
             List<Integer> foreignPeers,
+            List<Integer> distrustedPeers,
             long damagedFiles,
             long envelopes,
             List<ServiceStatus> services,
@@ -87,6 +89,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
             Split.Trace trace) {
         public SelfReport {
             foreignPeers = List.copyOf(foreignPeers);
+            distrustedPeers = List.copyOf(distrustedPeers);
             services = List.copyOf(services);
             storage = ImmutableSortedMap.copyOf(storage);
             roundTrips = ImmutableSortedMap.copyOf(roundTrips);

@@ -189,5 +189,8 @@ public interface ReplicaMetrics {
 
         /** Announces a key of {@link #storage}, likewise. */
         default void storeKnown(String store) {}
+
+        /** Announces the replicas and their convictions, at first and after each change of this replica's record. */
+        default void faultRecordKnown(FaultRecord record) {}
     }
 }

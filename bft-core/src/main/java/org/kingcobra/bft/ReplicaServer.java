@@ -37,6 +37,15 @@ public interface ReplicaServer extends AutoCloseable {
      */
     <S extends Service, R> R inspect(Class<S> type, Function<S, R> view);
 
+    /**
+     * Answers a query from this replica's own state, as the authority, between two batches. It needs no quorum and no client key.
+     * The answer may be out of date, and no other replica confirms it. Use it for monitoring, and a {@link Client} for decisions.
+     *
+     * @throws RefusedException if the service refuses the query
+     * @throws NotSentException if the replica does not answer within the timeout, or the thread is interrupted
+     */
+    <R> R readLocal(Query<R> query, Duration timeout);
+
     /** The replica's state between two batches, as {@link ReplicaGroup#snapshot} gives it. */
     StateImage snapshot();
 

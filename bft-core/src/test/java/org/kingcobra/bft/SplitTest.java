@@ -32,6 +32,7 @@ class SplitTest {
                             Instant.EPOCH,
                             Optional.empty(),
                             List.of(),
+                            List.of(),
                             0,
                             0,
                             List.of(),

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
@@ -85,6 +86,12 @@ public final class ReplicaMeters implements MeterBinder {
             private final Set<Integer> peers = ConcurrentHashMap.newKeySet();
             private final Set<String> stores = ConcurrentHashMap.newKeySet();
             private final Set<String> parties = ConcurrentHashMap.newKeySet();
+            private final FaultRecordMeters faults = new FaultRecordMeters(registry, tags);
+
+            @Override
+            public void faultRecordKnown(FaultRecord record) {
+                faults.update(record);
+            }
 
             @Override
             public void partyKnown(String party) {

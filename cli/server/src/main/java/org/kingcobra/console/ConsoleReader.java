@@ -78,7 +78,7 @@ public final class ConsoleReader {
      * @throws RefusedException if it refuses a query of a service that it has
      */
     public ConsoleSnapshot read(Instant now) {
-        ServiceHealth health = ServiceHealth.read(client, names, now);
+        ServiceHealth health = ServiceHealth.readOverview(client::call, names, now);
         return new ConsoleSnapshot(
                 client.groupId(),
                 names,

@@ -101,6 +101,18 @@ public record ConsoleSnapshot(
         return names;
     }
 
+    /** Adds the keys with which a party governs, because a replica's key folder may lack their names. A sole owner's party is empty. */
+    public static Map<ClientId, String> namesOf(GroupConfig config, String party) {
+        Map<ClientId, String> names = namesOf(config);
+        config.chain()
+                .newest()
+                .authority()
+                .ifPresent(authority -> authority.keys().stream()
+                        .filter(key -> authority.parties().getOrDefault(key, "").equals(party))
+                        .forEach(key -> names.putIfAbsent(key, GroupConfig.AUTHORITY)));
+        return names;
+    }
+
     /**
      * Reads a group once. A {@link ConsoleReader} reads it repeatedly at a lower cost.
      *
@@ -121,7 +133,7 @@ public record ConsoleSnapshot(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                new ServiceHealth(Instant.EPOCH, names, Optional.empty(), List.of(), Optional.empty()),
+                new ServiceHealth(Instant.EPOCH, names, Optional.empty(), List.of(), Optional.empty(), List.of()),
                 List.of(),
                 Optional.empty(),
                 Optional.empty());

@@ -1,7 +1,10 @@
 package org.kingcobra.console;
 
+import com.google.common.collect.Streams;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Query;
@@ -25,8 +28,25 @@ final class Lookups {
 
     /** It is empty if the group lacks the service or the record. Any other refusal is thrown. */
     static <R> Optional<R> find(Client client, Query<R> query) {
+        return findIn(client::call, query);
+    }
+
+    /** Reads a list until it ends, or has at least this many entries. It is empty if the group lacks the service. */
+    static <T> List<T> pages(
+            QuerySource source, int pageSize, int enough, Function<Optional<T>, Query<List<T>>> pageAfter) {
+        List<T> all = new ArrayList<>();
+        List<T> page;
+        do {
+            page = findIn(source, pageAfter.apply(Streams.findLast(all.stream())))
+                    .orElse(List.of());
+            all.addAll(page);
+        } while (page.size() == pageSize && all.size() < enough);
+        return List.copyOf(all);
+    }
+
+    static <R> Optional<R> findIn(QuerySource source, Query<R> query) {
         try {
-            return Optional.of(client.call(query));
+            return Optional.of(source.call(query));
         } catch (RefusedException e) {
             if (ABSENT.stream().noneMatch(e::is)) {
                 throw e;

@@ -1,18 +1,32 @@
 package org.kingcobra.console;
 
+import com.google.common.base.Ascii;
+import java.util.Map;
+import java.util.Optional;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+
 /**
- * Something that keeps a service from working, although the replicas are well. It accuses nobody.
+ * A finding of the standard services that an operator should know, although the replicas are healthy.
  *
- * @param subject the channel's name, the type's number or the arbiter's key in hexadecimal
- * @param name the subject for people. A client may have chosen it
- * @param isOwnerNamed whether the operator has named the key that made the subject. Anybody can make channels and types
+ * @param subject a channel's name, {@code CHANNEL/SENSOR}, a type's number, or a key in hexadecimal
+ * @param name the subject for people. The owner of a channel or a type has chosen it, but a member never has
+ * @param evidence empty if the warning accuses nobody
+ * @param reason the offence, if there is evidence
  */
-public record ServiceWarning(Kind kind, String subject, String name, boolean isOwnerNamed, String reason) {
+public record ServiceWarning(
+        Kind kind, String subject, String name, Owner owner, Optional<EvidenceClass> evidence, String reason) {
     /** The kinds of warnings. Their names are labels of a metric. */
     public enum Kind {
         STALE_CHANNEL("Check the sensors and their bridge."),
         TYPE_WITHOUT_SELLERS("Orders are refused: start a seller, or delete the type."),
-        SILENT_ARBITER("Disputes need them: run kingcobra arbiter.");
+        SILENT_ARBITER("Disputes need them: run kingcobra arbiter."),
+        SUSPENDED_KEY("See kingcobra client verdicts."),
+        ALARMED_MEMBER("This alarm suspends nobody. See kingcobra client verdicts."),
+        EQUIVOCATING_SENSOR("Remove the key from its channel."),
+        ALARMED_SENSOR("Its readings do not count: repair or replace the device."),
+        SILENT_SENSOR("Check the device and its bridge."),
+        DRIFTING_SENSOR("Check its calibration.");
 
         private final String advice;
 
@@ -24,5 +38,28 @@ public record ServiceWarning(Kind kind, String subject, String name, boolean isO
         public String advice() {
             return advice;
         }
+    }
+
+    /** Who can cause a warning. Anybody can create keys, channels and types, so this decides how much attention it gets. */
+    public enum Owner {
+        /** The operator has named the key, or the authority has enrolled it. */
+        NAMED,
+        /** A member of the court, which has staked a bond. */
+        BONDED,
+        OTHER;
+
+        static Owner of(ClientId key, Map<ClientId, String> names) {
+            return names.containsKey(key) ? NAMED : OTHER;
+        }
+    }
+
+    public boolean isOwnerNamed() {
+        return owner == Owner.NAMED;
+    }
+
+    /** {@code proof}, {@code statistics}, {@code testimony} or {@code none}. */
+    public String evidenceWord() {
+        return evidence.map(each -> Ascii.toLowerCase(EvidenceStyle.of(each).name()))
+                .orElse("none");
     }
 }

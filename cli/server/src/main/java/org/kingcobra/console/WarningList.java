@@ -39,6 +39,7 @@ final class WarningList {
             case STALE_CHANNEL -> names.link(ChannelPage.path(warning.subject()), warning.name());
             case TYPE_WITHOUT_SELLERS -> Html.of("type {} {}", warning.subject(), Html.quoted(warning.name()));
             case SILENT_ARBITER -> names.of(KeyNames.parse(warning.subject()));
+            default -> Html.of("{}", warning.name());
         };
         return Html.of(
                 "<li>{}: {}{}</li>",

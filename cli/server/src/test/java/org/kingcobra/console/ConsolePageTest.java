@@ -227,6 +227,7 @@ class ConsolePageTest {
                                 NOW,
                                 Optional.empty(),
                                 List.of(),
+                                List.of(),
                                 0,
                                 envelopes[id],
                                 Collections.nCopies(

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -72,6 +73,13 @@ public final class NetworkThreads implements AutoCloseable {
         } catch (RejectedExecutionException e) {
             // All connections are closed by then.
         }
+    }
+
+    /** Waits until the handshake thread and the event loop have run the tasks that they have now. Neither may call it. */
+    public void awaitTasks() throws InterruptedException {
+        CountDownLatch done = new CountDownLatch(1);
+        handshakes.execute(() -> execute(done::countDown));
+        done.await();
     }
 
     @Override

@@ -174,6 +174,13 @@ public final class Transport implements AutoCloseable {
         return links.get(replicaId).stream().findFirst().map(PeerLink::problem).orElse("");
     }
 
+    /** The replicas whose key two processes hold. Only the event loop may call this. */
+    public List<Integer> twins() {
+        return linkedReplicas().stream()
+                .filter(replicaId -> !problem(replicaId).isEmpty())
+                .toList();
+    }
+
     /** Asks the process that listens at an address for newer configurations. */
     public void askForConfigurations(Address address) {
         execute(() -> {

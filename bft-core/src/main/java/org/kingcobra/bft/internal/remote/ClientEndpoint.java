@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.remote;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.base.Ticker;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -19,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientNotPermittedException;
@@ -74,6 +76,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     private final AtomicLong lastProbe = new AtomicLong();
     private final AtomicLong lastQuestion = new AtomicLong();
     private final Map<Integer, LinkReport> reports = new ConcurrentHashMap<>();
+    private final Map<Integer, Connection> newestLinks = new ConcurrentHashMap<>();
     private final Object progress = new Object();
 
     /** The running polls for a free operation number, by configuration and history. Guarded by {@link #progress}. */
@@ -307,15 +310,11 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     private GroupStatus pollStatus() {
         Stopwatch asking = Stopwatch.createStarted();
+        PollTimer timer = new PollTimer(Ticker.systemTicker());
         long first = probe();
-        await(
-                timeout,
-                () -> isSettled(first)
-                        && (!reports.isEmpty()
-                                || routes().values().stream()
-                                        .map(Transport.Route::address)
-                                        .toList()
-                                        .containsAll(config.addresses().values())));
+        while (!isPollComplete(first, timer) && !timer.hasWaited(timeout) && sleepOneStep()) {
+            timer.slept(POLL);
+        }
         Configuration newest = configurations().newest();
         long reached = reports.entrySet().stream()
                 .filter(report -> newest.votes(report.getKey()))
@@ -329,7 +328,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         Duration grace = Comparators.min(Comparators.max(GRACE, asking.elapsed()), GRACE_MAX);
         for (long tries = grace.dividedBy(POLL); tries > 0 && !areLevel.getAsBoolean(); tries--) {
             var unused = probe();
-            await(POLL, areLevel);
+            if (!sleepOneStep()) {
+                break;
+            }
         }
         ReportComparison compared = new ReportComparison(newest, new TreeMap<>(reports), historyId, reached);
         return new GroupStatus(newest.members().entrySet().stream()
@@ -337,12 +338,35 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 .toList());
     }
 
+    /** If no known address answers, those of group.yaml are tried too. */
+    private boolean isPollComplete(long probe, PollTimer timer) {
+        List<Address> tried =
+                routes().values().stream().map(Transport.Route::address).toList();
+        return routes().keySet().stream().allMatch(replicaId -> hasAnswered(replicaId, probe))
+                || (isSettled(probe)
+                        && !timer.mayHaveCausedFailures()
+                        && (!reports.isEmpty()
+                                || tried.containsAll(config.addresses().values())));
+    }
+
+    /** Returns false after an interrupt, which stays set. */
+    private boolean sleepOneStep() {
+        try {
+            Thread.sleep(POLL.toMillis());
+            threads.network().awaitTasks();
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     private MemberStatus memberStatus(int replicaId, Member holder, ReportComparison compared) {
         String address = Optional.ofNullable(routes().get(replicaId))
                 .map(route -> route.address().toString())
                 .orElse("");
         LinkReport report = compared.reports().get(replicaId);
-        Optional<Connection> link = transport.connection(replicaId, lane);
+        Optional<Connection> link = Optional.ofNullable(newestLinks.get(replicaId));
         if (report == null || link.isEmpty()) {
             return new MemberStatus(
                     replicaId,
@@ -353,7 +377,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                     holder.isStandby(),
                     Optional.empty(),
                     Optional.empty(),
-                    describe(replicaId));
+                    transport.problem(replicaId).isEmpty()
+                            ? "no answer within " + timeout.toMillis() + " ms"
+                            : transport.problem(replicaId));
         }
 
         SelfReport own = new SelfReport(
@@ -367,6 +393,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                         .filter(bytes -> !bytes.isEmpty())
                         .map(Digest::new),
                 report.getForeignPeersList(),
+                report.getDistrustedPeersList(),
                 report.getDamagedFiles(),
                 report.getEnvelopes(),
                 report.getServicesList().stream().map(LinkCodec::service).toList(),
@@ -466,6 +493,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public void linked(int replicaId, Connection connection) {
+        newestLinks.put(replicaId, connection);
         restore(replicaId);
         synchronized (lastProbe) {
             connection.send(FrameKind.PROBE, LinkCodec.encode(lastProbe.get()));
@@ -474,7 +502,9 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
 
     @Override
     public void unlinked(int replicaId) {
-        reports.remove(replicaId);
+        if (lane != Lane.MONITOR_LANE) { // An answer counts even if a pause of this process breaks the link later.
+            reports.remove(replicaId);
+        }
         client().ifPresent(open -> open.unlinked(replicaId));
     }
 

@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.remote;
 
+import com.google.common.base.Throwables;
 import com.google.common.net.InetAddresses;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -17,8 +18,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -32,11 +35,15 @@ import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.NotSentException;
+import org.kingcobra.bft.Query;
 import org.kingcobra.bft.ReplicaGroup.ReplicaStatus;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaOptions.ConnectionLimits;
 import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.Service;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.backup.LogOwner;
@@ -470,6 +477,21 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     @Override
     public <S extends Service, R> R inspect(Class<S> type, Function<S, R> view) {
         return replica.inspect(executor -> view.apply(executor.service(type)));
+    }
+
+    @Override
+    public <R> R readLocal(Query<R> query, Duration timeout) {
+        try {
+            Reply reply = replica.readLocal(NamedRequest.payloadOf(query))
+                    .get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
+            return NamedRequest.answer(query, reply).orThrow();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new NotSentException("interrupted while reading replica " + id());
+        } catch (ExecutionException | TimeoutException e) {
+            throw new NotSentException(
+                    "replica " + id() + " has not answered (" + Throwables.getRootCause(e) + "): check its health");
+        }
     }
 
     @Override

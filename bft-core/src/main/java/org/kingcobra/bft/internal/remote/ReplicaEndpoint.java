@@ -413,6 +413,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
         boolean isMonitor = connection.hello().getLane() == Lane.MONITOR_LANE;
         if (isMonitor) {
             report.putAllThreadNanos(Maps.transformValues(replica.monitor().threadTime(), Duration::toNanos));
+            report.addAllDistrustedPeers(replica.monitor().distrustedPeers());
             Split.Trace trace = replica.monitor().trace();
             report.setHeads(LinkCodec.ofPrefixes(trace.heads())).setStates(LinkCodec.ofPrefixes(trace.states()));
             replica.monitor()
@@ -486,6 +487,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
 
     @Override
     public ByteString heartbeat() {
+        transport.twins().forEach(replica.peerLog()::twin);
         sessions.informAll();
         searchIfLost(transport);
         if (owner.isCleared()) {

@@ -76,6 +76,11 @@ public final class PeerLog {
         }
     }
 
+    /** Two processes hold the peer's key. The transport logs that itself. */
+    public void twin(int peer) {
+        monitor.note(peer, Conduct.SUSPICION);
+    }
+
     public void suspect(int peer, String why) {
         monitor.note(peer, Conduct.SUSPICION);
         log.warn("replica {} distrusts replica {}: {}", replicaId, peer, why);

@@ -84,6 +84,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile SortedMap<String, Usage> storage = ImmutableSortedMap.of();
     private volatile Map<String, PartyUsage> parties = Map.of();
     private volatile Map<String, Duration> threadTime = Map.of();
+    private volatile FaultRecord faultRecord = new FaultRecord(List.of(), List.of(), 0);
     private volatile long readingMicros;
     private volatile int executingEnvelopes;
     private volatile boolean isClockWithheld;
@@ -237,6 +238,14 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     void note(int peer, Conduct conduct) {
         progress(peer).conduct.incrementAndGet(conduct.ordinal());
+    }
+
+    /** The peers with any misbehaviour. Any thread may call this. */
+    public List<Integer> distrustedPeers() {
+        return progressByReplica.keySet().stream()
+                .filter(peer -> Stream.of(Conduct.values()).anyMatch(conduct -> count(peer, conduct) > 0))
+                .sorted()
+                .toList();
     }
 
     /** Forgets the record of each replica whose key has changed. */
@@ -499,6 +508,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     /** Logs each conviction and each new advice once. */
     void follow(FaultRecord record) {
+        if (!record.equals(faultRecord)) {
+            faultRecord = record;
+            listeners.forEach(listener -> listener.faultRecordKnown(record));
+        }
         for (Conviction conviction : record.convictions()) {
             if (conviction.number() > level(Level.CONVICTIONS)) {
                 set(Level.CONVICTIONS, conviction.number());
@@ -628,6 +641,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     @Override
     public void listen(MetricsListener listener) {
         listeners.add(listener);
+        listener.faultRecordKnown(faultRecord);
         storage.keySet().forEach(listener::storeKnown);
         parties.keySet().forEach(listener::partyKnown);
         progressByReplica.keySet().stream().filter(peer -> peer != replicaId).forEach(listener::peerKnown);

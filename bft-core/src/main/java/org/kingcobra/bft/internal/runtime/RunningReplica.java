@@ -34,6 +34,7 @@ import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupStartException;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.ReplicaMetrics.Count;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
@@ -354,6 +355,22 @@ public final class RunningReplica implements ReplicaHandle {
                             action.accept(node);
                             return true;
                         })));
+    }
+
+    /** Answers a typed query on the replica's thread. The future stays open if that thread hangs, or ends first. */
+    public CompletableFuture<Reply> readLocal(ByteString query) {
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        boolean isAsked = afterInputs(Inbox.OWN, node -> {
+            try {
+                reply.complete(node.executor().read(NamedRequest.TAG, query));
+            } catch (TileException e) {
+                reply.completeExceptionally(e);
+                if (!node.executor().tiles().hasLost()) {
+                    throw e; // As for a client's read: the device has failed, or the replica must start again.
+                }
+            }
+        });
+        return isAsked ? reply : CompletableFuture.failedFuture(new IllegalStateException("it does not run"));
     }
 
     /** Reads the node between two steps. */

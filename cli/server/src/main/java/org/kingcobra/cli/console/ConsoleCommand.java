@@ -2,7 +2,6 @@ package org.kingcobra.cli.console;
 
 import com.google.protobuf.ByteString;
 import java.io.PrintWriter;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.Clients;
@@ -23,7 +21,6 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.group.GroupFileOptions;
-import org.kingcobra.cli.monitor.MonitorServer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -53,12 +50,6 @@ public final class ConsoleCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "the port on 127.0.0.1; 0 picks a free one (default: 8035)")
     private int port = 8_035;
-
-    @Option(
-            names = "--monitor",
-            paramLabel = "HOST:PORT",
-            description = "serve the warnings on this address, as /metrics for Prometheus")
-    private Optional<String> monitor = Optional.empty();
 
     @Option(
             names = "--as",
@@ -97,16 +88,10 @@ public final class ConsoleCommand implements Callable<Integer> {
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
         Identity identity = GroupFileOptions.checked(
                 () -> reader.or(config::partyKeyName).map(config::identity).orElseGet(Identities::generate));
-        Optional<InetSocketAddress> scraped = GroupFileOptions.checked(() ->
-                monitor.map(Address::parse).map(address -> new InetSocketAddress(address.host(), address.port())));
         try (Client client = Clients.connect(config, identity, options);
                 ConsoleFeed feed = new ConsoleFeed(
                         client, config, seedKeys, Duration.ofSeconds(timeoutSeconds), showsProposalValues);
-                ConsoleServer server = new ConsoleServer(port, feed);
-                MonitorServer metrics = scraped.isPresent() ? new MonitorServer(scraped.get()) : null) {
-            if (metrics != null) {
-                metrics.watch(feed::health);
-            }
+                ConsoleServer server = new ConsoleServer(port, feed)) {
             PrintWriter out = spec.commandLine().getOut();
             out.print("The console is at " + server.url() + " until you press Ctrl-C.\n");
             out.flush();

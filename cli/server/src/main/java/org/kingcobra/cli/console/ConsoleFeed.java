@@ -34,9 +34,8 @@ import org.kingcobra.console.ConsoleSite;
 import org.kingcobra.console.ConsoleSnapshot;
 import org.kingcobra.console.GroupActivity;
 import org.kingcobra.console.PartyState;
-import org.kingcobra.console.ServiceHealth;
 
-/** Gives the server the pages, receipts and health of one group. It is safe to use from any thread. */
+/** Gives the server the pages and receipts of one group. It is safe to use from any thread. */
 final class ConsoleFeed implements AutoCloseable {
     private static final Duration AGE_MAX = Duration.ofSeconds(15);
     private static final OnDemand.Pacing STATE = new OnDemand.Pacing(Duration.ofMillis(1_500), AGE_MAX);
@@ -46,9 +45,6 @@ final class ConsoleFeed implements AutoCloseable {
 
     /** A request waits this long for a read. Then it gets the last state. */
     private static final Duration WAIT = Duration.ofSeconds(2);
-
-    /** Prometheus waits ten seconds by default. */
-    private static final Duration SCRAPE_WAIT = Duration.ofSeconds(8);
 
     private final Client client;
     private final GroupConfig config;
@@ -61,7 +57,6 @@ final class ConsoleFeed implements AutoCloseable {
     private final OnDemand<ConsoleSnapshot> state;
     private final OnDemand<GroupStatus> status;
     private final OnDemand<Duration> probe;
-    private final OnDemand<ServiceHealth> health;
     private final AtomicReference<GroupActivity> activity = new AtomicReference<>(GroupActivity.NONE);
 
     ConsoleFeed(Client client, GroupConfig config, Set<ClientId> seeds, Duration timeout, boolean showsValues) {
@@ -72,7 +67,6 @@ final class ConsoleFeed implements AutoCloseable {
         state = new OnDemand<>(() -> withParties(reader.read(clock.instant()), showsValues), STATE, clock, readers);
         status = new OnDemand<>(() -> readStatus(timeout), STATUS, clock, readers);
         probe = new OnDemand<>(this::measureLatency, STATUS, clock, readers);
-        health = new OnDemand<>(() -> ServiceHealth.read(client, names, clock.instant()), STATE, clock, readers);
     }
 
     private ConsoleSnapshot withParties(ConsoleSnapshot snapshot, boolean showsValues) {
@@ -115,12 +109,6 @@ final class ConsoleFeed implements AutoCloseable {
                         requireNonNull(activity.get()),
                         agreed.problem())
                 .page(path, parameters);
-    }
-
-    /** The services' health for a scrape, which needs fewer queries than a page. It is empty if it is unknown. */
-    Optional<ServiceHealth> health() {
-        await(health.refresh(), SCRAPE_WAIT);
-        return health.latest().current();
     }
 
     private static void await(CompletableFuture<?> read, Duration most) {

@@ -139,6 +139,7 @@ public final class ReplicaCommand implements Callable<Integer> {
                 ReplicaServer server = Replicas.join(config, id, options, mounts.toArray(Mount[]::new))) {
             if (http != null) {
                 http.watch(server.metrics(), data.orElse(config.keyFolder()));
+                http.watchServices(server, config);
             }
             return serve(server);
         }

@@ -46,7 +46,7 @@ final class StatusAdvice {
         if (!down.isEmpty()) {
             findings.add(name(down)
                     + ": no answer. Read its log first: a replica also stops to keep its files from a fork. Then "
-                    + "start the process again.");
+                    + "start the process again. If it runs, check the network, or raise --timeout-ms.");
         }
         status.replicas()
                 .forEach(

@@ -1,7 +1,10 @@
 package org.kingcobra.cli.group;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.base.Strings;
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +36,8 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.JsonOutput;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.ServiceHealth;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -72,6 +77,11 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(names = "--json", description = "print one JSON object instead of text")
     private boolean isJson;
 
+    private boolean hasReadDetections;
+
+    /** It shows how slow this process is. */
+    private Duration longestPoll = Duration.ZERO;
+
     private record Json(
             String schema,
             int version,
@@ -80,6 +90,8 @@ public final class StatusCommand implements Callable<Integer> {
             OptionalInt leader,
             Optional<Digest> history,
             List<ReplicaJson> replicas,
+            List<StatusDetections.Detection> detections,
+            boolean detectionsRead,
             List<String> notes) {}
 
     private record ReplicaJson(
@@ -114,11 +126,13 @@ public final class StatusCommand implements Callable<Integer> {
         GroupConfig config = group.load();
         GroupStatus status = poll(config);
         List<String> notes = new ArrayList<>(StorageLines.of(status));
+        StatusDetections detections = new StatusDetections(notes::add);
         Optional<FaultRecord> record = status.faultsStillTolerated() < 0
                         || status.split().filter(Split::isOfTheService).isPresent()
                 ? Optional.empty()
-                : readRecord(config, status, notes);
+                : readRecord(config, status, detections, notes);
         List<Integer> convicted = record.map(FaultRecord::convictedVoters).orElse(List.of());
+        detections.addTestimony(status, convicted);
         StatusAdvice advice = new StatusAdvice(status, config.historyId());
         notes.addAll(advice.lines());
         notes.addAll(commandsOfSplit(config, status));
@@ -141,6 +155,8 @@ public final class StatusCommand implements Callable<Integer> {
                     status.leader(),
                     status.historyId(),
                     Lists.transform(status.replicas(), each -> replicaJson(each, record)),
+                    detections.all(),
+                    hasReadDetections,
                     Stream.concat(services.lines(), notes.stream()).toList());
             out.print(JsonOutput.of(json) + "\n");
         } else {
@@ -169,7 +185,9 @@ public final class StatusCommand implements Callable<Integer> {
         long startNanos = System.nanoTime();
         boolean wereReady = false;
         while (true) {
+            Stopwatch asking = Stopwatch.createStarted();
             GroupStatus status = Clients.status(config, Duration.ofMillis(timeoutMillis));
+            longestPoll = Comparators.max(longestPoll, asking.elapsed());
             boolean areReady = status.replicas().stream().allMatch(GroupStatus.MemberStatus::isReady);
             if ((wereReady && areReady) || System.nanoTime() - startNanos >= TimeUnit.SECONDS.toNanos(waitSeconds)) {
                 return status;
@@ -180,20 +198,29 @@ public final class StatusCommand implements Callable<Integer> {
         }
     }
 
+    /** A client's timeout includes its own handshakes, so a slow process needs a longer one. */
+    private Duration readTimeout() {
+        return Duration.ofMillis(Ints.saturatedCast(timeoutMillis + 2 * longestPoll.toMillis()));
+    }
+
     /** The record is advice here, so a failure to read it is a note. */
-    private Optional<FaultRecord> readRecord(GroupConfig config, GroupStatus status, List<String> notes)
+    private Optional<FaultRecord> readRecord(
+            GroupConfig config, GroupStatus status, StatusDetections detections, List<String> notes)
             throws UsageException {
-        try (Client client = reader.connect(config, Duration.ofMillis(timeoutMillis))) {
+        try (Client client = reader.connect(config, readTimeout())) {
             FaultRecord record = FaultRecord.read(client);
-            record.convictions().stream()
-                    .filter(conviction -> conviction.lift().isEmpty())
-                    .forEach(conviction -> notes.add(ConvictionsCommand.summary(record, conviction) + "."));
-            record.advice().ifPresent(notes::add);
-            notes.addAll(absences(record));
-            if (config.chain().newest().parties().containsKey(client.id())) {
-                new GroupAuthority(client).usage().forEach(usage -> notes.add(PartyLines.of(usage, status)));
+            detections.addReplicas(record);
+            String party = config.chain().newest().parties().getOrDefault(client.id(), "");
+            try {
+                if (!party.isEmpty()) {
+                    new GroupAuthority(client).usage().forEach(usage -> detections.addParty(usage, status));
+                }
+                detections.addServices(
+                        ServiceHealth.read(client, ConsoleSnapshot.namesOf(config, party), Instant.now()));
+                hasReadDetections = true;
+            } catch (ClientException | RefusedException e) {
+                notes.add("Warnings are not shown, because they could not be read: " + e.getMessage());
             }
-            notes.addAll(WarningLines.read(client, config, Instant.now()));
             return Optional.of(record);
         } catch (ClientNotPermittedException e) {
             notes.add("Convictions are not shown, because the group serves only listed clients: name a key with --as.");
@@ -201,17 +228,6 @@ public final class StatusCommand implements Callable<Integer> {
             notes.add("Convictions are not shown, because they could not be read: " + e.getMessage());
         }
         return Optional.empty();
-    }
-
-    private static List<String> absences(FaultRecord record) {
-        return record.replicas().stream()
-                .filter(each ->
-                        each.availability().present() < each.availability().intervals())
-                .map(each -> "Statistics: the group has heard from replica " + each.id() + " in "
-                        + each.availability().present() + " of the last "
-                        + each.availability().intervals()
-                        + " intervals of " + FaultRecord.Availability.INTERVAL_MINUTES + " minutes.")
-                .toList();
     }
 
     private List<String> commandsOfSplit(GroupConfig config, GroupStatus status)
@@ -224,10 +240,7 @@ public final class StatusCommand implements Callable<Integer> {
         Optional<Batch> batch = key.isEmpty()
                 ? Optional.empty()
                 : DecidedBatches.fetch(
-                        config.withHistory(status.historyId().get()),
-                        key.get(),
-                        sequence.get(),
-                        Duration.ofMillis(timeoutMillis));
+                        config.withHistory(status.historyId().get()), key.get(), sequence.get(), readTimeout());
         return List.of(
                 batch.map(found -> "Batch " + sequence.get() + " holds " + OrderedRequest.summaryOf(found) + ".")
                         .orElse(

@@ -12,20 +12,20 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Supplier;
+import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.cli.UsageException;
-import org.kingcobra.console.ServiceHealth;
 
 /** Serves {@code /livez}, {@code /readyz} and {@code /metrics}. It changes nothing, and a probe never waits. */
 public final class MonitorServer implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final ServiceMeters services = new ServiceMeters();
     private final HttpPort port;
     private volatile Supplier<Health> health = () -> Health.STARTING;
-    private volatile Supplier<String> metrics = registry::scrape;
 
     /** Answers at once, so that a replica is live while it loads its files. */
     public MonitorServer(InetSocketAddress address) throws UsageException {
@@ -35,7 +35,7 @@ public final class MonitorServer implements AutoCloseable {
                 return answer(path(request));
             }
 
-            /** A scrape reads the disk or the group, so probes must not wait for it. */
+            /** A scrape reads the disk, so probes must not wait for it. */
             @Override
             public boolean isQuick(HttpRequest request) {
                 return !path(request).equals("/metrics");
@@ -52,10 +52,9 @@ public final class MonitorServer implements AutoCloseable {
         health = replica::health;
     }
 
-    /** Reports on the group's services from now on. Each scrape asks for their health, which is empty if it is unknown. */
-    public void watch(Supplier<Optional<ServiceHealth>> services) {
-        metrics = () -> ServiceMeters.scrape(services.get());
-        health = () -> Health.READY;
+    /** Reports the detections and warnings of the group's services from now on, as this replica's own state has them. */
+    public void watchServices(ReplicaServer replica, GroupConfig config) {
+        services.start(replica, config);
     }
 
     int port() {
@@ -72,7 +71,7 @@ public final class MonitorServer implements AutoCloseable {
         return switch (path) {
             case "/livez" -> HttpPort.text(status(now.isLive()), state);
             case "/readyz" -> HttpPort.text(status(now == Health.READY), state);
-            case "/metrics" -> HttpPort.text(HttpResponseStatus.OK, metrics.get());
+            case "/metrics" -> HttpPort.text(HttpResponseStatus.OK, registry.scrape() + services.scrape());
             default -> HttpPort.text(HttpResponseStatus.NOT_FOUND, "not found: use /livez, /readyz or /metrics\n");
         };
     }
@@ -83,6 +82,7 @@ public final class MonitorServer implements AutoCloseable {
 
     @Override
     public void close() {
+        services.close();
         port.close();
         registry.close();
     }

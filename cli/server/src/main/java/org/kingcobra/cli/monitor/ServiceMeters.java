@@ -1,39 +1,156 @@
 package org.kingcobra.cli.monitor;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
+import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Supplier;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.Query;
+import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.ReplicaServer;
+import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.membership.Configuration;
+import org.kingcobra.console.ConsoleSnapshot;
+import org.kingcobra.console.QuerySource;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
+import org.kingcobra.console.ServiceWarning.Kind;
+import org.kingcobra.console.ServiceWarning.Owner;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The warnings of {@link ServiceHealth} as metrics. No label holds a client's text, so the number of series is fixed. */
-final class ServiceMeters {
-    private ServiceMeters() {}
+/**
+ * The warnings of {@link ServiceHealth} as metrics of one replica.
+ *
+ * <p>A background thread reads the replica's own state, one query at a time. A scrape gets the last result, and never waits.
+ * Each kind and class of owner has its own quota of series. An unknown client's warnings are only counted, so it creates no series.
+ */
+final class ServiceMeters implements AutoCloseable {
+    static final int SUBJECTS_MAX = 32;
 
-    /** An unknown health has no counts, so that it does not look like a good one. */
-    static String scrape(Optional<ServiceHealth> health) {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceMeters.class);
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(30);
+    private static final long PAUSE_MILLIS_MIN = 10_000;
+    private static final long PAUSE_MILLIS_MAX = 60_000;
+
+    /** Within those bounds, a pause is this many times as long as the read before it. */
+    private static final int PAUSE_FACTOR = 50;
+
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(new ThreadFactoryBuilder()
+            .setDaemon(true)
+            .setNameFormat("kingcobra-service-meters")
+            .build());
+
+    private Optional<List<ServiceWarning>> warnings = Optional.empty();
+    private boolean hasFailed;
+    private volatile String text = "";
+
+    void start(ReplicaServer replica, GroupConfig config) {
+        thread.execute(() -> {
+            try {
+                Thread.sleep(PAUSE_MILLIS_MIN);
+                while (!thread.isShutdown()) {
+                    Stopwatch reading = Stopwatch.createStarted();
+                    refresh(replica.id(), replica.metrics().health(), () -> read(replica, config));
+                    Thread.sleep(Longs.constrainToRange(
+                            PAUSE_FACTOR * reading.elapsed().toMillis(), PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX));
+                }
+            } catch (InterruptedException closed) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    private static ServiceHealth read(ReplicaServer replica, GroupConfig config) {
+        QuerySource ownState = new QuerySource() {
+            @Override
+            public <R> R call(Query<R> query) {
+                return replica.readLocal(query, QUERY_TIMEOUT);
+            }
+        };
+        String party = config.chain()
+                .newest()
+                .holder(replica.id())
+                .map(Configuration.Member::party)
+                .orElse("");
+        return ServiceHealth.readFrom(ownState, ConsoleSnapshot.namesOf(config, party), Instant.now());
+    }
+
+    /** A replica that is not ready may have an old state, in which each channel looks stale. It keeps its last findings. */
+    @SuppressWarnings("IllegalCatch") // A thread boundary: the next read may succeed.
+    void refresh(int replica, Health health, Supplier<ServiceHealth> services) {
+        if (health == Health.READY) {
+            try {
+                warnings = Optional.of(services.get().warnings());
+                hasFailed = false;
+            } catch (RuntimeException e) {
+                if (!hasFailed && !thread.isShutdown()) {
+                    LOG.warn(
+                            "replica {} cannot read the detections of its services, and keeps trying: {}",
+                            replica,
+                            e.toString());
+                }
+                hasFailed = true;
+            }
+        }
+        int readable = health == Health.READY && !hasFailed ? 1 : 0;
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-        Gauge.builder("kingcobra.services.readable", () -> health.isPresent() ? 1 : 0)
-                .description("1 if the console can read the group's services")
+        registry.config().commonTags("replica", Integer.toString(replica));
+        Gauge.builder("kingcobra.services.readable", () -> readable)
+                .description("1 if the warnings of the services are current")
                 .register(registry);
-        health.map(ServiceHealth::warnings).ifPresent(warnings -> {
-            for (ServiceWarning.Kind kind : ServiceWarning.Kind.values()) {
-                for (boolean isNamed : List.of(true, false)) {
-                    long count = warnings.stream()
-                            .filter(warning -> warning.kind() == kind && warning.isOwnerNamed() == isNamed)
-                            .count();
-                    Gauge.builder("kingcobra.service.warnings", () -> count)
-                            .description("Channels, types or arbiters that need attention")
-                            .tags("kind", kind.name().toLowerCase(Locale.ROOT), "owner", isNamed ? "named" : "other")
-                            .register(registry);
+        warnings.ifPresent(all -> {
+            for (Kind kind : Kind.values()) {
+                for (Owner owner : Owner.values()) {
+                    bind(registry, kind, owner, all);
                 }
             }
         });
-        String text = registry.scrape();
+        text = registry.scrape();
         registry.close();
+    }
+
+    private static void bind(MeterRegistry registry, Kind kind, Owner owner, List<ServiceWarning> all) {
+        Tags tags = Tags.of("kind", Ascii.toLowerCase(kind.name()), "owner", Ascii.toLowerCase(owner.name()));
+        Multiset<Tags> series = HashMultiset.create();
+        for (ServiceWarning warning : Iterables.filter(all, each -> each.kind() == kind && each.owner() == owner)) {
+            boolean isListed = owner != Owner.OTHER && series.size() < SUBJECTS_MAX;
+            series.add(tags.and("evidence", warning.evidenceWord())
+                    .and("subject", isListed ? SafeText.line(warning.name()) : "(see kingcobra status)")
+                    .and("offence", isListed && warning.evidence().isPresent() ? SafeText.line(warning.reason()) : ""));
+        }
+        Gauge.builder("kingcobra.service.warnings", series::size)
+                .description("Sensors, keys, channels or types that need attention")
+                .tags(tags)
+                .register(registry);
+        series.forEachEntry((labels, count) -> Gauge.builder("kingcobra.service.warning.subjects", () -> count)
+                .description("The same warnings, with their subjects and evidence")
+                .tags(labels)
+                .register(registry));
+    }
+
+    /** Before the first read there are no counts, so that an unknown health does not look like a good one. For any thread. */
+    String scrape() {
         return text;
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
     }
 }

@@ -81,7 +81,6 @@ class ConsoleIT {
     private ConsoleTown town;
     private Thread console;
     private URI url;
-    private URI monitor;
     private ChromeDriver browser;
 
     @BeforeAll
@@ -107,11 +106,9 @@ class ConsoleIT {
                     .isPresent();
         });
 
-        monitor = URI.create("http://" + FreeAddresses.hosts(1));
         StringWriter out = new StringWriter();
         PrintWriter writer = new PrintWriter(out);
-        console = new Thread(() -> KingCobra.COMMANDS.run(
-                writer, writer, "console", "--config=" + file, "--port=0", "--monitor=" + monitor.getAuthority()));
+        console = new Thread(() -> KingCobra.COMMANDS.run(writer, writer, "console", "--config=" + file, "--port=0"));
         console.start();
         await("the console's first line", () -> out.toString().contains("\n"));
         Matcher address = Pattern.compile("http://\\S+").matcher(out.toString());
@@ -269,7 +266,6 @@ class ConsoleIT {
         awaitText("#rate figcaption", "envelopes/s");
         awaitText("#latency figcaption", "in ms");
         awaitPage("#stale-channel", "hall: last value");
-        awaitMetric("kingcobra_service_warnings{kind=\"stale_channel\",owner=\"named\"} 1.0");
         click("#stale-channel a");
         awaitPage("#subject .axis", "21.4");
         awaitText("#subject .value", " ago");
@@ -299,17 +295,12 @@ class ConsoleIT {
         }
     }
 
-    private void awaitMetric(String line) {
-        await(line, () -> exchange(monitor, "GET /metrics").contains(line));
-    }
-
     private void click(String selector) {
         browser.findElement(By.cssSelector(selector)).click();
     }
 
     private void checkStaleness() throws InterruptedException {
         group.crash(0, 1, 2, 3);
-        awaitMetric("kingcobra_services_readable 0.0");
         awaitText(".stale #banner", "The group does not answer.");
         awaitText("#subject dl", "conceded by the seller");
         click(".brand a");

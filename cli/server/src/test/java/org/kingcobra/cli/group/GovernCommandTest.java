@@ -35,6 +35,7 @@ class GovernCommandTest {
                 Instant.EPOCH,
                 Optional.empty(),
                 List.of(),
+                List.of(),
                 0,
                 0,
                 List.of(new ServiceStatus(tag, "shop", 1, 2, 1, 0, List.of())),

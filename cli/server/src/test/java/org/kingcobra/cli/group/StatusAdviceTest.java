@@ -37,6 +37,7 @@ class StatusAdviceTest {
                             Instant.EPOCH,
                             Optional.of(historyId),
                             List.of(foreignPeers),
+                            List.of(),
                             0,
                             0,
                             List.of(),

@@ -1,0 +1,164 @@
+package org.kingcobra.console;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.ImmutableList;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.kingcobra.bft.EvidenceClass;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.console.ServiceWarning.Kind;
+import org.kingcobra.console.ServiceWarning.Owner;
+import org.kingcobra.court.CourtCommands.ListSuspended;
+import org.kingcobra.court.CourtCommands.LookUpMember;
+import org.kingcobra.court.CourtLimits;
+import org.kingcobra.court.MemberRecord;
+import org.kingcobra.court.Verdict;
+import org.kingcobra.fusion.service.ChannelSummary;
+import org.kingcobra.fusion.service.FusionConfig;
+import org.kingcobra.fusion.service.FusionRequests.ChannelSensors;
+import org.kingcobra.fusion.service.FusionRequests.GetLatest;
+import org.kingcobra.fusion.service.FusionRequests.GetSensors;
+import org.kingcobra.fusion.service.SensorRecord;
+
+/**
+ * Finds the sensors and keys that fusion and the court have detected, in one pass.
+ *
+ * <p>Anybody can create channels and get free keys suspended, so the work for those is limited. No limit applies to members, named
+ * keys and the channels of named owners. Therefore no client can hide one of these.
+ */
+final class DetectionReader {
+    /** A sensor is silent if so many of the newest rounds have closed without it. */
+    static final int SILENT_ROUNDS = 5;
+
+    static final int OTHER_CHANNELS_MAX = 16;
+    static final int SUSPENDED_KEYS_MAX = 2 * CourtLimits.LISTED_MEMBERS;
+
+    private final QuerySource source;
+    private final ServiceHealth overview;
+
+    /** The operator's names, and those of the sensors that a named owner has chosen. */
+    private final Map<ClientId, String> names;
+
+    private final List<ServiceWarning> found = new ArrayList<>();
+
+    private DetectionReader(QuerySource source, ServiceHealth overview) {
+        this.source = source;
+        this.overview = overview;
+        names = new TreeMap<>(overview.names());
+    }
+
+    static List<ServiceWarning> read(QuerySource source, ServiceHealth overview) {
+        DetectionReader reader = new DetectionReader(source, overview);
+        overview.channels().ifPresent(reader::readChannels);
+        overview.members().ifPresent(reader::readCourt);
+        return List.copyOf(reader.found);
+    }
+
+    private void readChannels(List<ChannelSummary> channels) {
+        int others = 0;
+        for (ChannelSummary channel : ImmutableList.sortedCopyOf(
+                Comparator.comparing((ChannelSummary each) -> each.alarmed() == 0), channels)) {
+            Owner owner = Owner.of(channel.owner(), overview.names());
+            if (owner == Owner.NAMED || others++ < OTHER_CHANNELS_MAX) {
+                Lookups.findIn(source, new GetSensors(channel.channel()))
+                        .ifPresent(sensors -> addSensors(sensors, owner));
+            } else if (channel.alarmed() > 0) {
+                addSensor(
+                        Kind.ALARMED_SENSOR,
+                        channel.channel() + "/*",
+                        owner,
+                        Optional.of(EvidenceClass.STATISTICAL),
+                        Verdict.FALSE_READINGS);
+            }
+        }
+    }
+
+    private void addSensors(ChannelSensors channel, Owner owner) {
+        Multiset<Integer> silentRounds = silentRounds(channel.config());
+        for (int index = 0; index < channel.records().size(); index++) {
+            SensorRecord record = channel.records().get(index);
+            String name = channel.config().channel() + "/"
+                    + channel.config().sensor(index).name();
+            if (owner == Owner.NAMED
+                    && record.counts().alarms() + record.counts().equivocations() > 0) {
+                names.putIfAbsent(channel.config().sensor(index).id(), name);
+            }
+            if (record.counts().equivocations() > 0) {
+                addSensor(
+                        Kind.EQUIVOCATING_SENSOR,
+                        name,
+                        owner,
+                        Optional.of(EvidenceClass.PROOF),
+                        Verdict.SENSOR_EQUIVOCATION);
+            }
+            if (record.contract().isAlarmed()) {
+                addSensor(
+                        Kind.ALARMED_SENSOR,
+                        name,
+                        owner,
+                        Optional.of(EvidenceClass.STATISTICAL),
+                        Verdict.FALSE_READINGS);
+            } else if (silentRounds.count(index) == SILENT_ROUNDS) {
+                addSensor(
+                        Kind.SILENT_SENSOR,
+                        name,
+                        owner,
+                        Optional.empty(),
+                        "no usable reading in the last " + SILENT_ROUNDS + " rounds");
+            } else if (record.drift().isDrifting()) {
+                addSensor(Kind.DRIFTING_SENSOR, name, owner, Optional.empty(), "its readings lean to one side");
+            }
+        }
+    }
+
+    /** Rounds of earlier rules do not count, because the sensors may have had other indexes. */
+    private Multiset<Integer> silentRounds(FusionConfig channel) {
+        return Lookups.findIn(source, new GetLatest(channel.channel(), SILENT_ROUNDS, Optional.empty()))
+                .orElse(List.of())
+                .stream()
+                .filter(round -> round.epoch() == channel.epoch())
+                .flatMap(round -> round.watch().silent().stream())
+                .collect(Collectors.toCollection(HashMultiset::create));
+    }
+
+    private void addSensor(Kind kind, String name, Owner owner, Optional<EvidenceClass> evidence, String reason) {
+        found.add(new ServiceWarning(kind, name, name, owner, evidence, reason));
+    }
+
+    private void readCourt(List<MemberRecord> members) {
+        List<MemberRecord> suspended = Lookups.pages(
+                source,
+                CourtLimits.LISTED_MEMBERS,
+                SUSPENDED_KEYS_MAX,
+                last -> new ListSuspended(last.map(MemberRecord::key)));
+        Map<ClientId, MemberRecord> records = new TreeMap<>();
+        Iterables.concat(members, suspended).forEach(record -> records.put(record.key(), record));
+        if (suspended.size() >= SUSPENDED_KEYS_MAX) {
+            names.keySet().forEach(key -> records.computeIfAbsent(key, absent -> source.call(new LookUpMember(key))));
+        }
+        for (MemberRecord record : records.values()) {
+            Optional<MemberRecord.Sentence> sentence = record.integrity().sentence();
+            sentence.ifPresent(each -> addKey(Kind.SUSPENDED_KEY, record, each.evidenceClass(), each.offence()));
+            record.track().namedFor().stream()
+                    .filter(offence -> sentence.filter(each -> each.offence().equals(offence))
+                            .isEmpty())
+                    .forEach(offence -> addKey(Kind.ALARMED_MEMBER, record, EvidenceClass.STATISTICAL, offence));
+        }
+    }
+
+    private void addKey(Kind kind, MemberRecord record, EvidenceClass evidence, String offence) {
+        ClientId key = record.key();
+        Owner unnamed = record.name().isEmpty() ? Owner.OTHER : Owner.BONDED;
+        Owner owner =
+                names.containsKey(key) || record.availability().attendance().isPresent() ? Owner.NAMED : unnamed;
+        found.add(new ServiceWarning(
+                kind, key.toHex(), names.getOrDefault(key, key.abbreviated()), owner, Optional.of(evidence), offence));
+    }
+}
