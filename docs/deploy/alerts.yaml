@@ -1,5 +1,6 @@
-# Prometheus rules. Scrape all replicas of each group as one job whose name begins with "kingcobra".
-# Rules about the whole group take the median or count a quorum, so that one faulty replica does not raise them.
+# Prometheus rules. Each group is one job whose name begins with "kingcobra". The job may have all replicas, or only your own.
+# A gateway belongs to that job, or to one whose name begins with "kingcobra-gateway".
+# Rules about the whole group need half of the scraped replicas, so that one faulty replica of several does not raise them.
 groups:
   - name: kingcobra
     rules:
@@ -15,25 +16,44 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Replica {{ $labels.replica }} is not ready. /readyz gives the reason."
+      - record: job:kingcobra_group:present
+        expr: group by (job) (up{job=~"kingcobra.*", job!~"kingcobra-gateway.*"})
+      - record: instance:kingcobra_serving:present
+        expr: group by (job, instance) (kingcobra_health{state=~"ready|clock_ahead"} == 1)
+      # Gateways and standbys do not count. A target that has not answered for a day may be a voter.
+      - record: job:kingcobra_failed_voters:count
+        expr: >-
+          count by (job) ((up{job=~"kingcobra.*"} unless on (job, instance) instance:kingcobra_serving:present) and on (job, instance)
+          (max_over_time(kingcobra_is_voter[1d]) == 1 or max_over_time(up{job=~"kingcobra.*"}[1d]) == 0 or kingcobra_health{state="starting"} == 1))
+      # Either too many scraped voters have failed, or most of those that can tell hear no quorum.
+      - record: job:kingcobra_no_quorum:present
+        expr: >-
+          job:kingcobra_group:present and (job:kingcobra_failed_voters:count >
+          (quantile by (job) (0.5, last_over_time(kingcobra_voters[1d]) - (last_over_time(kingcobra_quorum[1d]) > 0)) or job:kingcobra_group:present)
+          or sum by (job) (kingcobra_health{state="no_quorum"}) > sum by (job) (kingcobra_health{state=~"ready|clock_ahead"}))
+          unless count by (job) (instance:kingcobra_serving:present and on (job, instance) kingcobra_is_voter == 1)
+          >= quantile by (job) (0.5, kingcobra_quorum > 0)
+      - alert: KingCobraNoQuorum
+        expr: job:kingcobra_no_quorum:present
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The group has no quorum, or the scraped replicas cannot reach it. Run kingcobra status, and bring replicas or links back."
+      # The failure of a party's own replica says nothing about the group.
+      - record: job:kingcobra_unobserved:present
+        expr: job:kingcobra_group:present unless on (job) instance:kingcobra_serving:present unless job:kingcobra_no_quorum:present
+      - alert: KingCobraNoReplicaReady
+        expr: job:kingcobra_unobserved:present
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No scraped replica is ready. The rest of the group may still serve. Read the log, and run kingcobra status."
       - alert: KingCobraNoFaultTolerated
-        expr: quantile by (job) (0.5, kingcobra_faults_tolerated) < 1
+        expr: quantile by (job) (0.5, kingcobra_faults_tolerated) < 1 unless job:kingcobra_unobserved:present
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "One more fault may stop the group. Suspend maintenance, and run kingcobra status."
-      # It fires unless a quorum of the voters is known to be ready. A replica that starts does not know the quorum yet.
-      # A party that scrapes fewer replicas than a quorum relies on their own view.
-      - alert: KingCobraNoQuorum
-        expr: >-
-          group by (job) (up{job=~"kingcobra.*"}) unless
-          sum by (job) (kingcobra_health{state=~"ready|clock_ahead"} unless ignoring (state) kingcobra_is_voter == 0)
-          >= (quantile by (job) (0.5, kingcobra_quorum > 0) or group by (job) (up{job=~"kingcobra.*"}))
-          unless (group by (job) (kingcobra_health{state=~"ready|clock_ahead"} == 1) and group by (job) (kingcobra_party_keys)
-          and count by (job) (present_over_time(kingcobra_quorum[1d])) < min by (job) (kingcobra_quorum))
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "Fewer voters than a quorum are ready. Run kingcobra status, and bring replicas or links back."
       # The second part finds one of several groups, for a day after it has gone.
       - alert: KingCobraNotScraped
         expr: >-
@@ -44,7 +64,9 @@ groups:
         annotations:
           summary: "Prometheus has no target for a group, so no other rule can fire. Check the service discovery."
       - alert: KingCobraStalled
-        expr: quantile by (job) (0.5, kingcobra_pending_envelopes) > 0 and quantile by (job) (0.5, rate(kingcobra_batches_total[1m])) == 0
+        expr: >-
+          quantile by (job) (0.5, kingcobra_pending_envelopes) > 0 and quantile by (job) (0.5, rate(kingcobra_batches_total[1m])) == 0
+          unless job:kingcobra_unobserved:present
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -57,20 +79,31 @@ groups:
           summary: "The service {{ $labels.service }} throws in {{ $labels.request }}. A replica's log has the stack trace. Fix the handler."
       - alert: KingCobraProofAgainstReplica
         expr: count by (job, peer) (kingcobra_misbehaviour_total{kind="proof"} > 0)
-        labels: {severity: critical}
+        labels: {severity: critical, evidence: proof}
         annotations:
-          summary: "{{ $value }} replicas report proof against replica {{ $labels.peer }}. Run kingcobra convictions."
+          summary: "{{ $value }} scraped replicas report proof against replica {{ $labels.peer }}. Run kingcobra convictions."
+      - record: job_peer:kingcobra_conviction_timestamp_seconds:median
+        expr: >-
+          quantile by (job, peer, party, offence, role) (0.5, kingcobra_conviction_timestamp_seconds)
+          and count by (job, peer, party, offence, role) (kingcobra_conviction_timestamp_seconds)
+          >= on (job) group_left () count by (job) (kingcobra_quorum > 0) / 2
       - alert: KingCobraNewConviction
-        expr: quantile by (job) (0.5, delta(kingcobra_convictions[1h])) > 0
-        labels: {severity: critical}
+        expr: max without (role) (job_peer:kingcobra_conviction_timestamp_seconds:median) > time() - 3600
+        labels: {severity: critical, evidence: proof}
         annotations:
-          summary: "The group has convicted a replica. Run kingcobra convictions, and examine that machine."
+          summary: "Proof: the group has convicted replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} ({{ $labels.offence }}). Run kingcobra convictions."
       - alert: KingCobraConvictedVoter
-        expr: quantile by (job) (0.5, kingcobra_convicted_voters) > 0
+        expr: job_peer:kingcobra_conviction_timestamp_seconds:median{role="voter"}
         for: 5m
-        labels: {severity: critical}
+        labels: {severity: critical, evidence: proof}
         annotations:
-          summary: "A convicted replica still votes, because no standby has taken over. kingcobra convictions says what to do."
+          summary: "Proof: replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} is convicted, and still votes. kingcobra convictions says what to do."
+      - alert: KingCobraAbsentReplica
+        expr: quantile by (job, peer, party) (0.5, kingcobra_absent_seconds) >= 3600
+        for: 5m
+        labels: {severity: info, evidence: statistics}
+        annotations:
+          summary: "Statistics: replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} was absent for {{ $value | humanizeDuration }} of the last day. Ask its operator why."
       - alert: KingCobraReplacementsPaused
         expr: quantile by (job) (0.5, kingcobra_replacements_left) < 1 and quantile by (job) (0.5, kingcobra_standbys) > 0
         for: 15m
@@ -79,9 +112,9 @@ groups:
           summary: "Standbys replace no further replica. Find the cause of the convictions, then run kingcobra govern resume."
       - alert: KingCobraSuspiciousPeer
         expr: sum by (job, peer) (increase(kingcobra_misbehaviour_total{kind!="proof"}[15m])) > 0
-        labels: {severity: warning}
+        labels: {severity: warning, evidence: testimony}
         annotations:
-          summary: "Peers distrust replica {{ $labels.peer }}, without proof. Check its version and its disk."
+          summary: "Testimony: a scraped replica distrusts replica {{ $labels.peer }}, without proof. Its log gives the reason."
       - alert: KingCobraDiverged
         expr: increase(kingcobra_divergences_total[1h]) > 0
         labels: {severity: critical}
@@ -159,29 +192,70 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The group orders repeats, or envelopes of keys without a party. Check on the dashboard who leads at those times."
-      # The next rules need "kingcobra console --monitor" as one more target of the group's job.
-      # Anybody can open a channel or define a type. So only those whose owner is named in group.yaml raise a warning.
-      - alert: KingCobraStaleChannel
-        expr: max by (job, owner) (kingcobra_service_warnings{kind="stale_channel"}) > 0
+      - alert: KingCobraPartySuspended
+        expr: quantile by (job, party) (0.5, kingcobra_party_suspended) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The parties have suspended {{ $labels.party }}, so the group refuses its clients. kingcobra govern suspend --lift ends that."
+      # Each replica takes the names from its own key folder, so they need to agree only on the kind.
+      # Anybody can create a key, a channel or a type. So an unknown owner raises only "info", and no client raises "critical".
+      - record: job_subject:kingcobra_service_warnings:max
+        expr: >-
+          max by (job, kind, owner, evidence, subject, offence) (kingcobra_service_warning_subjects)
+          and on (job, kind) quantile by (job, kind) (0.5, sum without (owner) (kingcobra_service_warnings)) > 0
+      - alert: KingCobraKeySuspended
+        expr: job_subject:kingcobra_service_warnings:max{kind="suspended_key"}
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
+        annotations:
+          summary: "{{ $labels.evidence | title }}: the court has suspended the key {{ $labels.subject }}{{ with $labels.offence }} for {{ . }}{{ end }}. Run kingcobra client verdicts."
+      - alert: KingCobraMemberAlarmed
+        expr: job_subject:kingcobra_service_warnings:max{kind="alarmed_member"}
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
+        annotations:
+          summary: "Statistics: the court has raised an alarm against the member {{ $labels.subject }}{{ with $labels.offence }} for {{ . }}{{ end }}. Run kingcobra client verdicts."
+      - alert: KingCobraSensorEquivocated
+        expr: job_subject:kingcobra_service_warnings:max{kind="equivocating_sensor"}
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
+        annotations:
+          summary: "Proof: the sensor {{ $labels.subject }} has signed two readings for one round. Remove its key from the channel."
+      - alert: KingCobraSensorAlarmed
+        expr: job_subject:kingcobra_service_warnings:max{kind="alarmed_sensor"}
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
+        annotations:
+          summary: "Statistics: the sensor {{ $labels.subject }} gives false readings, and no longer counts. Repair or replace it."
+      - alert: KingCobraSensorSilent
+        expr: job_subject:kingcobra_service_warnings:max{kind="silent_sensor"}
         for: 2m
-        labels: {severity: '{{ if eq $labels.owner "named" }}warning{{ else }}info{{ end }}'}
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "Channels without a current value: {{ $value }}. The console names them. Check their sensors and bridges."
+          summary: "The sensor {{ $labels.subject }} is silent. Check the device and its bridge."
+      - alert: KingCobraSensorDrifts
+        expr: job_subject:kingcobra_service_warnings:max{kind="drifting_sensor"}
+        for: 5m
+        labels: {severity: info}
+        annotations:
+          summary: "The readings of the sensor {{ $labels.subject }} lean to one side. Check its calibration."
+      - alert: KingCobraStaleChannel
+        expr: job_subject:kingcobra_service_warnings:max{kind="stale_channel"}
+        for: 2m
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
+        annotations:
+          summary: "The channel {{ $labels.subject }} has no current value. Check its sensors and their bridge."
       - alert: KingCobraTypeWithoutSellers
-        expr: max by (job, owner) (kingcobra_service_warnings{kind="type_without_sellers"}) > 0
+        expr: job_subject:kingcobra_service_warnings:max{kind="type_without_sellers"}
         for: 5m
-        labels: {severity: '{{ if eq $labels.owner "named" }}warning{{ else }}info{{ end }}'}
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "Types that nobody can buy: {{ $value }}. The console names them. Start a seller, or delete the type."
+          summary: "Nobody sells the type {{ $labels.subject }}. Start a seller, or delete the type."
       - alert: KingCobraSilentArbiters
-        expr: max by (job, owner) (kingcobra_service_warnings{kind="silent_arbiter"}) > 0
+        expr: job_subject:kingcobra_service_warnings:max{kind="silent_arbiter"}
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: '{{ if eq $labels.owner "other" }}info{{ else }}warning{{ end }}'}
         annotations:
-          summary: "Silent arbiters: {{ $value }}. The console names them. Run kingcobra arbiter, or dismiss them."
+          summary: "The arbiter {{ $labels.subject }} is silent. Run kingcobra arbiter, or dismiss it."
       - alert: KingCobraServicesNotWatched
-        expr: max by (job) (kingcobra_services_readable) == 0
+        expr: kingcobra_services_readable == 0 and on (job, instance) kingcobra_health{state="ready"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The console cannot read the group, so no rule on its services can fire. The console's page gives the reason."
+          summary: "{{ $labels.instance }} cannot read the detections of its services. Its log gives the reason."

@@ -5,11 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics.Conduct;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.ReplicaMetrics.Level;
@@ -18,6 +24,8 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
+import org.kingcobra.bft.metrics.ReplicaMeters;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 class ReplicaMonitorTest {
@@ -47,6 +55,49 @@ class ReplicaMonitorTest {
         }
         assertEquals("LAGGING 0", after(6, 1_950, 3_000, 3_000, 3_000));
         assertEquals(1_050, monitor.level(Level.LAG_BATCHES));
+    }
+
+    @Test
+    void aGaugeNamesAConvictedReplicaUntilTheLift() {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        monitor.follow(recordOfAConviction(Optional.empty()));
+        new ReplicaMeters(monitor).bindTo(registry);
+        String name = "kingcobra.conviction.timestamp.seconds";
+        assertEquals(
+                60,
+                registry.get(name)
+                        .tags("peer", "7", "party", "acme", "role", "voter")
+                        .gauge()
+                        .value());
+        assertEquals(600, registry.get("kingcobra.absent.seconds").gauge().value());
+        monitor.follow(recordOfAConviction(Optional.of(new Conviction.Lift(3, Instant.EPOCH, "fixed"))));
+        assertEquals(0, registry.find(name).gauges().size());
+    }
+
+    private static FaultRecord recordOfAConviction(Optional<Conviction.Lift> lift) {
+        ClientId key = ClientId.AUTHORITY;
+        return new FaultRecord(
+                List.of(new FaultRecord.Entry(
+                        7,
+                        key,
+                        "acme",
+                        FaultRecord.Role.VOTER,
+                        lift.isEmpty(),
+                        lift.isEmpty(),
+                        new FaultRecord.Availability(1, 3))),
+                List.of(new Conviction(
+                        1,
+                        7,
+                        key,
+                        "acme",
+                        ReplicaFault.Kind.VOTED_TWICE,
+                        1,
+                        key,
+                        2,
+                        Instant.ofEpochSecond(60),
+                        lift,
+                        Optional.empty())),
+                1);
     }
 
     @Test

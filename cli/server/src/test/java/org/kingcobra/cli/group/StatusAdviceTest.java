@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,17 +13,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.GroupStatus;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.Split;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ServiceWarning;
 
 class StatusAdviceTest {
     private static final Digest ONE = Digest.of(new byte[] {1});
     private static final Digest OTHER = Digest.of(new byte[] {2});
 
     private final List<GroupStatus.MemberStatus> replicas = new ArrayList<>();
+    private List<Integer> distrusted = List.of();
 
     private void add(int count, Health health, Digest historyId, Digest head, Integer... foreignPeers) {
         for (int i = 0; i < count; i++) {
@@ -37,7 +42,7 @@ class StatusAdviceTest {
                             Instant.EPOCH,
                             Optional.of(historyId),
                             List.of(foreignPeers),
-                            List.of(),
+                            distrusted,
                             0,
                             0,
                             List.of(),
@@ -100,7 +105,38 @@ class StatusAdviceTest {
         add(1, Health.READY, ONE, ONE, 0);
         add(2, Health.READY, ONE, ONE);
 
-        assertFinds("replica 0: no answer");
+        assertFinds("replica 0: no answer", "--timeout-ms");
+    }
+
+    @Test
+    void noLineOfDetectionsMixesKindsOfEvidence() {
+        distrusted = List.of(1, 99);
+        add(1, Health.READY, ONE, ONE);
+        distrusted = List.of();
+        add(3, Health.READY, ONE, ONE);
+        List<ServiceWarning> keys = Stream.of(EvidenceClass.PROOF, EvidenceClass.STATISTICAL)
+                .map(evidence -> new ServiceWarning(
+                        ServiceWarning.Kind.SUSPENDED_KEY,
+                        "ab",
+                        "eve",
+                        ServiceWarning.Owner.NAMED,
+                        Optional.of(evidence),
+                        "fraud"))
+                .toList();
+        List<String> lines = new ArrayList<>();
+        StatusDetections detections = new StatusDetections(line -> lines.add(line.substring(0, line.indexOf('.'))));
+        detections.addServices(
+                new ServiceHealth(Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), keys));
+        detections.addTestimony(new GroupStatus(replicas), List.of());
+        assertEquals(
+                List.of(
+                        "Proof: 1 key is suspended (eve for fraud)",
+                        "Statistics: 1 key is suspended (eve for fraud)",
+                        "Testimony: replicas [0] have seen replica 1 misbehave since their start"),
+                lines);
+        assertEquals(
+                List.of("proof", "statistics", "testimony"),
+                Lists.transform(detections.all(), StatusDetections.Detection::evidence));
     }
 
     @Test

@@ -15,20 +15,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ServiceWarning;
 
 /** Runs {@code promtool test rules} on docs/deploy/alerts.yaml, with ten minutes of a group's metrics. */
 @Timeout(120)
@@ -71,6 +74,7 @@ class AlertRulesTest {
             add("kingcobra_health", labels + ",state=\"" + word + "\"", each == health ? "1x10" : "0x10");
         }
         boolean hasStarted = health != Health.STARTING;
+        add("kingcobra_voters", labels, (hasStarted ? size.n() : 0) + "x10");
         add("kingcobra_quorum", labels, (hasStarted ? size.quorum() : 0) + "x10");
         add("kingcobra_is_voter", labels, hasStarted && isVoter ? "1x10" : "0x10");
     }
@@ -87,7 +91,9 @@ class AlertRulesTest {
         String samples = Splitter.on(' ')
                 .omitEmptyStrings()
                 .splitToStream(alerts)
-                .map(alert -> alert.replace(":", "\",party=\""))
+                .map(alert -> alert.replace(":", "\",party=\"")
+                        .replace("@", "\",subject=\"")
+                        .replace("*", "(see kingcobra status)"))
                 .map(alert -> "{labels: '{alertname=\"KingCobra" + alert + "\"}', value: 1}")
                 .collect(Collectors.joining(", "));
         Files.copy(RULES, folder.resolve("alerts.yaml"));
@@ -97,7 +103,7 @@ class AlertRulesTest {
                   - interval: 1m
                     input_series: [%s]
                     promql_expr_test:
-                      - expr: group by (alertname, party) (ALERTS{severity=~"%s",alertstate="firing"})
+                      - expr: group by (alertname, party, subject) (ALERTS{severity=~"%s",alertstate="firing"})
                         eval_time: 10m
                         exp_samples: [%s]
                 """.formatted(String.join(", ", series), severity, samples));
@@ -123,7 +129,7 @@ class AlertRulesTest {
             disk_full disk_full ready ready                       | ''          | NoQuorum
             starting starting starting starting                   | ''          | NoQuorum
             down down down down                                   | ''          | NoQuorum
-            ready ready gone gone                                 | ''          | NoQuorum
+            no_quorum no_quorum gone gone                         | ''          | NoQuorum
             ready ready not_voting down                           | ready ready | NoQuorum
             ready ready ready not_voting not_voting               | ''          | NoQuorum
             ready ready ready ready not_voting not_voting stuck   | ready       | NoQuorum
@@ -201,13 +207,73 @@ class AlertRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ready, ''", "no_quorum, NoQuorum"})
-    void aPartyThatScrapesOnlyItsOwnReplicaReliesOnItsViewOfTheQuorum(String state, String alerts) throws Exception {
-        String own = "job=\"kingcobra\",instance=\"r0\"";
-        add("up", own, "1x10");
-        replica(own, state, new GroupSize(4), /* isVoter= */ true);
-        addByParty("keys", own, "0 0 0 0", "");
+    @CsvSource(delimiter = '|', textBlock = """
+            ready                    | ''
+            ready no_quorum          | ''
+            ready ready down         | ''
+            ready stuck down         | ''
+            no_quorum                | NoQuorum
+            down no_quorum           | NoQuorum
+            ready stuck stuck down   | NoQuorum
+            stuck                    | NoReplicaReady
+            lagging                  | NoReplicaReady
+            down                     | NoReplicaReady
+            """)
+    void aPartyThatScrapesOnlyItsOwnReplicasTellsTheirFailureFromTheGroups(String states, String alerts)
+            throws Exception {
+        int id = 0;
+        for (String state : Splitter.on(' ').split(states)) {
+            String own = "job=\"kingcobra\",instance=\"r" + id++ + "\"";
+            add("up", own, state.equals("down") ? "0x10" : "1x10");
+            if (!state.equals("down")) {
+                replica(own, state, new GroupSize(7), /* isVoter= */ true);
+            }
+        }
+        if (states.equals("stuck")) {
+            add("kingcobra_faults_tolerated", "job=\"kingcobra\"", "-5x10");
+        }
         assertCritical(alerts);
+    }
+
+    @Test
+    void aKeyRotationAndStoppedGatewaysPageNobody() throws Exception {
+        String old = "job=\"kingcobra\",instance=\"old\"";
+        add("up", old, "1 1 0x8");
+        Map.of("is_voter", 1, "voters", 4, "quorum", 3)
+                .forEach((name, value) -> add("kingcobra_" + name, old + ",replica=\"0\"", value + "x1 stale"));
+        String successor = "job=\"kingcobra\",instance=\"new\"";
+        add("up", successor, "1x10");
+        replica(successor + ",replica=\"4\"", "ready", new GroupSize(4), /* isVoter= */ true);
+        add("up", "job=\"kingcobra\",instance=\"gateway\"", "1 1 0x8");
+        add("up", "job=\"kingcobra-gateway\"", "0x10");
+        assertCritical("");
+    }
+
+    /** The series appears late, as after a restart. That does not make an old conviction new. */
+    @ParameterizedTest
+    @CsvSource({
+        "1, 1, voter, 60, NewConviction:acme ConvictedVoter:acme",
+        "4, 3, removed, 60, NewConviction:acme",
+        "1, 1, removed, -7200, ''",
+        "4, 1, voter, 60, ''"
+    })
+    void aConvictionNamesItsParty(int scraped, int reporting, String role, int seconds, String alerts)
+            throws Exception {
+        group("kingcobra", "ready ".repeat(scraped), "");
+        for (int id = 0; id < reporting; id++) {
+            String labels =
+                    "job=\"kingcobra\",instance=\"r" + id + "\",peer=\"3\",party=\"acme\",role=\"" + role + "\"";
+            add("kingcobra_conviction_timestamp_seconds", labels, "_ _ " + seconds + "+0x8");
+        }
+        assertCritical(alerts);
+    }
+
+    @Test
+    void aSuspendedPartyAndAnAbsentReplicaAreNamed() throws Exception {
+        add("kingcobra_party_suspended", "job=\"kingcobra\",party=\"acme\"", "1x10");
+        add("kingcobra_absent_seconds", "job=\"kingcobra\",party=\"acme\"", "300x10");
+        add("kingcobra_absent_seconds", "job=\"kingcobra\",party=\"bolt\"", "3600x10");
+        assertFiring("warning|info", "PartySuspended:acme AbsentReplica:bolt");
     }
 
     @Test
@@ -220,13 +286,11 @@ class AlertRulesTest {
         assertFiring("warning", "");
     }
 
-    /** The series are those that the console really serves, as one more target of a healthy group. */
-    private void console(Optional<ServiceHealth> health) {
-        group("kingcobra", "ready ready ready ready", "");
-        String target = "job=\"kingcobra\",instance=\"console\",";
-        add("up", target, "1x10");
+    /** The series are those that a replica really serves. */
+    private void services(int id, Supplier<ServiceHealth> health) {
+        String target = "job=\"kingcobra\",instance=\"r" + id + "\",";
         Pattern.compile("(?m)^(\\w+)\\{?(.*?)}? (\\S+)$")
-                .matcher(ServiceMeters.scrape(health))
+                .matcher(ServiceMetersTest.scrape(health))
                 .results()
                 .forEach(line -> add(line.group(1), target + line.group(2), line.group(3) + "x10"));
     }
@@ -234,12 +298,12 @@ class AlertRulesTest {
     @ParameterizedTest
     @CsvSource({
         "0, true, authority, .+, ''",
-        "0, false, authority, warning, TypeWithoutSellers",
-        "1, true, authority, warning, StaleChannel",
-        "4, false, somebody else, warning|critical, SilentArbiters",
-        "4, false, somebody else, info, StaleChannel TypeWithoutSellers"
+        "0, false, authority, warning, TypeWithoutSellers@forecast",
+        "1, true, authority, warning, StaleChannel@hall",
+        "4, false, arbiter, warning|critical, SilentArbiters@arbiter",
+        "4, false, somebody else, info, StaleChannel@* TypeWithoutSellers@*"
     })
-    void theWarningsOfTheConsoleRaiseAlerts(int hours, boolean isOffered, String named, String severity, String alerts)
+    void theWarningsOfTheServicesRaiseAlerts(int hours, boolean isOffered, String named, String severity, String alerts)
             throws Exception {
         Instant start = Instant.parse("2027-01-15T08:00:00Z");
         ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
@@ -252,14 +316,35 @@ class AlertRulesTest {
             town.join("seller", "seller");
             town.offer("seller");
         }
-        console(Optional.of(ServiceHealth.read(
-                harness.client("reader"), Map.of(ConsoleTown.key(named), named), start.plus(Duration.ofHours(hours)))));
+        group("kingcobra", "ready", "");
+        services(
+                0,
+                () -> ServiceHealth.read(
+                        harness.client("reader"),
+                        Map.of(ConsoleTown.key(named), named),
+                        start.plus(Duration.ofHours(hours))));
         assertFiring(severity, alerts);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "1, KeySuspended@x MemberAlarmed@x SensorEquivocated@x SensorAlarmed@x SensorSilent@x SensorDrifts@x"
+                + " StaleChannel@x TypeWithoutSellers@x SilentArbiters@x",
+        "4, ''"
+    })
+    void eachKindOfWarningHasAnAlertThatOneReplicaOfFourCannotRaise(int scraped, String alerts) throws Exception {
+        group("kingcobra", "ready ".repeat(scraped), "");
+        services(0, () -> ServiceMetersTest.withWarnings(ServiceWarning.Kind.values()));
+        IntStream.range(1, scraped).forEach(id -> services(id, ServiceMetersTest::withWarnings));
+        assertFiring(".+", alerts);
+    }
+
     @Test
-    void aConsoleThatCannotReadSaysSo() throws Exception {
-        console(Optional.empty());
+    void aReplicaThatCannotReadSaysSo() throws Exception {
+        group("kingcobra", "ready", "");
+        services(0, () -> {
+            throw new NotSentException("no answer");
+        });
         assertFiring(".+", "ServicesNotWatched");
     }
 }

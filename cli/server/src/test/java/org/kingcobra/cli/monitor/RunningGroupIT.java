@@ -19,9 +19,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,17 +35,19 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.ReplicaMetrics;
 import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.metrics.ReplicaMeters;
-import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.StandardGroup;
-import org.kingcobra.console.ConsoleSnapshot;
-import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ServiceWarning;
 import org.kingcobra.testing.FreeAddresses;
 import org.kingcobra.testing.LoopbackGroup;
 
@@ -57,6 +59,19 @@ class RunningGroupIT {
     /** Neither a term nor a leader timeout ends within this test's timeout, so only a hand-over changes the leader. */
     private static final EngineSettings LASTING_LEADER =
             EngineSettings.DEFAULT.withLeaderTimeoutMillis(600_000).withLeaderTermMillis(600_000);
+
+    private static final Conviction CONVICTION = new Conviction(
+            1,
+            5,
+            ClientId.AUTHORITY,
+            "acme",
+            ReplicaFault.Kind.VOTED_TWICE,
+            1,
+            ClientId.AUTHORITY,
+            2,
+            Instant.EPOCH,
+            Optional.empty(),
+            Optional.empty());
 
     @TempDir
     Path folder;
@@ -98,15 +113,17 @@ class RunningGroupIT {
             assertEquals("503 starting", get(monitor, "/readyz"));
             ReplicaMetrics metrics = group.awaitReady().server(3).metrics();
             monitor.watch(metrics, folder);
+            monitor.watchServices(group.server(3), group.config);
             awaitText(monitor, "/readyz", "200 ready");
+            assertEquals(0, run("client --as authority define 77 forecast").status());
             runTheClient();
+            awaitText(monitor, "/metrics", "owner=\"named\",replica=\"3\",subject=\"forecast\"} 1.0");
             awaitText(monitor, "/metrics", "kingcobra_faults_tolerated{replica=\"3\"} 1.0");
             String scraped = get(monitor, "/metrics");
             assertEquals(
                     Set.of("write", "accept", "execute", "sync"), found("_count\\{phase=\"(\\w+)\".*} [1-9]", scraped));
-            ServiceHealth services =
-                    ConsoleSnapshot.unread(Digest.ZERO, Map.of()).health();
-            assertNamesAreReal(scraped + scrapeOfAParty(metrics) + "\n" + ServiceMeters.scrape(Optional.of(services)));
+            assertNamesAreReal(scraped + scrapeOfAParty(metrics) + "\n"
+                    + ServiceMetersTest.scrape(() -> ServiceMetersTest.withWarnings(ServiceWarning.Kind.values())));
 
             int leader = (int) metrics.level(ReplicaMetrics.Level.LEADER);
             assertEquals(0, metrics.count(ReplicaMetrics.Count.COMPLETED_TERMS));
@@ -145,12 +162,16 @@ class RunningGroupIT {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** This group has one owner, so the test announces a party to the meters. */
+    /** This group has one owner, so the test announces a party and a conviction to the meters. */
     private static String scrapeOfAParty(ReplicaMetrics metrics) {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new ReplicaMeters(Reflection.newProxy(ReplicaMetrics.class, (proxy, method, arguments) -> {
                     if (method.getName().equals("listen")) {
                         ((ReplicaMetrics.MetricsListener) arguments[0]).partyKnown("acme");
+                        method.invoke(metrics, arguments);
+                        ((ReplicaMetrics.MetricsListener) arguments[0])
+                                .faultRecordKnown(new FaultRecord(List.of(), List.of(CONVICTION), 1));
+                        return null;
                     }
                     return method.invoke(metrics, arguments);
                 }))
@@ -163,14 +184,15 @@ class RunningGroupIT {
                 found("# TYPE (kingcobra_\\w+?)(_max)? ", scraped),
                 found("`(kingcobra_\\w+)`", Files.readString(DOCS.resolve("reference/metrics.md"))));
         List<String> queries = new ArrayList<>(found(
-                "(?s)expr: (.*?)\n +(?:for|labels|- alert):", Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
+                "(?s)expr: (.*?)\n +(?:for:|labels:|- alert:|- record:|#)",
+                Files.readString(DOCS.resolve("deploy/alerts.yaml"))));
         queries.addAll(new ObjectMapper()
                 .readTree(DOCS.resolve("deploy/dashboard.json").toFile())
                 .findValuesAsText("expr"));
         assertTrue(queries.size() > 30);
         Set<String> recorded = found("record: (\\S+)", Files.readString(DOCS.resolve("deploy/alerts.yaml")));
-        recorded.forEach(
-                name -> queries.replaceAll(query -> query.replace(name, "up{}").replace("group_left", "")));
+        recorded.forEach(name -> queries.replaceAll(
+                query -> query.replaceAll(name + "(\\{.*?})?", "up{}").replace("group_left", "")));
         for (String query : queries) {
             Set<String> selectors = found("(?<![\\w\"])([a-z]+_\\w++(?!\\()(\\{.*?})?)", query);
             assertTrue(!selectors.isEmpty() || query.contains("up{"), query);

@@ -1,0 +1,153 @@
+package org.kingcobra.cli.monitor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.console.ConsoleTown;
+import org.kingcobra.console.ServiceHealth;
+import org.kingcobra.console.ServiceWarning;
+import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
+import org.kingcobra.fusion.service.SensorValue;
+
+/** Real detections of a harness, as a replica's metrics report them. */
+class ServiceMetersTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final ServiceHarness harness = ServiceHarness.with(ConsoleTown.mounts());
+    private final ConsoleTown town = new ConsoleTown(harness::client, () -> now().toEpochMilli());
+    private final Map<ClientId, String> names = new HashMap<>(Map.of(ConsoleTown.key("alice"), "alice"));
+
+    @BeforeEach
+    void start() {
+        harness.advanceTo(1_000 * Instant.parse("2027-01-15T08:00:00Z").toEpochMilli());
+    }
+
+    private Instant now() {
+        return Instant.ofEpochMilli(harness.agreedTimeMicros() / 1_000);
+    }
+
+    static ServiceHealth withWarnings(ServiceWarning.Kind... kinds) {
+        List<ServiceWarning> warnings = Stream.of(kinds)
+                .map(kind -> new ServiceWarning(kind, "x", "x", ServiceWarning.Owner.NAMED, Optional.empty(), ""))
+                .toList();
+        return new ServiceHealth(Instant.EPOCH, Map.of(), Optional.empty(), List.of(), Optional.empty(), warnings);
+    }
+
+    static String scrape(Supplier<ServiceHealth> health) {
+        try (ServiceMeters meters = new ServiceMeters()) {
+            meters.refresh(0, Health.READY, health);
+            return meters.scrape();
+        }
+    }
+
+    /** The label values and the value of each series that has a subject. */
+    private List<String> subjects() {
+        return scrape(() -> ServiceHealth.read(harness.client("reader"), names, now()))
+                .lines()
+                .filter(line -> line.startsWith("kingcobra_service_warning_subjects"))
+                .map(line -> line.replaceAll(".*\\{|replica=\"0\",|\\w+=|[\"}]", ""))
+                .toList();
+    }
+
+    private void measure(String channel, int rounds, long error) {
+        for (int round = 0; round < rounds; round++) {
+            town.measure(channel, 2_100, error);
+            harness.advance(MINUTE);
+        }
+    }
+
+    @Test
+    void aFalseSensorIsNamedEvenAmongManyChannelsOfAnUnknownClient() {
+        IntStream.range(0, 20).forEach(i -> town.openChannel("mallory", "c" + i, "", Duration.ofDays(1)));
+        town.openChannel("alice", "hall", "", MINUTE);
+        measure("hall", 1, 0);
+        assertEquals(List.of(), subjects());
+        measure("hall", 4, 900);
+        assertEquals(List.of("statistics,alarmed_sensor,false readings,named,hall/window 1.0"), subjects());
+        names.clear();
+        assertEquals(List.of("statistics,alarmed_sensor,,other,(see kingcobra status) 1.0"), subjects());
+    }
+
+    @Test
+    void aSensorIsSilentAfterFiveRoundsUntilItReports() {
+        town.openChannel("alice", "hall", "", MINUTE);
+        for (int round = 0; round < 5; round++) {
+            assertEquals(List.of(), subjects());
+            for (String sensor : List.of("door", "desk", "shelf")) {
+                town.client(sensor)
+                        .call(new SubmitValues(
+                                "hall",
+                                List.of(SensorValue.of(sensor, BigDecimal.TEN).at(now()))));
+            }
+            harness.advance(MINUTE.multipliedBy(2));
+        }
+        assertEquals(List.of("none,silent_sensor,,named,hall/window 1.0"), subjects());
+        measure("hall", 1, 0);
+        assertEquals(List.of(), subjects());
+    }
+
+    @Test
+    void aSmallBiasAccusesNobody() {
+        town.openChannel("alice", "hall", "", MINUTE);
+        measure("hall", 12, 50);
+        assertEquals(List.of("none,drifting_sensor,,named,hall/window 1.0"), subjects());
+    }
+
+    @Test
+    void aCheatingSellerIsNamedByItsKeyAndProofStaysApartFromStatistics() {
+        town.openMarket();
+        town.join("mallory", "alice");
+        town.offer("mallory");
+        town.cheatUntilAlarmed("mallory");
+        String who = ",bonded," + ConsoleTown.key("mallory").abbreviated() + " 1.0";
+        String alarm = "statistics,alarmed_member,poor goods" + who;
+        assertEquals(List.of(alarm), subjects());
+        town.prove("mallory", "forgery", "deed");
+        assertTrue(subjects().containsAll(List.of(alarm, "proof,suspended_key,forgery" + who)));
+    }
+
+    @Test
+    @Tag("full")
+    void aFloodOfSuspendedKeysHidesNoNamedKeyAndAddsFewSeries() {
+        List<String> keys = IntStream.range(0, 300).mapToObj(i -> "key " + i).toList();
+        String last = Collections.max(keys, Comparator.comparing(ConsoleTown::key));
+        names.put(ConsoleTown.key(last), "bob");
+        keys.stream()
+                .filter(key -> !key.equals(last))
+                .limit(ServiceMeters.SUBJECTS_MAX + 3)
+                .forEach(key -> town.join(key, key));
+        keys.forEach(key -> town.prove(key, "forgery", "deed"));
+        List<String> subjects = subjects();
+        assertEquals(ServiceMeters.SUBJECTS_MAX + 3, subjects.size());
+        assertTrue(subjects.contains("proof,suspended_key,forgery,named,bob 1.0"));
+        assertTrue(subjects.contains("proof,suspended_key,,bonded,(see kingcobra status) 3.0"));
+    }
+
+    @Test
+    void aReplicaThatIsNotReadyKeepsItsLastFindings() {
+        try (ServiceMeters meters = new ServiceMeters()) {
+            meters.refresh(0, Health.READY, () -> withWarnings(ServiceWarning.Kind.ALARMED_SENSOR));
+            String before = meters.scrape();
+            meters.refresh(0, Health.LAGGING, () -> withWarnings(ServiceWarning.Kind.STALE_CHANNEL));
+            assertEquals(before.replace("readable{replica=\"0\"} 1", "readable{replica=\"0\"} 0"), meters.scrape());
+        }
+    }
+}
