@@ -111,6 +111,19 @@ public record ServiceHealth(
                 .toList();
     }
 
+    /** The warnings that deserve an alert. Each new group has a roll of arbiters, which need not run until somebody uses the court. */
+    public List<ServiceWarning> alerts() {
+        boolean isCourtUnused = members.isPresent()
+                && members.get().stream()
+                        .allMatch(member -> member.availability()
+                                .attendance()
+                                .filter(attendance -> attendance.lastSeen().isEmpty() && attendance.missedPanels() == 0)
+                                .isPresent());
+        return warnings().stream()
+                .filter(warning -> !isCourtUnused || warning.kind() != Kind.SILENT_ARBITER)
+                .toList();
+    }
+
     /** The warnings of each kind that has some. */
     public Map<Kind, List<ServiceWarning>> warningsByKind() {
         return warnings().stream()

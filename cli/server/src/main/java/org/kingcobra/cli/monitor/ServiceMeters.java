@@ -96,7 +96,7 @@ final class ServiceMeters implements AutoCloseable {
     void refresh(int replica, Health health, Supplier<ServiceHealth> services) {
         if (health == Health.READY) {
             try {
-                warnings = Optional.of(services.get().warnings());
+                warnings = Optional.of(services.get().alerts());
                 hasFailed = false;
             } catch (RuntimeException e) {
                 if (!hasFailed && !thread.isShutdown()) {

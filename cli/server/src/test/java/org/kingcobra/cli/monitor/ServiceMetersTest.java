@@ -24,6 +24,7 @@ import org.kingcobra.bft.testing.ServiceHarness;
 import org.kingcobra.console.ConsoleTown;
 import org.kingcobra.console.ServiceHealth;
 import org.kingcobra.console.ServiceWarning;
+import org.kingcobra.court.CourtCommands.Enrol;
 import org.kingcobra.fusion.service.FusionRequests.SubmitValues;
 import org.kingcobra.fusion.service.SensorValue;
 
@@ -102,6 +103,14 @@ class ServiceMetersTest {
         assertEquals(List.of("none,silent_sensor,,named,hall/window 1.0"), subjects());
         measure("hall", 1, 0);
         assertEquals(List.of(), subjects());
+    }
+
+    @Test
+    void arbitersThatHaveNeverRunCountOnlyOnceTheCourtIsUsed() {
+        town.client("authority").call(new Enrol(ConsoleTown.key("alice")));
+        assertEquals(List.of(), subjects());
+        town.join("seller", "seller");
+        assertEquals(List.of("none,silent_arbiter,,named,alice 1.0"), subjects());
     }
 
     @Test
