@@ -116,7 +116,7 @@ final class FormatSamples {
                 new Message.Ping(2),
                 new Message.Pong(),
                 new Message.Probe(7),
-                new Message.Echo(7),
+                new Message.Echo(7, 9),
                 new Message.Have(Body.decisions(2, 3), 100),
                 new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, BATCH.digest())),
                 new Message.Suspect(1, 2));

@@ -55,11 +55,16 @@ public interface ReplicaMetrics {
         STOPPED,
         /** It loads its files, or waits for its peers with an empty folder. */
         STARTING,
+        /**
+         * A sync of its log or history has lasted three seconds. Or its syncs take over 100 ms, and much longer than those of a
+         * quorum. It does not lead, and resumes by itself when the disk recovers.
+         */
+        SLOW_DISK,
         /** Its thread has not finished a turn for a minute. */
         STUCK,
         /** Its thread has not finished a turn for five seconds. */
         BUSY,
-        /** Its disk has no space for the log. It resumes by itself when space is free. */
+        /** Its log has no space, or its history cannot be written. It resumes by itself when that ends. */
         DISK_FULL,
         /** Its own history has no quorum, because too many voters are in another. */
         OTHER_HISTORY,
@@ -131,6 +136,8 @@ public interface ReplicaMetrics {
         STANDBYS,
         /** How many more convicted voters standbys may replace before the authority must resume that. */
         REPLACEMENTS_LEFT,
+        /** The age of the oldest unfinished sync of its log or write to its history; 0 if there is none. It is always current. */
+        DISK_PENDING_SYNC_SECONDS,
         /** The batches in the newest hole of its history folder. It is 0 if no hole is known, or it keeps no history. */
         HISTORY_MISSING_BATCHES
     }

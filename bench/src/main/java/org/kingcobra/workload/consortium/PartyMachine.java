@@ -300,7 +300,8 @@ final class PartyMachine {
 
         @Override
         public void sync(long position) {
-            disk.sync(() -> turn((own, now) -> own.synced(position, now)));
+            long begunMicros = group.queue.nowMicros();
+            disk.sync(() -> turn((own, now) -> own.synced(position, now - begunMicros, now)));
         }
 
         @Override

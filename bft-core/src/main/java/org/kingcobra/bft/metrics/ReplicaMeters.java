@@ -205,6 +205,7 @@ public final class ReplicaMeters implements MeterBinder {
             case CONVICTED_VOTERS -> "Voters that are convicted now";
             case STANDBYS -> "Standbys that are listed and not convicted";
             case REPLACEMENTS_LEFT -> "Convicted voters that standbys may still replace";
+            case DISK_PENDING_SYNC_SECONDS -> "Age of the oldest unfinished sync of the log or the history";
             case HISTORY_MISSING_BATCHES -> "Batches in the newest hole of the history folder";
         };
     }

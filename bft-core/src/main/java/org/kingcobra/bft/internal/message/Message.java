@@ -135,8 +135,15 @@ public sealed interface Message {
         }
     }
 
-    /** The answer to a PROBE. */
-    record Echo(long sentMicros) implements Message {
+    /**
+     * The answer to a PROBE.
+     *
+     * @param syncMicros how long a sync of the sender's disk takes
+     */
+    record Echo(long sentMicros, long syncMicros) implements Message {
+        /** The sync time of a replica that takes no other message, because it cannot write. */
+        public static final long PAUSED = Long.MAX_VALUE;
+
         @Override
         public boolean isFetch() {
             return true;

@@ -13,6 +13,7 @@ import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.BodyProto;
 import org.kingcobra.bft.internal.wire.CertificateProto;
 import org.kingcobra.bft.internal.wire.DecidedProto;
+import org.kingcobra.bft.internal.wire.EchoProto;
 import org.kingcobra.bft.internal.wire.EquivocationProto;
 import org.kingcobra.bft.internal.wire.EvidenceProto;
 import org.kingcobra.bft.internal.wire.FetchBatchProto;
@@ -77,7 +78,8 @@ public final class MessageCodec {
         } else if (message instanceof Message.Probe probe) {
             encoded.setProbe(probe.sentMicros());
         } else if (message instanceof Message.Echo echo) {
-            encoded.setEcho(echo.sentMicros());
+            encoded.setEcho(
+                    EchoProto.newBuilder().setSentMicros(echo.sentMicros()).setSyncMicros(echo.syncMicros()));
         } else if (message instanceof Message.Have have) {
             encoded.setHave(bodyProto(have.body()).setSize(have.bytes()));
         } else if (message instanceof Message.Want want) {
@@ -171,7 +173,9 @@ public final class MessageCodec {
             case STATUS -> status(message.getStatus());
             case PING -> new Message.Ping(message.getPing());
             case PROBE -> new Message.Probe(message.getProbe());
-            case ECHO -> new Message.Echo(message.getEcho());
+            case ECHO ->
+                new Message.Echo(
+                        message.getEcho().getSentMicros(), message.getEcho().getSyncMicros());
             case HAVE ->
                 new Message.Have(body(message.getHave()), message.getHave().getSize());
             case WANT -> new Message.Want(body(message.getWant()));

@@ -193,16 +193,22 @@ final class FailureDetector {
         return state.regencies.carried() > state.regencies.installed();
     }
 
-    /** The turn of a replica that is far, or whose link was closed before, is passed over. That is no leader change to report. */
+    /**
+     * The turn of a replica that is slow, or whose link was closed before, is passed over. That is no leader change to report.
+     * Nor does a replica blame its leader while it waits for its own disk.
+     */
     private void blame() {
         boolean isAbsent = state.regencies.installed() > 0
                 && !state.regencies.isSynced()
-                && (peer(state.regencies.leader()).isUnlinked || isIncomingLeaderFar());
+                && (peer(state.regencies.leader()).isUnlinked || isIncomingLeaderSlow());
         // A far leader cannot tell why its turn is passed over. Its followers count a replacement.
         boolean isOwnUnusedTurn = state.leads()
                 && state.regencies.installed() > 0
                 && state.instances.executed() <= state.regencies.lastChosen();
-        if (!isAbsent && !isOwnUnusedTurn && !state.regencies.isPassingOver()) {
+        if (!isAbsent
+                && !isOwnUnusedTurn
+                && !state.regencies.isPassingOver()
+                && !state.syncTimes.explainsDelay(state.nowMicros)) {
             term.blame();
         }
     }
@@ -348,7 +354,7 @@ final class FailureDetector {
         }
         if (!takesHints(sinceMicros) || state.roundTrips.areUnknown()) {
             return NEVER;
-        } else if (isIncomingLeaderFar()) {
+        } else if (isIncomingLeaderSlow()) {
             return state.nowMicros;
         }
         return sinceMicros <= quietSinceMicros
@@ -356,11 +362,12 @@ final class FailureDetector {
                 : NEVER;
     }
 
-    /** A far leader would slow the near replicas, which are a quorum without it. At most f of n turns are passed over. */
-    private boolean isIncomingLeaderFar() {
+    /** A leader that is far or has a slow disk would delay the others, which are a quorum without it. At most f of n turns are passed over. */
+    private boolean isIncomingLeaderSlow() {
         return !state.regencies.isSynced()
                 && unstarted.size() <= state.membership.size().f()
-                && state.roundTrips.isFar(state.regencies.leader());
+                && (state.roundTrips.isFar(state.regencies.leader())
+                        || state.syncTimes.isSlow(state.regencies.leader(), state.nowMicros));
     }
 
     /** A faulty leader gains nothing by stretching this, because it could also answer each PING. */
@@ -379,9 +386,13 @@ final class FailureDetector {
 
     /**
      * Other hints are ignored once they have not helped for a whole leader timeout. The doubling timeout takes over.
+     * A replica with a slow disk takes none, because its own PINGs wait for that disk.
      */
     private boolean takesHints(long sinceMicros) {
-        return isWatching() && !state.leads() && sinceMicros > state.nowMicros - timeout.undoubledMicros();
+        return isWatching()
+                && !state.leads()
+                && sinceMicros > state.nowMicros - timeout.undoubledMicros()
+                && !state.syncTimes.isSlow(state.me, state.nowMicros);
     }
 
     private long waitingSinceMicros(OptionalLong waiting) {

@@ -39,6 +39,7 @@ final class OrderState {
     final RequestPool pool;
     final RetainedDecisions retained;
     final RoundTrips roundTrips;
+    final SyncTimes syncTimes;
     private final Identity identity;
     private final Digest incarnation;
     private final PastVotes past;
@@ -75,6 +76,7 @@ final class OrderState {
         this.membership = replica.membership().of(roster);
         this.regencies = new Regencies(membership, past);
         this.roundTrips = new RoundTrips(settings, () -> membership);
+        this.syncTimes = new SyncTimes(replica.replicaId(), settings, () -> membership, roundTrips);
         configure();
     }
 

@@ -131,6 +131,7 @@ public final class OrderingReplica {
             offering.onWant(from, want.body());
         } else if (message instanceof Message.Echo echo) {
             state.roundTrips.onEcho(from, echo, state.nowMicros);
+            state.syncTimes.onEcho(from, echo.syncMicros());
         } else if (!(message
                 instanceof Message.Probe)) { // The node answers it, because an effect would wait for the disk.
             throw new IllegalArgumentException("unknown message: " + message);
@@ -164,6 +165,7 @@ public final class OrderingReplica {
             detector.onLink(unlinked.peer(), false);
             pulling.forget(unlinked.peer());
             state.roundTrips.onUnlinked(unlinked.peer());
+            state.syncTimes.onUnlinked(unlinked.peer());
         } else if (event instanceof Event.HandOver) {
             isStopping = true;
             stepDownIfStopping();
@@ -343,6 +345,16 @@ public final class OrderingReplica {
     /** The measured round trips. The caller sends their PROBEs, and answers those of the peers. */
     public RoundTrips roundTrips() {
         return state.roundTrips;
+    }
+
+    /** The sync times of all disks. The caller reports this replica's syncs. */
+    public SyncTimes syncTimes() {
+        return state.syncTimes;
+    }
+
+    /** Whether this voter's disk is much slower than those of a quorum, so that it should not lead. */
+    public boolean hasSlowDisk(int replicaId) {
+        return state.syncTimes.isSlow(replicaId, state.nowMicros);
     }
 
     /** The current leader timeout, with its doublings. */

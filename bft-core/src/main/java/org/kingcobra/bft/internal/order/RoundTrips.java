@@ -56,7 +56,9 @@ public final class RoundTrips {
 
     /** On ECHO: take a sample. One of more than the configured leader timeout shows a pause, and no distance. */
     void onEcho(int from, Message.Echo echo, long nowMicros) {
-        if (echo.sentMicros() <= nowMicros && echo.sentMicros() >= nowMicros - settings.leaderTimeoutMicros()) {
+        if (echo.syncMicros() != Message.Echo.PAUSED
+                && echo.sentMicros() <= nowMicros
+                && echo.sentMicros() >= nowMicros - settings.leaderTimeoutMicros()) {
             Peer peer = peers.computeIfAbsent(from, unused -> new Peer());
             peer.samples.add(nowMicros - echo.sentMicros());
             peer.leastMicros = Collections.min(peer.samples);
@@ -91,6 +93,10 @@ public final class RoundTrips {
     long toPeerMicros(int replicaId) {
         Peer peer = peers.get(replicaId);
         return peer == null ? quorumMicros : peer.leastMicros;
+    }
+
+    boolean answers(int peer) {
+        return peers.containsKey(peer);
     }
 
     /** Whether PROBEs have left and no peer has answered, so that a peer's silence says nothing about that peer. */

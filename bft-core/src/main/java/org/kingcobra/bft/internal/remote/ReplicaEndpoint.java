@@ -423,7 +423,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                             .setUsedBytes(usage.bytes())
                             .setCapacityBytes(usage.capacityBytes()));
         }
-        if (isMonitor && (health == Health.BUSY || health == Health.STUCK)) {
+        if (isMonitor && replica.monitor().isStalled()) {
             ReplicaMonitor.ChainHead last = replica.monitor().lastHead();
             connection.send(
                     FrameKind.REPORT,
@@ -454,7 +454,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                     .map(LinkCodec::encode)
                     .ifPresent(report::setMark);
         });
-        if (node.order().isEmpty()) {
+        if (node.order().isEmpty() && replica.monitor().health() != Health.SLOW_DISK) {
             report.setHealth(LinkCodec.encode(Health.DISK_FULL));
         }
         return report.setFirstFree(executor.firstFreeOperation(asker))

@@ -25,6 +25,7 @@ record ReportComparison(
             Health.STUCK,
             Health.BUSY,
             Health.DISK_FULL,
+            Health.SLOW_DISK,
             Health.OTHER_HISTORY,
             Health.DIVERGED,
             Health.SPLIT,

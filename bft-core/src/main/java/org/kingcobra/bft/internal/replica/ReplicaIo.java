@@ -35,8 +35,18 @@ public interface ReplicaIo {
     /** Comes before {@link #executed}, for a shell that keeps the whole history. */
     default void chained(Message.Decided decided, Digest previousHead, Execution execution) {}
 
-    /** A quorum has signed this replica's own state. After this call the log may lose the batches up to it. */
+    /** A quorum has signed this replica's own state. Once {@link #writeHistory} succeeds, the log may lose the batches up to it. */
     default void certified(Snapshot snapshot) {}
+
+    /** Writes what {@link #chained} and {@link #certified} have passed. If it returns false, the replica pauses, and retries. */
+    default boolean writeHistory() {
+        return true;
+    }
+
+    /** How long a sync of the history folder takes now; 0 without a history. */
+    default long historySyncMicros() {
+        return 0;
+    }
 
     /** A batch was executed, so the shell answers its clients. */
     void executed(DecidedBatch batch, Execution execution);

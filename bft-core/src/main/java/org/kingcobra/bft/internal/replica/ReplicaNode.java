@@ -60,13 +60,17 @@ import org.kingcobra.bft.state.TileException;
  *
  * <p><b>Invariants.</b> With the default durability, no vote leaves before its record is on disk. Batches execute in sequence, and
  * wait while a file of the state is missing. The results of steps 3 to 5 return to ordering as queued events, so its step is never
- * entered twice. While the log finds no space, the replica takes no message, and only retries its writes.
+ * entered twice. While the log or the history cannot be written, the replica takes no message, and only retries its writes.
+ * No snapshot replaces a batch in the log before the history has that batch on disk.
  *
  * <p><b>Threads.</b> It is not thread-safe. The shell calls {@link #start}, and then one method at a time.
  */
 public final class ReplicaNode {
     /** The period in which a write to a full disk is retried. */
     private static final long DISK_RETRY_MICROS = 100_000;
+
+    /** A sync of this many leader timeouts pauses the replica. Otherwise the effects that wait for it would fill the heap. */
+    private static final int HUNG_TIMEOUTS = 64;
 
     private final ReplicaConfig config;
     private final ReplicaIo io;
@@ -107,7 +111,7 @@ public final class ReplicaNode {
 
     private BatchExecutor executor;
     private long nextTransferMicros = Long.MIN_VALUE;
-    private boolean isSyncing;
+    private boolean isHistoryStuck;
     private boolean hasWarnedOfVotes;
     private long storedCheckpoint;
     private long retryMicros;
@@ -166,7 +170,7 @@ public final class ReplicaNode {
             performTransfer(transfer.start(nowMicros));
         }
         booted.ifPresent(own -> performTransfer(transfer.complete(own, nowMicros)));
-        booted.ifPresent(io::certified);
+        booted.ifPresent(this::certify);
         booted = Optional.empty();
         handle(new Event.Tick());
     }
@@ -179,13 +183,16 @@ public final class ReplicaNode {
     /** A message from an authenticated peer. Returns the reason if it was refused. */
     public Optional<Refusal> receive(int from, Message message, long atMicros) {
         nowMicros = clock.at(atMicros);
-        if (barrier.isStuck()) {
+        if (message instanceof Message.Probe probe) {
+            long syncMicros =
+                    isPaused() ? Message.Echo.PAUSED : order.syncTimes().ownMicros(nowMicros);
+            perform(new Effect.Send(from, new Message.Echo(probe.sentMicros(), syncMicros)));
+        }
+        if (isPaused()) {
             return Optional.of(Refusal.DISK_FULL);
         }
         if (message instanceof Message.Status status) {
             reconfiguring.heardOf(from, status.membership(), nowMicros);
-        } else if (message instanceof Message.Probe probe) {
-            perform(new Effect.Send(from, new Message.Echo(probe.sentMicros())));
         }
         handle(new Event.Received(from, message));
         return order.refusal();
@@ -194,7 +201,7 @@ public final class ReplicaNode {
     /** A message of state transfer from an authenticated peer. */
     public void receive(int from, TransferMessage message, long atMicros) {
         nowMicros = clock.at(atMicros);
-        if (!barrier.isStuck() && (!(message instanceof TransferMessage.FoundChunk) || hasSpaceForPages())) {
+        if (!isPaused() && (!(message instanceof TransferMessage.FoundChunk) || hasSpaceForPages())) {
             reconfiguring.receive(from, message, nowMicros);
             performTransfer(transfer.received(from, message, nowMicros));
             run();
@@ -216,14 +223,14 @@ public final class ReplicaNode {
     /** A client's request, which may be any bytes. The shell sends a {@code BUSY} result to the client. */
     public Admission submit(ByteString envelope, long atMicros) {
         nowMicros = clock.at(atMicros);
-        return barrier.isStuck() ? Admission.busy("the disk is full") : order.submit(envelope, nowMicros);
+        return isPaused() ? Admission.busy("the disk is full") : order.submit(envelope, nowMicros);
     }
 
     /** The link to a peer was established again. Messages may be lost, so both replicas send STATUS at once. */
     public void linked(int peer, long atMicros) {
         nowMicros = clock.at(atMicros);
         linkChanged(peer, new Event.Linked(peer));
-        if (!barrier.isStuck()) {
+        if (!isPaused()) {
             perform(new Effect.Send(peer, new Message.Probe(nowMicros)));
         }
     }
@@ -236,7 +243,7 @@ public final class ReplicaNode {
 
     private void linkChanged(int peer, Event change) {
         linkChanges.put(peer, change);
-        if (!barrier.isStuck()) {
+        if (!isPaused()) {
             run();
         }
     }
@@ -244,7 +251,7 @@ public final class ReplicaNode {
     /** Begins a planned stop. The shell keeps running until {@link #hasHandedOver}, or until its own deadline. */
     public void handOver(long atMicros) {
         nowMicros = clock.at(atMicros);
-        if (!barrier.isStuck()) {
+        if (!isPaused()) {
             handle(new Event.HandOver());
         }
     }
@@ -258,17 +265,21 @@ public final class ReplicaNode {
     public void settle(long atMicros) {
         nowMicros = clock.at(atMicros);
         long executed = -1;
-        while (!barrier.isStuck() && executed < executor.sequence()) { // Executing a batch advances the window.
+        while (!isPaused() && executed < executor.sequence()) { // Executing a batch advances the window.
             executed = executor.sequence();
             handle(new Event.Settled());
         }
         reads.settle(atMicros);
     }
 
-    /** The sync that {@link ReplicaIo#sync} asked for is confirmed. */
-    public void synced(long position, long atMicros) {
+    /**
+     * The sync that {@link ReplicaIo#sync} asked for is confirmed.
+     *
+     * @param tookMicros the time of the disk alone, without the wait for this replica's thread
+     */
+    public void synced(long position, long tookMicros, long atMicros) {
         nowMicros = clock.at(atMicros);
-        isSyncing = false;
+        order.syncTimes().onSynced(tookMicros);
         performAll(barrier.synced(position));
         if (order.pendingEnvelopes() == 0) { // Otherwise each sync for a request would wait for a slice.
             log.filter(ReplicaLog::isSliceDue).ifPresent(ReplicaLog::writeSlice);
@@ -281,7 +292,9 @@ public final class ReplicaNode {
      */
     public void tick(long atMicros) {
         nowMicros = clock.at(atMicros);
-        if (barrier.isStuck()) {
+        order.syncTimes().setHistoryMicros(io.historySyncMicros());
+        if (isPaused()) {
+            isHistoryStuck = !io.writeHistory();
             performAll(barrier.retry());
             retryMicros = nowMicros + DISK_RETRY_MICROS;
             run();
@@ -318,7 +331,7 @@ public final class ReplicaNode {
     }
 
     private long ownWakeMicros() {
-        if (barrier.isStuck()) {
+        if (isPaused()) {
             return retryMicros;
         } else if (reads.isBusy()) {
             return nowMicros;
@@ -444,7 +457,7 @@ public final class ReplicaNode {
      * counts against f.
      */
     public boolean isDurableMember() {
-        return order.takesPart() && !barrier.isStuck() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasTiles();
+        return order.takesPart() && !isPaused() && joinedAt.stream().anyMatch(barrier::isOnDisk) && hasTiles();
     }
 
     /** Whether a crash now would lose no write. Under steady load that may never be true. */
@@ -509,12 +522,25 @@ public final class ReplicaNode {
      * The ordering protocol, for inspection. Empty while the disk is full, because the protocol then handles no event.
      */
     public Optional<OrderingReplica> order() {
-        return barrier.isStuck() ? Optional.empty() : Optional.of(order);
+        return isPaused() ? Optional.empty() : Optional.of(order);
     }
 
     @Override
     public String toString() {
         return order + (transfer.isUnderWay() ? ", taking a state" : "");
+    }
+
+    /** Whether the replica waits for a disk that is full, fails or hangs. */
+    private boolean isPaused() {
+        return barrier.isStuck()
+                || isHistoryStuck
+                || order.syncTimes().pendingMicros(nowMicros)
+                        > HUNG_TIMEOUTS * config.order().leaderTimeoutMicros();
+    }
+
+    private void certify(Snapshot snapshot) {
+        io.certified(snapshot);
+        isHistoryStuck = !io.writeHistory();
     }
 
     private void handle(Event event) {
@@ -525,7 +551,7 @@ public final class ReplicaNode {
     private void run() {
         log.ifPresent(kept -> kept.pages().takeDamages().forEach(this::onDamage));
         order.freshness().at(clock.shellMicros());
-        if (!linkChanges.isEmpty() && !barrier.isStuck()) {
+        if (!linkChanges.isEmpty() && !isPaused()) {
             events.addAll(linkChanges.values());
             linkChanges.clear();
         }
@@ -534,7 +560,7 @@ public final class ReplicaNode {
             performAll(barrier.offer(order.step(next, nowMicros)));
         }
         reconfiguring.follow();
-        if (!barrier.isStuck()) {
+        if (!isPaused()) {
             order.roundTrips().takeProbe(nowMicros).ifPresent(this::broadcast);
         }
         reconfiguring.endorse(executor, nowMicros);
@@ -551,8 +577,8 @@ public final class ReplicaNode {
     }
 
     private void syncIf(boolean isNeeded) {
-        if (isNeeded && !isSyncing) {
-            isSyncing = true;
+        if (isNeeded && !order.syncTimes().isSyncing()) {
+            order.syncTimes().onSyncBegun(nowMicros);
             io.sync(barrier.beginSync());
         }
     }
@@ -653,6 +679,7 @@ public final class ReplicaNode {
         Execution execution = io.execute(batch, () -> apply(batch));
         answers.add(previousHead, execution, executor::services);
         io.chained(new Message.Decided(effect.decision(), effect.batch()), previousHead, execution);
+        isHistoryStuck = !io.writeHistory();
         io.executed(batch, execution);
         reads.onExecuted(execution.work(), clock.shellMicros());
         log.ifPresent(ReplicaLog::writeSlice);
@@ -710,15 +737,15 @@ public final class ReplicaNode {
     }
 
     /**
-     * Stores a stable snapshot. If the disk is full, or a service has failed to write its state, the log is kept until
+     * Stores a stable snapshot. If a disk is full, or a service has failed to write its state, the log is kept until
      * a later checkpoint.
      */
     private void keep(Snapshot snapshot) {
-        io.certified(snapshot);
+        certify(snapshot);
         transfer.keep(snapshot);
         order.setStateBytes(
                 (long) snapshot.state().pages().size() * config.transfer().chunkBytes());
-        if (!snapshot.state().pages().isEmpty()) {
+        if (!isHistoryStuck && !snapshot.state().pages().isEmpty()) {
             log.ifPresent(kept -> kept.beginCheckpoint(
                     CheckpointStates.snapshot(snapshot), config.sliceBytes(snapshot, schedule.lastBatches())));
         }
@@ -774,7 +801,7 @@ public final class ReplicaNode {
         scheduleAfter(state);
         barrier.takeOver(CheckpointStates.snapshot(state));
         io.restored(executor);
-        io.certified(state);
+        certify(state);
         nextTransferMicros = nowMicros + 2 * config.order().statusMicros();
         events.add(new Event.Restored(state.checkpoint(), Rosters.current(executor), Rosters.next(executor)));
 

@@ -69,6 +69,8 @@ final class ProtocolLog {
             return leader + " was suspected of being silent, late or faulty";
         } else if (order.completedTerms() > before.completedTerms()) {
             return "the term of " + leader + " has ended";
+        } else if (order.hasSlowDisk(before.leader())) {
+            return leader + " has a much slower disk than a quorum";
         } else if (order.roundTrips().isFar(before.leader())) {
             return leader + " is much farther away than a quorum";
         }

@@ -19,6 +19,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.logging.Level;
 import java.util.stream.Stream;
@@ -57,6 +59,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private static final long RECENT_MICROS = 5_000_000;
 
     private static final long STUCK_MICROS = 60_000_000;
+
+    /** Shorter than {@link #RECENT_MICROS}, so that the cause shows before its symptoms. */
+    private static final long HUNG_SYNC_MICROS = 3_000_000;
+
+    private static final long SLOW_SYNC_MICROS = 100_000;
     private static final long NEVER = Long.MIN_VALUE / 2;
     private static final int TIMED_BATCHES = 64;
 
@@ -86,6 +93,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile Map<String, Duration> threadTime = Map.of();
     private volatile FaultRecord faultRecord = new FaultRecord(List.of(), List.of(), 0);
     private volatile long readingMicros;
+    private volatile long syncBegunMicros = NEVER;
+    private volatile long historyBegunMicros = NEVER;
+    private volatile boolean isDiskSlow;
     private volatile int executingEnvelopes;
     private volatile boolean isClockWithheld;
     private int leader = -1;
@@ -167,6 +177,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     void starting() {
         health = Health.STARTING;
         isStopped = false;
+        syncBegunMicros = NEVER;
         replacedLeaders = 0;
         completedTerms = 0;
         forgetHeads();
@@ -439,12 +450,37 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     }
 
     /** Times a sync from now until its callback runs, on any thread. */
-    Runnable timingSync(Runnable synced) {
-        long beginMicros = begin();
+    Runnable timingSync(LongConsumer tookMicros) {
+        long beginMicros = clockMicros.getAsLong();
+        syncBegunMicros = beginMicros;
         return () -> {
+            syncBegunMicros = NEVER;
             end(Phase.SYNC, beginMicros);
-            synced.run();
+            tookMicros.accept(clockMicros.getAsLong() - beginMicros);
         };
+    }
+
+    /** Runs a write to the history. If it blocks the loop, the health names the disk. */
+    boolean timingHistory(BooleanSupplier write) {
+        historyBegunMicros = clockMicros.getAsLong();
+        try {
+            return write.getAsBoolean();
+        } finally {
+            historyBegunMicros = NEVER;
+        }
+    }
+
+    private long pendingSyncMicros() {
+        return Math.max(ageMicros(syncBegunMicros), ageMicros(historyBegunMicros));
+    }
+
+    private long ageMicros(long begunMicros) {
+        return begunMicros == NEVER ? 0 : clockMicros.getAsLong() - begunMicros;
+    }
+
+    /** Whether the loop has not turned for five seconds, whatever the reason. */
+    public boolean isStalled() {
+        return !isStopped && ageMicros(sampledMicros) > RECENT_MICROS;
     }
 
     /** The start of a phase. Without a listener it does not read the clock. */
@@ -482,6 +518,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             return;
         }
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
+        isDiskSlow = order.hasSlowDisk(replicaId) && order.syncTimes().ownMicros(node.awakeMicros()) > SLOW_SYNC_MICROS;
         Health complete = node.hasTiles() && node.isAnnounced() ? Health.READY : Health.LAGGING;
         Health waiting = node.isStandingBy() ? Health.READY : Health.NOT_VOTING;
         Health voting = order.takesPart() ? complete : waiting;
@@ -596,7 +633,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     public Health health() {
         Health last = isStopped ? Health.STOPPED : health;
         long ageMicros = clockMicros.getAsLong() - sampledMicros;
-        if (last == Health.STOPPED || last == Health.STARTING || ageMicros <= RECENT_MICROS) {
+        boolean isSlow = isDiskSlow && !isStalled() && (last == Health.READY || last == Health.LAGGING);
+        if (isSlow || (last != Health.STOPPED && pendingSyncMicros() >= HUNG_SYNC_MICROS)) {
+            return Health.SLOW_DISK;
+        } else if (last == Health.STOPPED || last == Health.STARTING || ageMicros <= RECENT_MICROS) {
             return last == Health.READY && isClockWithheld ? Health.CLOCK_AHEAD : last;
         }
         return ageMicros > STUCK_MICROS ? Health.STUCK : Health.BUSY;
@@ -604,7 +644,9 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     @Override
     public long level(Level level) {
-        if (level == Level.CLOCK_OFFSET_SECONDS) {
+        if (level == Level.DISK_PENDING_SYNC_SECONDS) {
+            return TimeUnit.MICROSECONDS.toSeconds(pendingSyncMicros());
+        } else if (level == Level.CLOCK_OFFSET_SECONDS) {
             long agreedMicros = time.agreedMicros();
             boolean isKnown = agreedMicros != 0 && readingMicros != 0;
             return isKnown ? TimeUnit.MICROSECONDS.toSeconds(readingMicros - agreedMicros) : 0;
@@ -623,6 +665,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private boolean isSampling() {
         return switch (health()) {
             case STOPPED, STARTING, STUCK, BUSY, DISK_FULL -> false;
+            case SLOW_DISK -> !isStalled() && health != Health.DISK_FULL;
             default -> true;
         };
     }

@@ -954,9 +954,9 @@ public final class RunningReplica implements ReplicaHandle {
         public void sync(long position) {
             ReplicaNode syncing = node;
             disk.sync(
-                    monitor.timingSync(() -> runSoon(() -> {
+                    monitor.timingSync(tookMicros -> runSoon(() -> {
                         if (node == syncing) {
-                            node.synced(position, nowMicros());
+                            node.synced(position, tookMicros, nowMicros());
                         }
                     })),
                     failure -> runSoon(() -> halt(

@@ -58,7 +58,7 @@ class MessageCodecTest {
                 new Message.Ping(7),
                 new Message.Pong(),
                 new Message.Probe(-7),
-                new Message.Echo(7),
+                new Message.Echo(7, 9),
                 new Message.Have(Body.decisions(2, 3), 100),
                 new Message.Want(new Body(Body.Kind.FOUND_BATCH, 2, TestReplica.ONE.digest())),
                 new Message.Suspect(1, 2),

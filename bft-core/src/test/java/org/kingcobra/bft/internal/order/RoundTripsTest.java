@@ -19,7 +19,7 @@ class RoundTripsTest {
     static void measure(TestReplica node, long... millisByPeer) {
         for (int peer = 0; peer < millisByPeer.length; peer++) {
             if (peer != node.me) {
-                node.receive(peer, new Message.Echo(node.now - 1_000 * millisByPeer[peer]));
+                node.receive(peer, new Message.Echo(node.now - 1_000 * millisByPeer[peer], 0));
             }
         }
     }

@@ -308,7 +308,7 @@ final class InMemoryGroup {
             asked = Optional.empty();
             position.ifPresent(upTo -> {
                 disk.sync();
-                node.ifPresent(running -> running.synced(upTo, nowMicros));
+                node.ifPresent(running -> running.synced(upTo, 0, nowMicros));
             });
             return position.isPresent();
         }

@@ -148,7 +148,10 @@ final class StatusAdvice {
                     case STUCK ->
                         "its event loop has stalled for a minute. Take a thread dump, and restart the process.";
                     case BUSY -> "its event loop has stalled for five seconds. Look for a slow service or a full heap.";
-                    case DISK_FULL -> "the disk is full. Free some space; voting then resumes automatically.";
+                    case SLOW_DISK ->
+                        "the disk of its log or history is slow or hangs, so it does not lead. Check that disk, or replace it.";
+                    case DISK_FULL ->
+                        "the disk is full, or its history cannot be written. Its log names the cause. Free some space; voting then resumes automatically.";
                     case DIVERGED ->
                         "the state differs from a quorum's, and is being replaced. See " + Split.PAGE + ".";
                     case SPLIT ->

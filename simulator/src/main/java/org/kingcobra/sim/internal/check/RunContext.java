@@ -154,7 +154,7 @@ public record RunContext(
             return 0;
         }
 
-        /** Whether the replica's recent ECHOs allow it to take a peer for far. */
+        /** Whether the replica's recent ECHOs allow it to take a peer for far, or its disk for slow. */
         default boolean maySeemFar(int replicaId, int peer) {
             return false;
         }

@@ -12,6 +12,7 @@ final class EchoLog {
     private static final int MARGINS_PER_TIMEOUT = 32;
 
     private final Map<Integer, EvictingQueue<Long>> latest = new TreeMap<>();
+    private final Map<Integer, EvictingQueue<Long>> syncTimes = new TreeMap<>();
     private long leastMicros = Long.MAX_VALUE;
 
     void received(int peer, long ageMicros) {
@@ -19,6 +20,16 @@ final class EchoLog {
             latest.computeIfAbsent(peer, unused -> EvictingQueue.create(KEPT)).add(ageMicros);
             leastMicros = Math.min(leastMicros, ageMicros);
         }
+    }
+
+    void reported(int peer, long syncMicros) {
+        syncTimes.computeIfAbsent(peer, unused -> EvictingQueue.create(KEPT)).add(syncMicros);
+    }
+
+    /** Whether the peer itself has recently reported a sync time beyond the margin. */
+    boolean mayHaveSlowDisk(int peer, long leaderTimeoutMicros) {
+        EvictingQueue<Long> micros = syncTimes.get(peer);
+        return micros != null && Collections.max(micros) > leaderTimeoutMicros / MARGINS_PER_TIMEOUT;
     }
 
     /** Whether a recent ECHO of the peer was much slower than the fastest of all. No quorum is nearer than that one. */

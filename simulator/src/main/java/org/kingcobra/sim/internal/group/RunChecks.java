@@ -205,7 +205,9 @@ final class RunChecks implements Observer {
 
         @Override
         public boolean maySeemFar(int replicaId, int peer) {
-            return group.echoes(replicaId).maySeemFar(peer, group.settings().leaderTimeoutMicros());
+            long timeoutMicros = group.settings().leaderTimeoutMicros();
+            return group.echoes(replicaId).maySeemFar(peer, timeoutMicros)
+                    || group.echoes(replicaId).mayHaveSlowDisk(peer, timeoutMicros);
         }
 
         @Override

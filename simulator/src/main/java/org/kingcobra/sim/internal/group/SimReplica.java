@@ -322,6 +322,7 @@ final class SimReplica {
             receiver.receive(from, ordering.message(), clock.nowMicros());
             if (ordering.message() instanceof Message.Echo echo) {
                 group.echoes(replicaId).received(from, receiver.awakeMicros() - echo.sentMicros());
+                group.echoes(replicaId).reported(from, echo.syncMicros());
             }
         } else if (message instanceof SimMessage.Transfer transfer && group.isReplica(from)) {
             node().receive(from, transfer.message(), clock.nowMicros());
@@ -449,13 +450,15 @@ final class SimReplica {
         @Override
         public void sync(long position) {
             if (isAlive()) {
+                long begunMicros = group.nowMicros();
                 disk.sync(() -> {
+                    long tookMicros = group.nowMicros() - begunMicros;
                     hasSynced = true;
                     if (isAlive()) {
                         syncsInInbox++;
                         handle((running, now) -> {
                             syncsInInbox--;
-                            running.synced(position, now);
+                            running.synced(position, tookMicros, now);
                             reportUsage();
                         });
                     }
