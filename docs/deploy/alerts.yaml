@@ -143,13 +143,45 @@ groups:
         annotations:
           summary: "The clock of replica {{ $labels.replica }} is {{ $value }} s from agreed time. Check it, and read the log."
       - alert: KingCobraSlowDisk
-        expr: histogram_quantile(0.99, rate(kingcobra_phase_seconds_bucket{phase="sync"}[5m])) > 0.1
-        for: 10m
+        expr: >-
+          (max without (state) (kingcobra_health{state="slow_disk"}) == 1
+          or max without (phase) (histogram_quantile(0.99, rate(kingcobra_phase_seconds_bucket{phase="sync"}[2m]))) > 0.1)
+          unless kingcobra_disk_pending_sync_seconds >= 10
+        for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Syncs of replica {{ $labels.replica }} take over 100 ms. Give it a faster disk."
+          summary: "Syncs of {{ $labels.instance }} take over 100 ms. Give its log and its history a faster disk."
+      - alert: KingCobraHungDisk
+        expr: kingcobra_disk_pending_sync_seconds >= 10
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} hangs: a sync has lasted {{ $value }} s. Check the volumes of its log and its history."
+      - alert: KingCobraDiskFull
+        expr: kingcobra_health{state="disk_full"} == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its log or its history, and does not vote. Free some space, or check the disk."
+      # All histories fill at the same time, and then stop the group. So the second part warns if the space lasts less than a day.
+      - alert: KingCobraHistoryDiskFilling
+        expr: >-
+          kingcobra_stored_bytes{store="history file system"} / kingcobra_capacity_bytes > 0.8
+          or (kingcobra_stored_bytes{store="history file system"} / kingcobra_capacity_bytes > 0.4
+          and ignoring (store) deriv(kingcobra_history_bytes[1h]) * 86400
+          > ignoring (store) (kingcobra_capacity_bytes - kingcobra_stored_bytes{store="history file system"}))
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The history disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full. Enlarge it, or set --history-max-size."
+      # A hole that shrinks is being filled.
+      - alert: KingCobraHistoryHole
+        expr: kingcobra_history_missing_batches > 0 unless delta(kingcobra_history_missing_batches[3m]) < 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The history of {{ $labels.instance }} lacks {{ $value }} batches, and no peer supplies them. Its log says what to do."
       - alert: KingCobraStoreFillsUp
-        expr: quantile by (job, store) (0.5, kingcobra_stored_bytes{store!="file system"} / kingcobra_capacity_bytes) > 0.4
+        expr: quantile by (job, store) (0.5, kingcobra_stored_bytes{store!~"(history )?file system"} / kingcobra_capacity_bytes) > 0.4
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -64,6 +64,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
      * @param foreignPeers the replicas that last announced another history to it
      * @param distrustedPeers the replicas that it has seen misbehave since its start. That is testimony, and convicts nobody
      * @param damagedFiles how many it has found and replaced since its start
+     * @param historyMissingBatches the size of the newest hole in its history folder; 0 if it knows none
      * @param envelopes how many it has executed since its start
      * @param services its mounts and their versions, by ascending tag; empty until it has started
      * @param storage see {@link ReplicaMetrics#storage}
@@ -81,6 +82,7 @@ public record GroupStatus(List<MemberStatus> replicas) {
             List<Integer> foreignPeers,
             List<Integer> distrustedPeers,
             long damagedFiles,
+            long historyMissingBatches,
             long envelopes,
             List<ServiceStatus> services,
             SortedMap<String, Usage> storage,

@@ -16,6 +16,9 @@ public interface ReplicaMetrics {
     /** In {@link #storage}: the file system of the replica's folder. */
     String FILE_SYSTEM = "file system";
 
+    /** In {@link #storage}: the file system of the history folder, if the replica keeps one. */
+    String HISTORY_FILE_SYSTEM = "history file system";
+
     /** The replica's id. */
     int replica();
 
@@ -36,7 +39,7 @@ public interface ReplicaMetrics {
 
     /**
      * How full each store is, at most about a second ago. A typed service has its name, with {@code /events} or {@code /ids} for
-     * its retained events and request ids. The others are {@link #ALL_SERVICES} and {@link #FILE_SYSTEM}.
+     * its retained events and request ids. The others are {@link #ALL_SERVICES}, {@link #FILE_SYSTEM} and {@link #HISTORY_FILE_SYSTEM}.
      */
     SortedMap<String, Usage> storage();
 
@@ -138,6 +141,10 @@ public interface ReplicaMetrics {
         REPLACEMENTS_LEFT,
         /** The age of the oldest unfinished sync of its log or write to its history; 0 if there is none. It is always current. */
         DISK_PENDING_SYNC_SECONDS,
+        /** The size of its history's files, without those of a group before a recovery. */
+        HISTORY_BYTES,
+        /** The oldest batch that the retention has left in its history; 0 if it keeps no history. */
+        HISTORY_FIRST_BATCH,
         /** The batches in the newest hole of its history folder. It is 0 if no hole is known, or it keeps no history. */
         HISTORY_MISSING_BATCHES
     }

@@ -3,7 +3,9 @@ package org.kingcobra.bft;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
@@ -25,7 +27,8 @@ public final class ReplicaOptions {
     private final Optional<Path> history;
     private final boolean isHistoryOff;
     private final EngineSettings settings;
-    private final long historyFrom;
+    private final Optional<Duration> historyMaxAge;
+    private final OptionalLong historyMaxBytes;
     private final ConnectionLimits limits;
 
     private ReplicaOptions(Draft draft) {
@@ -36,7 +39,8 @@ public final class ReplicaOptions {
         history = draft.history;
         isHistoryOff = draft.isHistoryOff;
         settings = draft.settings;
-        historyFrom = draft.historyFrom;
+        historyMaxAge = draft.historyMaxAge;
+        historyMaxBytes = draft.historyMaxBytes;
         limits = draft.limits;
     }
 
@@ -70,9 +74,14 @@ public final class ReplicaOptions {
         return isHistoryOff && history.isEmpty();
     }
 
-    /** The oldest batch that the history folder keeps. */
-    public long historyFrom() {
-        return historyFrom;
+    /** The age at which batches leave the history; empty for no limit. */
+    public Optional<Duration> historyMaxAge() {
+        return historyMaxAge;
+    }
+
+    /** The size in bytes beyond which the oldest batches leave the history; empty for no limit. */
+    public OptionalLong historyMaxBytes() {
+        return historyMaxBytes;
     }
 
     /** The replica's timeouts and format version. */
@@ -114,7 +123,7 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Keeps every batch for ever in this folder, and fetches missing ones from peers that do the same. In a group of parties the
+     * Keeps every batch in this folder, and fetches missing ones from peers that do the same. In a group of parties the
      * default is {@code history} within the replica's folder. Other groups keep none. See docs/how-to/audit-the-history.md.
      */
     public ReplicaOptions withHistory(Path newHistory) {
@@ -130,14 +139,25 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Keeps the history only from this batch on. The replica moves older batches into the folder {@code cold} within its history folder,
-     * and neither reads nor fetches them again. It deletes nothing.
+     * Deletes batches from the history once they are this old, by agreed time. By default they stay for ever. The batches since the
+     * newest checkpoint always stay. A deleted batch cannot be audited, and its receipts cannot be renewed.
      *
-     * @throws IllegalArgumentException if the batch is below 1
+     * @throws IllegalArgumentException if the age is below one second
      */
-    public ReplicaOptions withHistoryFrom(long batch) {
-        checkArgument(batch >= 1, "expected a history from batch 1 or later, got %s", batch);
-        return changed(draft -> draft.historyFrom = batch);
+    public ReplicaOptions withHistoryMaxAge(Duration age) {
+        checkArgument(age.toSeconds() >= 1, "expected a history age of at least 1 s, got %s", age);
+        return changed(draft -> draft.historyMaxAge = Optional.of(age));
+    }
+
+    /**
+     * Deletes the oldest batches while the history has more than this many bytes, as {@link #withHistoryMaxAge} does. If both
+     * limits are set, each applies.
+     *
+     * @throws IllegalArgumentException if the size is below 16 KiB
+     */
+    public ReplicaOptions withHistoryMaxBytes(long bytes) {
+        checkArgument(bytes >= 16 << 10, "expected a history size of at least 16 KiB, got %s bytes", bytes);
+        return changed(draft -> draft.historyMaxBytes = OptionalLong.of(bytes));
     }
 
     /** Sets the timeouts and the format version. The sizes of batches and envelopes come from the group's rules instead. */
@@ -165,7 +185,8 @@ public final class ReplicaOptions {
         private Optional<Path> history = Optional.empty();
         private boolean isHistoryOff;
         private EngineSettings settings = EngineSettings.DEFAULT;
-        private long historyFrom = 1;
+        private Optional<Duration> historyMaxAge = Optional.empty();
+        private OptionalLong historyMaxBytes = OptionalLong.empty();
         private ConnectionLimits limits = ConnectionLimits.DEFAULT;
 
         private Draft() {}
@@ -178,7 +199,8 @@ public final class ReplicaOptions {
             history = options.history;
             isHistoryOff = options.isHistoryOff;
             settings = options.settings;
-            historyFrom = options.historyFrom;
+            historyMaxAge = options.historyMaxAge;
+            historyMaxBytes = options.historyMaxBytes;
             limits = options.limits;
         }
     }

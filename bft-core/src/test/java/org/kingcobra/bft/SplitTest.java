@@ -35,6 +35,7 @@ class SplitTest {
                             List.of(),
                             0,
                             0,
+                            0,
                             List.of(),
                             new TreeMap<>(),
                             new TreeMap<>(),

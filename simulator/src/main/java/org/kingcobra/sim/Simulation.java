@@ -6,6 +6,7 @@ import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.group.FaultFreeRuns;
 import org.kingcobra.sim.internal.group.SimRun;
+import org.kingcobra.sim.internal.group.SlowDiskRuns;
 import org.kingcobra.sim.internal.plan.PlanGenerator;
 import org.kingcobra.sim.internal.plan.Swarm;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
@@ -102,6 +103,10 @@ public final class Simulation {
                 .build();
         if (drawn.deployment().hasEmptyFolders()) {
             drawn = drawn.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));
+        }
+        RandomStream disk = RandomStream.named(seed, "slow disk");
+        if (geography.isNone() && SlowDiskRuns.suits(drawn) && disk.below(8) == 0) {
+            return SlowDiskRuns.of(drawn, disk);
         }
         return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0 ? FaultFreeRuns.of(drawn) : drawn;
     }

@@ -8,6 +8,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +18,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.StoredGroup;
-import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.log.FirstBoot;
 import org.kingcobra.bft.membership.Authority;
 import org.kingcobra.bft.model.ClientId;
@@ -47,6 +48,7 @@ final class ConsortiumLife implements AutoCloseable {
     private static final String NEWCOMER = "ember";
     private static final int USUAL_KEYS = 6;
     private static final int RECOVERIES_MAX = 2;
+    private static final int RETENTION_CHECKPOINTS_MAX = 12;
 
     /** Few changes of the parties take more batches. */
     private static final int CHANGE_BATCHES = 36;
@@ -217,19 +219,37 @@ final class ConsortiumLife implements AutoCloseable {
 
     private void shortenHistory(PartyMachine machine)
             throws IOException, InterruptedException, MalformedStateException {
-        tell("cold storage");
-        BatchExecutor backup = new StoredGroup(new BackupChecks(group).takeBackup(business.operator(group)))
-                .restoreCertified(oracle.release(Factoring.NEWEST))
-                .executor();
+        tell("retention");
         HistoryChecks histories = histories();
         histories.awaitComplete();
-        machine.historyFrom = backup.sequence() + 1;
+        long expiring = oracle.reference().sequence();
+        boolean isByAge = random.below(2) == 0;
+        machine.options = isByAge
+                ? machine.options.withHistoryMaxAge(Duration.ofSeconds(1))
+                : machine.options.withHistoryMaxBytes(16 << 10);
+        machine.crash();
+        machine.disk.apply(DiskOutcome.KILLED);
+        machine.start();
+        for (int checkpoints = 0; machine.historyFrom <= expiring; checkpoints++) {
+            Breach.unless(
+                    checkpoints < RETENTION_CHECKPOINTS_MAX,
+                    "I13",
+                    "the retention keeps batch %s",
+                    machine.historyFrom);
+            long next = oracle.reference().sequence() + group.founding().rules().checkpointInterval();
+            group.await(
+                    "a later checkpoint",
+                    () -> oracle.reference().sequence() > next,
+                    () -> group.advanceClocks(100_000));
+            histories.awaitComplete();
+        }
+        machine.options = ReplicaOptions.DEFAULT;
         restart(machine, release);
-        long checkpointed =
-                oracle.reference().sequence() + group.founding().rules().checkpointInterval();
-        group.await(
-                "a later checkpoint", () -> oracle.reference().sequence() > checkpointed, () -> group.advanceClocks(1));
-        histories.auditShortened(machine, backup);
+        histories.auditShortened(
+                machine,
+                new StoredGroup(new BackupChecks(group).takeBackup(business.operator(group)))
+                        .restoreCertified(oracle.release(Factoring.NEWEST))
+                        .executor());
     }
 
     /** A party attacks, and the others expel it. That lowers f, so it is a hostile party unless none is left. */
@@ -331,14 +351,31 @@ final class ConsortiumLife implements AutoCloseable {
         }
     }
 
-    /** A replica cannot create history files for a while. It must go on, and fill the hole later. */
-    private void unmountHistory() throws IOException {
-        Path folder = random.pick(group.machines).historyFolder;
-        Path away = Files.move(folder, group.newPath());
-        trade();
-        Files.move(away, folder);
+    /** One history folder or all take no writes for a while. Their replicas must pause, and lose no batch even if they are killed. */
+    private void unmountHistory() throws IOException, InterruptedException {
+        histories().awaitComplete();
+        List<PartyMachine> affected = random.below(2) == 0 ? group.machines : List.of(random.pick(group.machines));
+        Path away = Files.createDirectory(group.newPath());
+        for (PartyMachine machine : affected) {
+            Files.move(machine.historyFolder, away.resolve("of-" + machine.replicaId));
+        }
+        group.call(business.operator(group), RequestDraws.named(new ListStamps()));
         group.pass(TimeUnit.SECONDS.toMicros(1));
-        group.advanceClocks(1);
+        Breach.unless(
+                affected.stream().anyMatch(PartyMachine::isPaused), "I30", "replicas go on without their history");
+        if (affected.size() == 1) {
+            trade();
+        }
+        boolean areKilled = random.below(2) == 0;
+        for (PartyMachine machine : affected) {
+            Files.move(away.resolve("of-" + machine.replicaId), machine.historyFolder);
+            if (areKilled) {
+                machine.crash();
+                machine.disk.apply(DiskOutcome.KILLED);
+                machine.start();
+            }
+        }
+        histories().awaitComplete();
     }
 
     private void restart(PartyMachine machine, int installed) throws IOException {

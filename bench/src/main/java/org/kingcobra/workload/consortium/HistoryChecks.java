@@ -190,29 +190,26 @@ final class HistoryChecks {
                 batch.sequence());
     }
 
-    /** After a replica was told to begin after a backup's checkpoint: its folder continues that backup, and has nothing older. */
+    /** After a retention: the folder has nothing older than its first batch, verifies from there, and continues a later backup. */
     void auditShortened(PartyMachine machine, BatchExecutor backup) throws IOException, InterruptedException {
         awaitComplete();
-        Path cold = machine.historyFolder.resolve("cold");
+
         for (Path file : filesIn(machine.historyFolder)) {
             Breach.unless(
-                    file.startsWith(cold)
-                            || Long.parseLong(MoreFiles.getNameWithoutExtension(file)
-                                            .replaceFirst("-.*", ""))
-                                    >= machine.historyFrom,
+                    Long.parseLong(MoreFiles.getNameWithoutExtension(file).replaceFirst("-.*", ""))
+                            >= machine.historyFrom,
                     "I30",
                     "a history keeps or fetches batches before %s",
                     machine.historyFrom);
-            if (!file.startsWith(cold)) {
-                ErasureChecks.requireClean(file);
-            }
+            ErasureChecks.requireClean(file);
         }
         long end = group.oracle.reference().sequence();
         replay(
-                prove(List.of(machine.historyFolder), group.config(), machine.historyFrom, end),
+                prove(List.of(machine.historyFolder), group.config(), backup.sequence() + 1, end),
                 Optional.of(backup),
                 Hotfix.NONE);
-        prove(List.of(machine.historyFolder, Files.createDirectories(cold)), group.config(), 1, end);
+        prove(List.of(machine.historyFolder), group.config(), machine.historyFrom, end);
+        requireRefused(machine.historyFolder, end, Hotfix.NONE, "a shortened history for the whole one");
     }
 
     /** A file ends with the batch that takes it past 32 pages. It loses its decisions once a checkpoint in the folder covers it. */

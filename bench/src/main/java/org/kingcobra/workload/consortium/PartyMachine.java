@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.backup.GroupRecord;
 import org.kingcobra.bft.internal.backup.LogOwner;
@@ -52,6 +53,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Usage;
 import org.kingcobra.sim.internal.check.RunContext;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.random.RandomStream;
@@ -64,7 +66,10 @@ final class PartyMachine {
     final SimDisk disk;
     final Path historyFolder;
 
-    /** The oldest batch that it keeps from its next start on. */
+    /** Its retention from its next start on. */
+    ReplicaOptions options = ReplicaOptions.DEFAULT;
+
+    /** The oldest batch that the retention has left. */
     long historyFrom = 1;
 
     private final PartyGroup group;
@@ -186,6 +191,10 @@ final class PartyMachine {
         return isRunning()
                 && run().node.hasTiles()
                 && state().sequence() == group.oracle.reference().sequence();
+    }
+
+    boolean isPaused() {
+        return run().node.order().isEmpty();
     }
 
     boolean isVoting() {
@@ -370,8 +379,24 @@ final class PartyMachine {
         }
 
         @Override
-        public long firstBatch() {
-            return historyFrom;
+        public boolean writeHistory() {
+            return upkeep.writer().write();
+        }
+
+        @Override
+        public ReplicaOptions options() {
+            return options;
+        }
+
+        @Override
+        public long agreedTimeMicros() {
+            return node.executor().agreedTimeMicros();
+        }
+
+        @Override
+        public void holds(long firstBatch, long bytes, Usage usage) {
+            Breach.unless(firstBatch >= historyFrom, "I30", "%s forgets that it has deleted old batches", party);
+            historyFrom = firstBatch;
         }
 
         @Override

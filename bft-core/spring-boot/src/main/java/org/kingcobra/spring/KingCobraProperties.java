@@ -2,13 +2,16 @@ package org.kingcobra.spring;
 
 import java.time.Duration;
 import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Durability;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.convert.DurationUnit;
 import org.springframework.format.annotation.DateTimeFormat;
+import org.springframework.util.unit.DataSize;
 
 /**
  * The properties under {@code kingcobra}. An unknown property ends the start. A relative path begins at the working directory.
@@ -74,8 +77,9 @@ public record KingCobraProperties(
      * @param key The name of the voting key, which is NAME.p12 in the key folder. The default is replica-ID, or else a party's key replica.
      * @param data The folder of the log and the state. The default is replica-ID in the key folder.
      * @param listen The HOST:PORT to bind. The default is the port of the replica's address in the group.yaml.
-     * @param history The folder in which the replica keeps every batch for ever. The value none turns that off. With parties, the default is history in the data folder.
-     * @param historyFrom The oldest batch of the history. Older ones move to the folder cold within it.
+     * @param history The folder in which the replica keeps every batch. The value none turns that off. With parties, the default is history in the data folder.
+     * @param historyMaxAge The age at which batches are deleted from the history, such as 90d. A plain number means days.
+     * @param historyMaxSize The size beyond which the oldest batches are deleted from the history, such as 80GB.
      */
     public record ReplicaProperties(
             @Nullable Integer id,
@@ -83,7 +87,8 @@ public record KingCobraProperties(
             @Nullable String data,
             @Nullable String listen,
             @Nullable String history,
-            @Nullable Long historyFrom) {}
+            @DurationUnit(ChronoUnit.DAYS) @Nullable Duration historyMaxAge,
+            @Nullable DataSize historyMaxSize) {}
 
     /**
      * The properties under {@code kingcobra.engine}.

@@ -1,7 +1,6 @@
 package org.kingcobra.spring;
 
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Optional;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Client;
@@ -76,8 +75,8 @@ final class NetworkConfiguration {
         options = Optional.ofNullable(replica.history())
                 .map(Path::of)
                 .map(options::withHistory)
-                .orElse(options)
-                .withHistoryFrom(Objects.requireNonNullElse(replica.historyFrom(), 1L));
+                .orElse(options);
+        options = withRetention(options, replica);
         options = "none".equals(replica.history()) ? options.withoutHistory() : options;
         options = Optional.ofNullable(replica.listen())
                 .map(text -> SetupException.checked("kingcobra.replica.listen", () -> Address.parse(text)))
@@ -131,5 +130,16 @@ final class NetworkConfiguration {
     @ConditionalOnMode(Mode.REPLICA)
     LocalReplicas kingcobraLocalReplicas(ReplicaServer replica, ApplicationContext context) {
         return LocalReplicas.of(replica, context);
+    }
+
+    private static ReplicaOptions withRetention(ReplicaOptions options, KingCobraProperties.ReplicaProperties replica) {
+        ReplicaOptions byAge = Optional.ofNullable(replica.historyMaxAge())
+                .map(age -> SetupException.checked(
+                        "kingcobra.replica.history-max-age", () -> options.withHistoryMaxAge(age)))
+                .orElse(options);
+        return Optional.ofNullable(replica.historyMaxSize())
+                .map(size -> SetupException.checked(
+                        "kingcobra.replica.history-max-size", () -> byAge.withHistoryMaxBytes(size.toBytes())))
+                .orElse(byAge);
     }
 }

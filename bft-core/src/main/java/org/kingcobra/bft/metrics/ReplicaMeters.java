@@ -206,6 +206,8 @@ public final class ReplicaMeters implements MeterBinder {
             case STANDBYS -> "Standbys that are listed and not convicted";
             case REPLACEMENTS_LEFT -> "Convicted voters that standbys may still replace";
             case DISK_PENDING_SYNC_SECONDS -> "Age of the oldest unfinished sync of the log or the history";
+            case HISTORY_BYTES -> "Bytes in the history folder";
+            case HISTORY_FIRST_BATCH -> "The oldest batch that the retention has left";
             case HISTORY_MISSING_BATCHES -> "Batches in the newest hole of the history folder";
         };
     }

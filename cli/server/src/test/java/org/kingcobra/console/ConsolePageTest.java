@@ -229,6 +229,7 @@ class ConsolePageTest {
                                 List.of(),
                                 List.of(),
                                 0,
+                                0,
                                 envelopes[id],
                                 Collections.nCopies(
                                         2,

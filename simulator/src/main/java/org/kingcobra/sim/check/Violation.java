@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A breach of an invariant.
  *
- * @param invariant I1 to I33, or I0 for a bug in the library that stopped a replica
+ * @param invariant I1 to I34, or I0 for a bug in the library that stopped a replica
  * @param atMicros the virtual time of the breach
  * @param node the replica or client at which it was seen; {@link #NOWHERE} if at no single one
  * @param sequence the batch that it concerns; 0 if it concerns none
@@ -20,7 +20,7 @@ public record Violation(String invariant, long atMicros, int node, long sequence
     public static final int NOWHERE = -1;
 
     /** The number of the last invariant. */
-    public static final int LAST_INVARIANT = 33;
+    public static final int LAST_INVARIANT = 34;
 
     private record Rule(String name, String statement) {}
 
@@ -81,17 +81,18 @@ public record Violation(String invariant, long atMicros, int node, long sequence
                     "a history or a backup gives what the group has executed, and an altered one gives nothing false"),
             new Rule("party-shares", "no party within its share is refused, kept waiting, or loses data"),
             new Rule("one-vote", "no party has more than one vote in any configuration"),
-            new Rule("erasure", "an erasure removes the bytes of removed data, and nothing else"));
+            new Rule("erasure", "an erasure removes the bytes of removed data, and nothing else"),
+            new Rule("slow-disk", "a replica whose disk alone is slow does not lead, and no leader is blamed for it"));
 
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException unless the invariant is one of I0 to I33
+     * @throws IllegalArgumentException unless the invariant is one of I0 to I34
      */
     public Violation {
         checkArgument(
                 invariant.matches("I([0-9]|1[0-9]|2[0-9]|3[0-3])"),
-                "expected an invariant from I0 to I33, got %s",
+                "expected an invariant from I0 to I34, got %s",
                 invariant);
         details = ImmutableList.copyOf(details);
     }

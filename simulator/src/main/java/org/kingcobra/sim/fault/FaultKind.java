@@ -116,6 +116,10 @@ public enum FaultKind {
         FAILING,
         /** A sync takes a hundred times as long. */
         SLOW,
+        /** A sync takes 300 ms. */
+        STALLING,
+        /** No sync ends before the period does. */
+        HUNG,
         /** At the beginning and the end of the period, a bit flips in a page of a typed map. At most f disks of a run do that. */
         ROTTING
     }

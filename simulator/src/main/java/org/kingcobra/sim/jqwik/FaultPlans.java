@@ -140,7 +140,12 @@ public final class FaultPlans {
                     Combinators.combine(
                                     replicaIds(),
                                     windows(),
-                                    Arbitraries.of(DiskFaultKind.FULL, DiskFaultKind.FAILING, DiskFaultKind.SLOW))
+                                    Arbitraries.of(
+                                            DiskFaultKind.FULL,
+                                            DiskFaultKind.FAILING,
+                                            DiskFaultKind.SLOW,
+                                            DiskFaultKind.STALLING,
+                                            DiskFaultKind.HUNG))
                             .as(Fault.DiskFault::new);
                 case BYZANTINE ->
                     Combinators.combine(replicaIds(), windows(), Arbitraries.of(Behaviour.class))

@@ -51,6 +51,14 @@ final class BatchRangeIndex<F> {
         }
     }
 
+    /** Forgets the files that end before this batch. */
+    synchronized void removeBefore(long sequence) {
+        if (byLast.lowerKey(sequence) != null) {
+            byLast.headMap(sequence).clear();
+            byEnd.keySet().removeIf(end -> end.sequence() < sequence);
+        }
+    }
+
     /** The files that claim to hold a batch. */
     synchronized List<Piece<F>> holding(long sequence) {
         return byLast.subMap(sequence, sequence + batchesMax).values().stream()

@@ -13,13 +13,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Usage;
 
-/** The files of one history of one group, in a subfolder of their own. Files may overlap, and none is ever deleted. */
+/** The files of one history of one group, in a subfolder of their own. Files may overlap. */
 record HistoryFolder(Path path, Digest historyId) {
     private static final Pattern FILE = Pattern.compile("\\d{18}-[0-9a-f]{8}\\.batches");
+    private static final String MARKER = "first-batch-";
     private static final int SEQUENCE_DIGITS = 18;
     private static final int GROUP_DIGITS = 16;
 
@@ -102,9 +105,47 @@ record HistoryFolder(Path path, Digest historyId) {
         }
     }
 
-    /** Moves a file into the same subfolder under {@code cold}, which no replica reads. */
-    void moveToCold(Path file) throws IOException {
-        new HistoryFolder(path.resolveSibling("cold").resolve(name(path)), historyId).take(file);
+    /** The batch with which the history begins on purpose, by the name of an empty file; 1 without such a marker. */
+    long markedFirstBatch() throws IOException {
+        return markers().stream()
+                .mapToLong(file -> Long.parseLong(name(file).substring(MARKER.length())))
+                .max()
+                .orElse(1);
+    }
+
+    void markFirstBatch(long batch) throws IOException {
+        Path marker = Files.write(path.resolve(MARKER + batch), new byte[0]);
+        sync(path);
+        for (Path other : markers()) {
+            if (!other.equals(marker)) {
+                Files.delete(other);
+            }
+        }
+    }
+
+    private List<Path> markers() throws IOException {
+        try (Stream<Path> children = Files.list(path)) {
+            return children.filter(file -> name(file).matches(MARKER + "\\d{1,18}"))
+                    .toList();
+        }
+    }
+
+    /** How full the folder's file system is. Its capacity is 0 if it is unknown. */
+    Usage usage() {
+        long totalBytes = path.toFile().getTotalSpace();
+        return new Usage(Math.max(0, totalBytes - path.toFile().getUsableSpace()), totalBytes);
+    }
+
+    /** A file system that reports no size is taken to have space. */
+    void requireSpace(long bytes) throws IOException {
+        if (path.toFile().getUsableSpace() < bytes && Files.getFileStore(path).getTotalSpace() > 0) {
+            throw new IOException("fewer than " + bytes + " bytes are free");
+        }
+    }
+
+    /** Sets a file's modification time. If the time is unknown, or the file system refuses, the time of the last write serves. */
+    static void date(Path file, long epochMicros) {
+        var unused = epochMicros > 0 && file.toFile().setLastModified(TimeUnit.MICROSECONDS.toMillis(epochMicros));
     }
 
     /** Moves a file here. It may come from another disk, so the copy is synced first. */

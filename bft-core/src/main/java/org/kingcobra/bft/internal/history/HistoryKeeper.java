@@ -50,6 +50,10 @@ public final class HistoryKeeper implements AutoCloseable {
         return upkeep.writer();
     }
 
+    public long syncMicros() {
+        return upkeep.syncMicros();
+    }
+
     @SuppressWarnings("IllegalCatch") // A thread boundary: the next turn tries again.
     private void turn() {
         try {
@@ -57,7 +61,7 @@ public final class HistoryKeeper implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            upkeep.warn("cannot complete or compact its history (" + e + "): check the disk");
+            upkeep.warn("cannot complete, compact or prune its history (" + e + "): check the disk");
         }
     }
 

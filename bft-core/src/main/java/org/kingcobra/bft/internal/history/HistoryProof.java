@@ -221,8 +221,8 @@ final class HistoryProof {
         List<Piece<Path>> claims = index.holding(hole.end().sequence());
         if (claims.isEmpty()) {
             requireUndamaged(hole.after() + 1);
-            throw new HistoryException("the history lacks " + hole + USE_ANOTHER
-                    + " or the cold one, or begin with batch " + (hole.end().sequence() + 1));
+            throw new HistoryException("the history lacks " + hole + USE_ANOTHER + ", or begin with batch "
+                    + (hole.end().sequence() + 1));
         }
         Piece<Path> claim = claims.get(0);
         BatchRange range = HistoryFolder.read(claim.file());

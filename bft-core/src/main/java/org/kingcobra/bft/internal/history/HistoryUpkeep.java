@@ -4,6 +4,8 @@ import com.google.common.base.Ticker;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -19,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.execution.CoseReceipt;
 import org.kingcobra.bft.internal.message.Membership;
@@ -26,14 +30,17 @@ import org.kingcobra.bft.internal.order.PeerRateLimit;
 import org.kingcobra.bft.internal.util.FolderLock;
 import org.kingcobra.bft.internal.wire.HeadProto;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
+import org.kingcobra.bft.model.Usage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after a replica's history folder. It checks each closed file, compacts it, fills holes and serves the peers. It has no
+ * Looks after a replica's history folder. It checks each closed file, compacts it, applies the retention, fills holes
+ * and serves the peers. It has no
  * thread and no clock of its own, so the simulator runs it too. One thread may call {@link #turn}, and another {@link #answer}.
  */
 public final class HistoryUpkeep implements AutoCloseable {
@@ -44,12 +51,18 @@ public final class HistoryUpkeep implements AutoCloseable {
     /** Each response holds one file at most, so an asker gets about 16 MiB a second. */
     private static final int RESPONSES_PER_SECOND = 8;
 
-    /** The replica around a history folder. One thread at a time calls it. */
+    /** Syncs of the history are rare. After one of this length, each turn times another, until the disk has recovered. */
+    private static final long SLOW_SYNC_MICROS = 30_000;
+
+    /** The replica around a history folder. The writer's thread also asks for the id and the time. */
     public interface Host {
         int replicaId();
 
-        /** The oldest batch that the replica keeps. */
-        long firstBatch();
+        /** They hold the limits of the retention. */
+        ReplicaOptions options();
+
+        /** The agreed time of the replica's state; 0 while it has none. */
+        long agreedTimeMicros();
 
         ConfigurationChain configurations();
 
@@ -63,11 +76,15 @@ public final class HistoryUpkeep implements AutoCloseable {
 
         /** Reports the size of the newest hole; 0 if there is none. */
         void lacks(long batches);
+
+        /** Reports the oldest batch that the retention has left, the size of all files, and how full their disk is. */
+        void holds(long firstBatch, long bytes, Usage disk);
     }
 
     private final HistoryFolder folder;
     private final Digest groupId;
-    private final long start;
+    private final long groupStart;
+    private final HistoryRetention retention;
     private final Host host;
     private final FolderLock lock;
     private final HistoryWriter writer;
@@ -76,6 +93,11 @@ public final class HistoryUpkeep implements AutoCloseable {
     private final PeerRateLimit responses = new PeerRateLimit(RESPONSES_PER_SECOND, 1_000_000);
     private final Ticker ticker;
     private volatile boolean isStopping;
+    private volatile long writerSyncMicros;
+    private volatile long probeSyncMicros;
+    private volatile long expiredUpTo;
+    private long agreedMicros;
+    private long agreedSeenMicros;
 
     /** The closed files that lead to the replica's own chain head. */
     private volatile List<BatchRangeIndex.Piece<Path>> proven = List.of();
@@ -98,11 +120,12 @@ public final class HistoryUpkeep implements AutoCloseable {
         filling = new HoleFilling(
                 () -> Membership.first(host.configurations(), Ed25519.fastest()).inHistory(historyId));
         folder = HistoryFolder.in(parent, group.genesis().groupId(), historyId);
-        start = Math.max(ChainPoint.startOf(group).sequence(), host.firstBatch() - 1);
+        groupStart = ChainPoint.startOf(group).sequence();
         groupId = group.genesis().groupId();
         Files.createDirectories(folder.path());
         HistoryFolder.sync(parent);
-        writer = new HistoryWriter(folder, host.replicaId(), group.rules().pageBytes(), start + 1, ticker);
+        retention = new HistoryRetention(folder, host.options(), group.rules().pageBytes());
+        writer = new HistoryWriter(folder, host, retention, file -> writerSyncMicros = timeSync(file));
         lock = FolderLock.take(folder.path(), "lock", "replica");
     }
 
@@ -118,42 +141,71 @@ public final class HistoryUpkeep implements AutoCloseable {
             progress.closed().stream()
                     .takeWhile(file -> !isStopping)
                     .forEach(file -> add(file, HistoryFolder.read(file)));
+            retain(progress);
             Optional<BatchRangeIndex.Hole> hole = findHole(progress.reach());
+            if (progress.isFailing()) {
+                return; // The writer needs any free space first.
+            }
+            probeDisk();
             compactUpTo(progress.checkpoint());
-            hasMore = hole.isPresent() && !progress.isFailing() && fetch(hole.get());
+            hasMore = hole.isPresent() && fetch(hole.get());
         }
     }
 
-    /** The later batches of a file get a new one first. A failure leaves the file in use. */
-    private boolean movesToCold(Path file, BatchRange range) {
-        try {
-            if (range.end().sequence() > start) {
-                BatchRange kept = range.between(start, range.end().sequence());
-                Path rest = folder.newFile(kept.start());
-                folder.write(
-                        rest,
-                        BatchRangeCodec.encode(kept)
-                                .concat(range.checkpoint()
-                                        .map(BatchRangeCodec::entry)
-                                        .orElse(ByteString.EMPTY)));
-                add(rest, kept);
+    /** How long a sync takes, if two in a row were slow. Any thread may call this. */
+    public long syncMicros() {
+        return Math.min(writerSyncMicros, probeSyncMicros);
+    }
+
+    private long timeSync(FileDescriptor file) throws IOException {
+        long beginMicros = nowMicros();
+        file.sync();
+        return nowMicros() - beginMicros;
+    }
+
+    private void probeDisk() throws IOException {
+        if (writerSyncMicros > SLOW_SYNC_MICROS) {
+            try (FileOutputStream out =
+                    new FileOutputStream(folder.path().resolve("probe").toFile())) {
+                out.write(0);
+                probeSyncMicros = timeSync(out.getFD());
             }
-            folder.moveToCold(file);
-            return true;
-        } catch (IOException e) {
-            LOG.error(
-                    "replica {} cannot move {} to cold storage ({}): check the disk, and restart it",
-                    host.replicaId(),
-                    file,
-                    e.toString());
-            return false;
         }
+        if (syncMicros() <= SLOW_SYNC_MICROS) {
+            writerSyncMicros = 0;
+            probeSyncMicros = 0;
+        }
+    }
+
+    /** Full disks stop agreed time. Files keep ageing meanwhile, by the monotonic clock. */
+    private void retain(HistoryWriter.Progress progress) throws IOException {
+        if (host.agreedTimeMicros() != agreedMicros || agreedMicros == 0) {
+            agreedMicros = host.agreedTimeMicros();
+            agreedSeenMicros = nowMicros();
+        }
+        retention.onCheckpoint(progress.checkpoint());
+        try {
+            retention.enforce(agreedMicros + nowMicros() - agreedSeenMicros, progress.openBytes());
+        } finally {
+            index.removeBefore(retention.firstBatch());
+            uncompacted.values().removeIf(last -> last < retention.firstBatch());
+            host.holds(Math.max(start(), expiredUpTo) + 1, retention.bytes() + progress.openBytes(), folder.usage());
+        }
+    }
+
+    /** The history must have all batches after this one. */
+    private long start() {
+        return Math.max(groupStart, retention.firstBatch() - 1);
+    }
+
+    private void store(Path file, BatchRange range, ByteString bytes) throws IOException {
+        folder.write(file, bytes);
+        HistoryFolder.date(file, retention.datedMicros(file).orElseGet(host::agreedTimeMicros));
+        retention.add(file, range);
     }
 
     private void add(Path file, BatchRange range) {
-        if (range.start().sequence() < start && !isStopping && movesToCold(file, range)) {
-            return;
-        }
+        retention.add(file, range);
         index.add(file, range.start(), range.end());
         if (range.isDamaged() && !isStopping) {
             LOG.warn(
@@ -170,14 +222,20 @@ public final class HistoryUpkeep implements AutoCloseable {
         if (reach.equals(completeTo)) {
             return Optional.empty();
         }
-        BatchRangeIndex.Route<Path> route = index.route(start, reach.orElseThrow());
+        BatchRangeIndex.Route<Path> route = index.route(start(), reach.orElseThrow());
         proven = route.pieces();
         Optional<BatchRangeIndex.Hole> hole = route.hole();
+        if (hole.filter(this::hasExpired).isPresent()) {
+            host.lacks(0);
+            expiredUpTo = hole.get().end().sequence();
+            return hole;
+        }
+        expiredUpTo = 0;
         host.lacks(hole.map(found -> found.end().sequence() - found.after()).orElse(0L));
         if (hole.isPresent()) {
             warn(
                     "lacks " + hole.get()
-                            + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder and restart it, or give it a later --history-from");
+                            + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder and restart it. See docs/how-to/audit-the-history.md");
         } else {
             if (completeTo.isEmpty() || warnedAtMicros.isPresent()) {
                 LOG.info("replica {} has a complete history in {}", host.replicaId(), folder.path());
@@ -187,6 +245,17 @@ public final class HistoryUpkeep implements AutoCloseable {
             host.hangUp();
         }
         return hole;
+    }
+
+    /** A new replica with a retention does not miss the oldest batches if f+1 peers have deleted them. It still asks the others. */
+    private boolean hasExpired(BatchRangeIndex.Hole hole) {
+        Configuration group = host.configurations().newest();
+        return retention.hasLimit()
+                && hole.after() == start()
+                && group.members().keySet().stream()
+                                .filter(peer -> group.votes(peer) && filling.hasDeleted(peer, hole))
+                                .count()
+                        > group.size().f();
     }
 
     void warn(String what) {
@@ -201,7 +270,7 @@ public final class HistoryUpkeep implements AutoCloseable {
                 Maps.filterValues(uncompacted, last -> last <= checkpoint).keySet())) {
             BatchRange range = HistoryFolder.read(file);
             if (!range.isDamaged()) {
-                folder.write(file, BatchRangeCodec.compact(range));
+                store(file, range, BatchRangeCodec.compact(range));
             }
             uncompacted.remove(file);
         }
@@ -209,9 +278,13 @@ public final class HistoryUpkeep implements AutoCloseable {
 
     /** Returns false if no peer can be asked now. */
     private boolean fetch(BatchRangeIndex.Hole hole) throws IOException, InterruptedException {
-        Optional<Integer> peer = filling.nextPeer(
-                Sets.filter(host.configurations().newest().members().keySet(), id -> id != host.replicaId()),
-                nowMicros());
+        Set<Integer> holders = Sets.filter(
+                host.configurations().newest().members().keySet(),
+                id -> id != host.replicaId() && !filling.hasDeleted(id, hole));
+        if (holders.isEmpty()) {
+            host.hangUp();
+        }
+        Optional<Integer> peer = filling.nextPeer(holders, nowMicros());
         if (peer.isEmpty()) {
             return false;
         }
@@ -221,9 +294,9 @@ public final class HistoryUpkeep implements AutoCloseable {
             Optional<BatchRange> proven = filling.onResponse(peer.get(), hole, response, nowMicros());
             if (proven.isPresent()) {
                 Path file = folder.newFile(proven.get().start());
-                folder.write(file, BatchRangeCodec.encode(proven.get()));
+                store(file, proven.get(), BatchRangeCodec.encode(proven.get()));
                 add(file, proven.get());
-            } else if (!response.isEmpty()) {
+            } else if (!response.isEmpty() && !filling.hasDeleted(peer.get(), hole)) {
                 host.suspect(peer.get(), "it sent batches that are not in the group's history");
             }
         } catch (ExecutionException | TimeoutException e) {
@@ -267,6 +340,9 @@ public final class HistoryUpkeep implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             return ByteString.EMPTY;
         }
+        if (end.sequence() <= Math.max(retention.firstBatch() - 1, expiredUpTo)) {
+            return HoleFilling.deletedUpTo(end);
+        }
         return Stream.concat(index.holding(end.sequence()).stream(), writer.openFile().stream())
                 .map(BatchRangeIndex.Piece::file)
                 .map(HistoryFolder::read)
@@ -289,7 +365,7 @@ public final class HistoryUpkeep implements AutoCloseable {
     @Override
     public void close() {
         host.hangUp();
-        writer.closeFile();
+        writer.close();
         try {
             lock.close();
         } catch (IOException e) {

@@ -1,18 +1,18 @@
 package org.kingcobra.bft.internal.history;
 
-import com.google.common.base.Ticker;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import java.io.FileOutputStream;
+import java.io.FileDescriptor;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.execution.Execution;
@@ -25,20 +25,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Appends a replica's batches to its history folder, on the replica's thread. It syncs them before a checkpoint may cut the log,
- * so after a crash the log brings back whatever the folder lacks. A failed write never stops the replica: it leaves a hole, which
- * {@link HistoryUpkeep} reports and fills.
+ * Appends a replica's batches to its history folder.
+ *
+ * <p><b>Problem.</b> Equal disks fill at the same moment, so no peer may have a batch that this replica fails to write.
+ *
+ * <p><b>Steps.</b> {@link #append} and {@link #certify} only queue their entries, and {@link #write} writes them. While that fails,
+ * the replica pauses and keeps its log. So after a crash the log brings back whatever the folder lacks.
+ *
+ * <p><b>Invariants.</b> No batch is skipped, and no entry follows a torn one. A failed sync may have dropped any unsynced bytes, so
+ * those batches are written again. They stay in memory until then, which takes about the size of one file.
+ *
+ * <p><b>Threads.</b> The replica's thread writes, and those of the {@link HistoryUpkeep} read the progress.
  */
 public final class HistoryWriter {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryWriter.class);
 
-    /** A file ends with the entry that makes it larger than this many pages of the state, which is 2 MiB at most. */
-    private static final int FILE_PAGES = 32;
-
     /** A restart executes the log again. Batches that are in this many newest files are not written twice. */
     private static final int RECENT_FILES_MAX = 16;
 
-    private static final long RETRY_NANOS = 1_000_000_000;
+    /** The log may share the disk, and its queued writes count on the space that was free. */
+    private static final long RESERVE_BYTES = 1 << 20;
+
+    /** Syncs an open file. */
+    interface FileSync {
+        void sync(FileDescriptor file) throws IOException;
+    }
 
     /**
      * The writer's work so far.
@@ -47,31 +58,36 @@ public final class HistoryWriter {
      * @param reach the point to which closed files must lead; empty before the first batch
      * @param checkpoint the sequence of the last checkpoint that is on disk
      */
-    record Progress(List<Path> closed, Optional<ChainPoint> reach, long checkpoint, boolean isFailing) {}
+    record Progress(
+            List<Path> closed, Optional<ChainPoint> reach, long checkpoint, long openBytes, boolean isFailing) {}
 
-    private record OpenFile(Path path, FileOutputStream out, ChainPoint start) {}
+    /** @param bytes empty if the folder does not need the batch */
+    private record QueuedBatch(ChainPoint before, ChainPoint after, ByteString bytes) {}
+
+    private record OpenFile(Path path, RandomAccessFile out, ChainPoint start, long createdMicros) {}
 
     private final HistoryFolder folder;
-    private final int replicaId;
-    private final int fileBytes;
-    private final long firstBatch;
-    private final Ticker ticker;
+    private final HistoryUpkeep.Host host;
+    private final HistoryRetention retention;
+    private final FileSync disk;
     private final Set<Digest> recentHeads = new HashSet<>();
     private final List<Path> closed;
-    private Optional<ChainPoint> executed = Optional.empty();
+    private final ArrayDeque<QueuedBatch> queued = new ArrayDeque<>();
+    private final List<QueuedBatch> unsynced = new ArrayList<>();
+    private Optional<ChainPoint> written = Optional.empty();
     private @Nullable OpenFile open;
     private long openBytes;
+    private long syncedBytes;
     private long checkpoint;
-    private Optional<HistoryCheckpointProto> unwritten = Optional.empty();
-    private OptionalLong failedAtNanos = OptionalLong.empty();
+    private Optional<HistoryCheckpointProto> queuedCheckpoint = Optional.empty();
+    private boolean isFailing;
 
-    HistoryWriter(HistoryFolder folder, int replicaId, int pageBytes, long firstBatch, Ticker ticker)
+    HistoryWriter(HistoryFolder folder, HistoryUpkeep.Host host, HistoryRetention retention, FileSync disk)
             throws IOException {
-        this.firstBatch = firstBatch;
-        this.fileBytes = FILE_PAGES * pageBytes;
-        this.ticker = ticker;
         this.folder = folder;
-        this.replicaId = replicaId;
+        this.host = host;
+        this.retention = retention;
+        this.disk = disk;
         closed = new ArrayList<>(folder.files());
         for (Path file : Iterables.limit(Lists.reverse(closed), RECENT_FILES_MAX)) {
             HistoryFolder.sync(file);
@@ -81,118 +97,179 @@ public final class HistoryWriter {
         }
     }
 
-    /** On an executed batch, before any client gets its answer. */
-    public synchronized void append(Message.Decided decided, Digest previousHead, Execution execution) {
-        ChainPoint before = new ChainPoint(execution.sequence() - 1, previousHead);
-        ChainPoint after = new ChainPoint(execution.sequence(), execution.chainHead());
-        boolean isStored = recentHeads.remove(after.head());
-        if (isStored || after.sequence() == firstBatch || !executed.equals(Optional.of(before))) {
-            closeFile();
-        }
-        executed = Optional.of(after);
-        if (!isStored) {
-            write(
-                    before,
-                    BatchRangeCodec.entry(
-                            BatchRange.Step.of(decided.batch(), execution, Optional.of(decided.certificate()))));
-            writeCheckpoint();
-        }
+    /** Queues an executed batch. */
+    public void append(Message.Decided decided, Digest previousHead, Execution execution) {
+        append(
+                new ChainPoint(execution.sequence() - 1, previousHead),
+                BatchRange.Step.of(decided.batch(), execution, Optional.of(decided.certificate())));
     }
 
-    /** On a stable checkpoint, before the log is cut. */
-    public synchronized void certify(Snapshot snapshot, ConfigurationChain chain) {
-        unwritten = Optional.of(SignedHead.encode(snapshot, chain));
-        writeCheckpoint();
+    synchronized void append(ChainPoint before, BatchRange.Step step) {
+        boolean isNeeded =
+                !recentHeads.remove(step.after().head()) && step.after().sequence() >= retention.firstBatch();
+        queued.add(new QueuedBatch(before, step.after(), isNeeded ? BatchRangeCodec.entry(step) : ByteString.EMPTY));
+    }
+
+    /** Queues a stable checkpoint. */
+    public void certify(Snapshot snapshot, ConfigurationChain chain) {
+        certify(SignedHead.encode(snapshot, chain));
+    }
+
+    synchronized void certify(HistoryCheckpointProto stable) {
+        queuedCheckpoint = Optional.of(stable);
+    }
+
+    /** Returns whether all queued batches are written, and those before the newest checkpoint are synced. Otherwise call it again. */
+    public synchronized boolean write() {
+        try {
+            while (!queued.isEmpty()) {
+                writeBatch(queued.element());
+                written = Optional.of(queued.remove().after());
+            }
+            writeCheckpoint();
+            if (isFailing && open != null) {
+                sync(open);
+            }
+            isFailing = false;
+        } catch (IOException e) {
+            failed(e);
+        }
+        return !isFailing;
+    }
+
+    private void writeBatch(QueuedBatch batch) throws IOException {
+        if (batch.bytes().isEmpty()) {
+            closeFile();
+            return;
+        }
+        folder.requireSpace(RESERVE_BYTES + batch.bytes().size());
+        if (open != null
+                && (!written.equals(Optional.of(batch.before()))
+                        || retention.endsFile(openBytes, host.agreedTimeMicros() - open.createdMicros()))) {
+            closeFile();
+        }
+        OpenFile file = open;
+        if (file == null) {
+            Path path = folder.newFile(batch.before());
+            file = new OpenFile(
+                    path, new RandomAccessFile(path.toFile(), "rw"), batch.before(), host.agreedTimeMicros());
+            open = file;
+            put(file, BatchRangeCodec.entry(batch.before()).concat(batch.bytes()));
+        } else {
+            put(file, batch.bytes());
+        }
+        unsynced.add(batch);
     }
 
     /** The newest checkpoint waits for an open file, because fetched batches may have no other proof. */
-    private void writeCheckpoint() {
-        if (open != null && unwritten.isPresent()) {
-            try {
-                ByteString entry = BatchRangeCodec.entry(unwritten.get());
-                open.out().write(entry.toByteArray());
-                open.out().getFD().sync();
-                openBytes += entry.size();
-                checkpoint = unwritten.get().getCertificate().getSlot().getSequence();
-                unwritten = Optional.empty();
-            } catch (IOException e) {
-                failed(e);
-                closeFile();
-            }
+    private void writeCheckpoint() throws IOException {
+        OpenFile file = open;
+        if (file != null && queuedCheckpoint.isPresent()) {
+            put(file, BatchRangeCodec.entry(queuedCheckpoint.get()));
+            sync(file);
+            checkpoint = queuedCheckpoint.get().getCertificate().getSlot().getSequence();
+            queuedCheckpoint = Optional.empty();
         }
     }
 
-    private void write(ChainPoint before, ByteString entry) {
-        if (failedAtNanos.isPresent() && ticker.read() - failedAtNanos.getAsLong() < RETRY_NANOS) {
-            return;
-        } else if (openBytes >= fileBytes) {
-            closeFile();
-        }
+    private void put(OpenFile file, ByteString entry) throws IOException {
         try {
-            if (open == null) {
-                open = create(before, entry);
-            } else {
-                open.out().write(entry.toByteArray());
-            }
+            file.out().write(entry.toByteArray());
             openBytes += entry.size();
-            failedAtNanos = OptionalLong.empty();
         } catch (IOException e) {
-            failed(e);
-            closeFile();
+            throw rollBack(file, e);
         }
     }
 
-    private OpenFile create(ChainPoint start, ByteString entry) throws IOException {
-        Path file = folder.newFile(start);
-        FileOutputStream out = new FileOutputStream(file.toFile());
+    private void sync(OpenFile file) throws IOException {
         try {
-            out.write(BatchRangeCodec.entry(start).concat(entry).toByteArray());
-            HistoryFolder.sync(folder.path());
-            return new OpenFile(file, out, start);
+            disk.sync(file.out().getFD());
+            if (syncedBytes == 0) {
+                HistoryFolder.sync(folder.path());
+            }
+            syncedBytes = openBytes;
+            unsynced.clear();
         } catch (IOException e) {
-            out.close();
-            Files.deleteIfExists(file); // Otherwise each try on a full disk would leave an empty file.
-            throw e;
+            throw rollBack(file, e);
+        }
+    }
+
+    /** Ends the file at its last sync, and queues the later batches again. Returns the cause. */
+    private IOException rollBack(OpenFile file, IOException cause) {
+        for (QueuedBatch batch : Lists.reverse(unsynced)) {
+            queued.addFirst(batch);
+            written = Optional.of(batch.before());
+        }
+        unsynced.clear();
+        try {
+            release(file);
+        } catch (IOException e) {
+            cause.addSuppressed(e); // Readers stop at the torn entry, and the next file has its batch.
+        }
+        return cause;
+    }
+
+    private void closeFile() throws IOException {
+        OpenFile file = open;
+        if (file != null) {
+            sync(file);
+            release(file);
+        }
+    }
+
+    /** Keeps the synced part of the file, and dates it for the retention. */
+    private void release(OpenFile file) throws IOException {
+        long keptBytes = syncedBytes;
+        open = null;
+        openBytes = 0;
+        syncedBytes = 0;
+        if (keptBytes > 0) {
+            closed.add(file.path());
+        }
+        try (RandomAccessFile out = file.out()) {
+            out.setLength(keptBytes);
+        } finally {
+            if (keptBytes == 0) {
+                Files.deleteIfExists(file.path());
+            }
+        }
+        if (keptBytes > 0) {
+            HistoryFolder.date(file.path(), host.agreedTimeMicros());
         }
     }
 
     private void failed(IOException cause) {
-        if (failedAtNanos.isEmpty()) {
+        if (!isFailing) {
             LOG.error(
-                    "replica {} cannot write its history to {} ({}). Free some space, or check the disk: it then fetches the missing batches from peers that keep a history",
-                    replicaId,
+                    "replica {} cannot write its history to {} ({}), and does not vote. Free some space, or check the disk: it then continues by itself",
+                    host.replicaId(),
                     folder.path(),
                     cause.toString());
         }
-        failedAtNanos = OptionalLong.of(ticker.read());
+        isFailing = true;
     }
 
-    /** Nothing is appended to a closed file, so no entry ever follows a torn one. */
-    synchronized void closeFile() {
-        OpenFile file = open;
-        if (file != null) {
-            open = null;
-            openBytes = 0;
-            closed.add(file.path());
-            try (FileOutputStream out = file.out()) {
-                out.getFD().sync();
-            } catch (IOException e) {
-                failed(e);
-            }
+    /** The log keeps the batches that are still queued. */
+    synchronized void close() {
+        try {
+            closeFile();
+        } catch (IOException e) {
+            failed(e);
         }
     }
 
     synchronized Optional<BatchRangeIndex.Piece<Path>> openFile() {
         return Optional.ofNullable(open)
-                .map(file -> new BatchRangeIndex.Piece<>(file.path(), file.start(), executed.orElseThrow()));
+                .map(file -> new BatchRangeIndex.Piece<>(file.path(), file.start(), written.orElseThrow()));
     }
 
     synchronized Progress takeProgress() {
         Progress progress = new Progress(
                 List.copyOf(closed),
-                open == null ? executed : Optional.of(open.start()),
+                open == null ? written : Optional.of(open.start()),
                 checkpoint,
-                failedAtNanos.isPresent());
+                openBytes,
+                isFailing);
         closed.clear();
         return progress;
     }

@@ -28,6 +28,9 @@ final class HoleFilling {
     private final Supplier<Membership> signers;
     private int lastAsked = -1;
 
+    /** The end of the last hole whose batches each peer has deleted, by its own word. */
+    private final Map<Integer, ChainPoint> deleted = new TreeMap<>();
+
     /** @param signers supplies any membership that knows all configurations so far */
     HoleFilling(Supplier<Membership> signers) {
         this.signers = signers;
@@ -50,8 +53,21 @@ final class HoleFilling {
                 .build();
     }
 
+    /** The response of a replica whose retention has deleted the batches up to this point. */
+    static ByteString deletedUpTo(ChainPoint end) {
+        return BatchRangeCodec.entry(end);
+    }
+
+    boolean hasDeleted(int peer, BatchRangeIndex.Hole hole) {
+        return hole.end().equals(deleted.get(peer));
+    }
+
     /** On a response, which may be any bytes: the batches to store, if they lead to the hole's end. */
     Optional<BatchRange> onResponse(int peer, BatchRangeIndex.Hole hole, ByteString response, long nowMicros) {
+        if (response.equals(deletedUpTo(hole.end()))) {
+            deleted.put(peer, hole.end());
+            return Optional.empty();
+        }
         BatchRange sent = BatchRangeCodec.decode(response, 0);
         if (!sent.steps().isEmpty() && sent.end().equals(hole.end()) && fitsOneFile(sent) && hasTrueDecisions(sent)) {
             BatchRange wanted = sent.between(hole.after(), hole.end().sequence());

@@ -395,6 +395,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 report.getForeignPeersList(),
                 report.getDistrustedPeersList(),
                 report.getDamagedFiles(),
+                report.getHistoryMissingBatches(),
                 report.getEnvelopes(),
                 report.getServicesList().stream().map(LinkCodec::service).toList(),
                 LinkCodec.storage(report),

@@ -3,28 +3,35 @@ package org.kingcobra.bft.internal.remote;
 import com.google.protobuf.ByteString;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.internal.history.HistoryUpkeep;
 import org.kingcobra.bft.internal.runtime.Inbox;
 import org.kingcobra.bft.internal.wire.BackupRequest;
 import org.kingcobra.bft.internal.wire.BackupResponse;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.Usage;
 
 /** Joins a {@link HistoryUpkeep} to its replica. It fetches batches as a backup does, on links that exist only while there is a hole. */
 final class HistoryLinks implements HistoryUpkeep.Host {
     private final ReplicaEndpoint endpoint;
-    private final long firstBatch;
+    private final ReplicaOptions options;
     private @Nullable ClientEndpoint links;
     private long configuration;
 
-    HistoryLinks(ReplicaEndpoint endpoint, long firstBatch) {
+    HistoryLinks(ReplicaEndpoint endpoint, ReplicaOptions options) {
         this.endpoint = endpoint;
-        this.firstBatch = firstBatch;
+        this.options = options;
     }
 
     @Override
-    public long firstBatch() {
-        return firstBatch;
+    public ReplicaOptions options() {
+        return options;
+    }
+
+    @Override
+    public long agreedTimeMicros() {
+        return endpoint.replica.stateTime().agreedMicros();
     }
 
     @Override
@@ -67,5 +74,10 @@ final class HistoryLinks implements HistoryUpkeep.Host {
     @Override
     public void lacks(long batches) {
         endpoint.replica.monitor().historyLacks(batches);
+    }
+
+    @Override
+    public void holds(long firstBatch, long bytes, Usage disk) {
+        endpoint.replica.monitor().historyHolds(firstBatch, bytes, disk);
     }
 }

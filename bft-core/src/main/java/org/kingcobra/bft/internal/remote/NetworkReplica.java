@@ -111,8 +111,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private final Startup startup;
 
     private final ReplicaDisk disk;
-    private final Optional<Path> historyFolder;
-    private final long historyFrom;
+
+    private final ReplicaOptions options;
     private final UnaryOperator<Links> wrapper;
     private final ReplicaClocks clock;
     private final NetworkThreads threads =
@@ -152,8 +152,8 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
             UnaryOperator<Links> wrapper,
             ReplicaOptions options) {
         warnOfSlowSignatures();
-        this.historyFolder = options.history();
-        this.historyFrom = options.historyFrom();
+
+        this.options = options;
         this.wrapper = wrapper;
         Transport.Settings settings = new Transport.Settings(
                 "replica " + member.replicaId(),
@@ -186,6 +186,13 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         boolean needsHistory = !config.chain().newest().parties().isEmpty() && !options.isHistoryOff();
         ReplicaOptions resolved =
                 needsHistory ? options.withHistory(options.history().orElse(data.resolve("history"))) : options;
+        if (resolved.history().isEmpty()
+                && (options.historyMaxAge().isPresent()
+                        || options.historyMaxBytes().isPresent())) {
+            LOG.warn(
+                    "replica {} has a retention, but keeps no history: name a history folder, or remove the retention",
+                    id);
+        }
         ReplicaSetup setup = ReplicaSetup.networked(config, options, data, mounts);
         TlsContexts tls = new TlsContexts(config.genesis().groupId(), member.identity());
         try {
@@ -328,7 +335,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
     private void keepHistory(Path folder, Digest historyId) {
         try {
             replica.keepHistory(
-                    new HistoryKeeper(folder, endpoint.config, historyId, new HistoryLinks(endpoint, historyFrom)));
+                    new HistoryKeeper(folder, endpoint.config, historyId, new HistoryLinks(endpoint, options)));
         } catch (IOException e) {
             throw new GroupStartException(
                     "replica " + id() + " cannot keep its history in " + folder + " (" + e
@@ -634,7 +641,7 @@ final class NetworkReplica implements ReplicaServer, ReplicaEndpoint.Owner {
         public void start(Digest historyId) {
             foreignPeers = startup.foreignPeers();
             replica.replies().enter(historyId);
-            historyFolder
+            options.history()
                     .filter(unused -> replica.historyKeeper().isEmpty())
                     .ifPresent(folder -> keepHistory(folder, historyId));
             clock.beforeStart();

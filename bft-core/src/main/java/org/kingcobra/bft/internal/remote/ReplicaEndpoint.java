@@ -405,6 +405,7 @@ final class ReplicaEndpoint extends RemoteGroup implements TransportHandler {
                 .setHealth(LinkCodec.encode(replica.isStarted() ? health : Health.STARTING))
                 .setDamagedFiles(replica.monitor().count(ReplicaMetrics.Count.DAMAGED_FILES))
                 .setEnvelopes(replica.monitor().count(ReplicaMetrics.Count.ENVELOPES))
+                .setHistoryMissingBatches(replica.monitor().level(ReplicaMetrics.Level.HISTORY_MISSING_BATCHES))
                 .addAllForeignPeers(owner.foreignPeers())
                 .setChainHead(genesis().groupId().bytes())
                 .setLeader(-1)

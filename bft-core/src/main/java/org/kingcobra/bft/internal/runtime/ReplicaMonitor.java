@@ -96,6 +96,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private volatile long syncBegunMicros = NEVER;
     private volatile long historyBegunMicros = NEVER;
     private volatile boolean isDiskSlow;
+    private volatile Optional<Usage> historyDisk = Optional.empty();
     private volatile int executingEnvelopes;
     private volatile boolean isClockWithheld;
     private int leader = -1;
@@ -206,6 +207,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         SortedMap<String, Usage> now = budget.usage();
         now.put(ALL_SERVICES, new Usage(budget.usedBytes(), budget.bytesMax()));
         disk.ifPresent(usage -> now.put(FILE_SYSTEM, usage));
+        historyDisk.ifPresent(usage -> now.put(HISTORY_FILE_SYSTEM, usage));
         Set<String> added = Sets.difference(now.keySet(), storage.keySet());
         storage = ImmutableSortedMap.copyOfSorted(now);
         listeners.forEach(listener -> added.forEach(listener::storeKnown));
@@ -285,6 +287,12 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     public void damaged(String what) {
         add(Count.DAMAGED_FILES, 1);
         LOG.warn("replica {} {}", replicaId, what);
+    }
+
+    public void historyHolds(long firstBatch, long bytes, Usage disk) {
+        set(Level.HISTORY_FIRST_BATCH, firstBatch);
+        set(Level.HISTORY_BYTES, bytes);
+        historyDisk = Optional.of(disk).filter(known -> known.capacityBytes() > 0);
     }
 
     public void historyLacks(long batches) {
@@ -514,7 +522,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         }
         if (order == null) {
             sampledMicros = nowMicros;
-            health = Health.DISK_FULL;
+            health = pendingSyncMicros() >= HUNG_SYNC_MICROS ? Health.SLOW_DISK : Health.DISK_FULL;
             return;
         }
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
@@ -665,7 +673,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private boolean isSampling() {
         return switch (health()) {
             case STOPPED, STARTING, STUCK, BUSY, DISK_FULL -> false;
-            case SLOW_DISK -> !isStalled() && health != Health.DISK_FULL;
+            case SLOW_DISK -> !isStalled() && health != Health.DISK_FULL && health != Health.SLOW_DISK;
             default -> true;
         };
     }

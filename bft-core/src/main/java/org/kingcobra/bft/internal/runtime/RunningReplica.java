@@ -992,6 +992,16 @@ public final class RunningReplica implements ReplicaHandle {
         }
 
         @Override
+        public boolean writeHistory() {
+            return keeper.isEmpty() || monitor.timingHistory(keeper.get().writer()::write);
+        }
+
+        @Override
+        public long historySyncMicros() {
+            return keeper.map(HistoryKeeper::syncMicros).orElse(0L);
+        }
+
+        @Override
         public void executed(DecidedBatch batch, Execution execution) {
             monitor.executed(execution.sequence(), execution.chainHead());
             monitor.reached(StateTime.of(node.executor()));

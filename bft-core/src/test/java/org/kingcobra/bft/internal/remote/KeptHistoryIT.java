@@ -137,12 +137,11 @@ class KeptHistoryIT {
         Client client = group.client(Identities.wellKnown("alice"));
         append(client, 5, 1);
         awaitWhole(1);
-        Files.move(history(1), folder.resolve("away")); // It can make no further file, as on a full disk.
+        Files.move(history(1), folder.resolve("away")); // It can write nothing, as on a full disk.
         append(client, 50, 50_000);
-        ChronicleGroup.await(() -> missing(1) > 0);
-        assertEquals(lines.size(), group.lines(1, lines.size()).size());
+        ChronicleGroup.await(() -> group.server(1).metrics().health() == ReplicaMetrics.Health.DISK_FULL);
         Files.move(folder.resolve("away"), history(1));
-        ChronicleGroup.await(() -> missing(1) == 0);
+        ChronicleGroup.await(() -> group.server(1).metrics().health() == ReplicaMetrics.Health.READY);
 
         group.crash(2);
         try (FileChannel oldest = FileChannel.open(files(2).get(0), StandardOpenOption.WRITE)) {

@@ -62,18 +62,24 @@ public final class ReplicaCommand implements Callable<Integer> {
             names = "--history",
             paramLabel = "FOLDER",
             description =
-                    "keep every batch for ever in this folder, for audits and for renewing receipts (default: with parties, history in --data; otherwise off)")
+                    "keep every batch in this folder, for audits and for renewing receipts (default: with parties, history in --data; otherwise off)")
     private Optional<Path> history = Optional.empty();
 
     @Option(names = "--no-history", description = "keep no history, even in a group of parties")
     private boolean isHistoryOff;
 
     @Option(
-            names = "--history-from",
-            paramLabel = "BATCH",
+            names = "--history-max-age",
+            paramLabel = "AGE",
+            description = "delete older batches from the history, such as 90d or 12h (default: no limit)")
+    private Optional<String> historyMaxAge = Optional.empty();
+
+    @Option(
+            names = "--history-max-size",
+            paramLabel = "SIZE",
             description =
-                    "move older batches to the folder cold within --history, and do not fetch them again (default: 1)")
-    private long historyFrom = 1;
+                    "delete the oldest batches while the history is larger, such as 80Gi or 500M (default: no limit)")
+    private Optional<String> historyMaxSize = Optional.empty();
 
     @Option(
             names = "--key",
@@ -175,7 +181,15 @@ public final class ReplicaCommand implements Callable<Integer> {
                 .withSettings(settings);
         options = listen.map(Address::parse).map(options::withListen).orElse(options);
         options = data.map(options::withData).orElse(options);
-        options = history.map(options::withHistory).orElse(options).withHistoryFrom(historyFrom);
+        options = history.map(options::withHistory).orElse(options);
+        options = historyMaxAge
+                .map(Quantities::age)
+                .map(options::withHistoryMaxAge)
+                .orElse(options);
+        options = historyMaxSize
+                .map(Quantities::bytes)
+                .map(options::withHistoryMaxBytes)
+                .orElse(options);
         return (isHistoryOff ? options.withoutHistory() : options).withDurability(durability);
     }
 

@@ -58,11 +58,20 @@ final class StatusAdvice {
                                                 "replica " + replicaId.id() + ": damaged files found since its start: "
                                                         + report.damagedFiles()
                                                         + ". Its log names them. Check its disk, unless it was started on a copy of its folder.")));
+        status.replicas().forEach(this::historyHole);
         if (historyId.isEmpty() && findings.isEmpty()) {
             status.historyId()
                     .ifPresent(agreed -> hints.add("Add the line 'history: " + agreed
                             + "' to each group.yaml. Replicas on empty folders then never begin a second history."));
         }
+    }
+
+    private void historyHole(MemberStatus member) {
+        member.report()
+                .filter(report -> report.historyMissingBatches() > 0)
+                .ifPresent(report -> hints.add("replica " + member.id() + ": batches missing from its history: "
+                        + report.historyMissingBatches()
+                        + ". It asks its peers for them. If this lasts, see docs/how-to/audit-the-history.md."));
     }
 
     /** Whether something is wrong now. */

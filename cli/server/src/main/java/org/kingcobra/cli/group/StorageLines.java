@@ -20,6 +20,9 @@ final class StorageLines {
 
     private static final int DISK_PERCENT = 85;
 
+    /** All histories fill at the same time, and then stop the group. */
+    private static final int HISTORY_PERCENT = 80;
+
     private StorageLines() {}
 
     static List<String> of(GroupStatus status) {
@@ -37,9 +40,17 @@ final class StorageLines {
         ListMultimap<String, Usage> reports =
                 MultimapBuilder.treeKeys().arrayListValues().build();
         List<String> disks = new ArrayList<>();
+        List<String> historyDisks = new ArrayList<>();
         List<String> advice = new ArrayList<>();
         byReplica.forEach((replicaId, stores) -> stores.forEach((name, usage) -> {
-            if (!name.equals(ReplicaMetrics.FILE_SYSTEM)) {
+            if (name.equals(ReplicaMetrics.HISTORY_FILE_SYSTEM)) {
+                historyDisks.add("replica " + replicaId + " " + describe(usage));
+                if (usage.percent() >= HISTORY_PERCENT) {
+                    advice.add("replica " + replicaId + ": its history disk is " + usage.percent()
+                            + " % full, and a full one stops its votes. Enlarge it, or set --history-max-size.");
+                }
+                return;
+            } else if (!name.equals(ReplicaMetrics.FILE_SYSTEM)) {
                 reports.put(name, usage);
                 return;
             }
@@ -62,7 +73,11 @@ final class StorageLines {
                 }
             }
         });
-        return Streams.concat(line("stored: ", services), line("disks: ", disks), advice.stream())
+        return Streams.concat(
+                        line("stored: ", services),
+                        line("disks: ", disks),
+                        line("history disks: ", historyDisks),
+                        advice.stream())
                 .toList();
     }
 

@@ -38,6 +38,7 @@ class GovernCommandTest {
                 List.of(),
                 0,
                 0,
+                0,
                 List.of(new ServiceStatus(tag, "shop", 1, 2, 1, 0, List.of())),
                 new TreeMap<>(),
                 new TreeMap<>(),

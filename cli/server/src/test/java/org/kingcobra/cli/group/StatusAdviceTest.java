@@ -45,6 +45,7 @@ class StatusAdviceTest {
                             distrusted,
                             0,
                             0,
+                            0,
                             List.of(),
                             new TreeMap<>(),
                             new TreeMap<>(),

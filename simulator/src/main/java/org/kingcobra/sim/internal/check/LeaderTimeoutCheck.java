@@ -265,7 +265,8 @@ final class LeaderTimeoutCheck implements Check {
                 || now(replicaId) - replicas.get(replicaId).lateAt
                         < context.settings().leaderTimeoutMicros()
                 || context.view().disk(replicaId).refusals() > 0 // The disk may have held the message back.
-                || context.view().disk(replicaId).failures() > 0;
+                || context.view().disk(replicaId).failures() > 0
+                || context.view().disk(replicaId).stalls() > 0;
     }
 
     private void votes(int replicaId, Vote vote) {

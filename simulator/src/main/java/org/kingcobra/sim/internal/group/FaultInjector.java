@@ -95,6 +95,8 @@ final class FaultInjector {
             group.disk(replicaId).setFull(false);
             group.disk(replicaId).setFailing(false);
             group.disk(replicaId).setSlow(false);
+            group.disk(replicaId).setStalling(false);
+            group.disk(replicaId).setHung(false);
             group.clock(replicaId).skew(0, 0);
             group.clock(replicaId).resume();
             group.restart(replicaId, DiskOutcome.SYNCED_PREFIX);
@@ -351,6 +353,8 @@ final class FaultInjector {
                 case FULL -> disk.setFull(isSo);
                 case FAILING -> disk.setFailing(isSo);
                 case SLOW -> disk.setSlow(isSo);
+                case STALLING -> disk.setStalling(isSo);
+                case HUNG -> disk.setHung(isSo);
                 case ROTTING -> rot(fault.replicaId());
             }
         }

@@ -48,6 +48,7 @@ public final class SimRun {
             group.observe(new TrafficBound(
                     scenario.replicas(), scenario.settings().window(), calm.untilMicros(), group::violate));
         }
+        SlowDiskRuns.check(scenario, group).ifPresent(group::observe);
         this.injector = new FaultInjector(group, scenario.beyondBudget());
     }
 
@@ -199,7 +200,9 @@ public final class SimRun {
         marks.reach(Mark.MESSAGE_CORRUPTED, group.network().corrupted());
         for (int replicaId = 0; replicaId < group.replicaCount(); replicaId++) {
             marks.reach(Mark.DISK_FAILED, group.disk(replicaId).failures());
-            marks.reach(Mark.DISK_SLOW, group.disk(replicaId).delays());
+            marks.reach(
+                    Mark.DISK_SLOW,
+                    group.disk(replicaId).delays() + group.disk(replicaId).stalls());
             marks.reach(Mark.DISK_FULL, group.disk(replicaId).refusals());
         }
         return new SimReport(

@@ -32,6 +32,7 @@ public final class SimDisk implements Storage {
     private static final long SYNC_LEAST_MICROS = 50;
     private static final long SYNC_MEAN_MICROS = 100;
     private static final long SLOWER = 100;
+    private static final long STALL_MICROS = 300_000;
     private static final long RETRY_MICROS = 10_000;
     /** The most bytes that a lost sync takes from the end of a file. */
     private static final int LOST_MAX_BYTES = 4_096;
@@ -119,6 +120,9 @@ public final class SimDisk implements Storage {
     private long capacityBytes = Long.MAX_VALUE;
     private boolean failing;
     private boolean slow;
+    private boolean stalling;
+    private boolean hung;
+    private long stalls;
     private boolean foundAllSynced = true;
 
     public SimDisk(EventQueue queue, RandomStream random) {
@@ -222,7 +226,9 @@ public final class SimDisk implements Storage {
         Content content = new Content(run, asked++, new TreeMap<>(written));
         long micros = SYNC_LEAST_MICROS + random.exponential(SYNC_MEAN_MICROS);
         delays += slow ? 1 : 0;
-        busyUntilMicros = Math.max(busyUntilMicros, queue.nowMicros() + (slow ? micros * SLOWER : micros));
+        stalls += stalling ? 1 : 0;
+        busyUntilMicros = Math.max(
+                busyUntilMicros, queue.nowMicros() + (slow ? micros * SLOWER : micros) + (stalling ? STALL_MICROS : 0));
         queue.after(busyUntilMicros - queue.nowMicros(), () -> confirm(content, confirmed));
     }
 
@@ -230,7 +236,8 @@ public final class SimDisk implements Storage {
         if (content.run != run) {
             return;
         }
-        if (failing) {
+        stalls += hung ? 1 : 0;
+        if (failing || hung) {
             queue.after(RETRY_MICROS, () -> confirm(content, confirmed));
             return;
         }
@@ -329,6 +336,19 @@ public final class SimDisk implements Storage {
     /** A failing disk writes only a part of each append, and reports a failure. */
     public void setFailing(boolean isFailing) {
         failing = isFailing;
+    }
+
+    public void setStalling(boolean isStalling) {
+        stalling = isStalling;
+    }
+
+    public void setHung(boolean isHung) {
+        hung = isHung;
+    }
+
+    /** How often a stalling or hung disk has delayed a sync. */
+    public long stalls() {
+        return stalls;
     }
 
     public void setSlow(boolean isSlow) {

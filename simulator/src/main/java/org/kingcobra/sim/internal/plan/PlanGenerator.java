@@ -279,6 +279,9 @@ public final class PlanGenerator {
         int replicaId = replicaId();
         TimeSpan window = window();
         DiskFaultKind what = random.pick(List.of(DiskFaultKind.FULL, DiskFaultKind.FAILING, DiskFaultKind.SLOW));
+        if (what == DiskFaultKind.SLOW) {
+            what = random.pick(List.of(DiskFaultKind.SLOW, DiskFaultKind.STALLING, DiskFaultKind.HUNG));
+        }
         if (swarm.enabled().contains(FaultKind.CRASH) && random.below(2) == 0) {
             what = random.below(2) == 0 ? DiskFaultKind.FULL : what;
             long away = random.exponential((1L << random.below(4)) * timeoutMicros());
