@@ -31,6 +31,7 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.order.OrderingReplica.Replica;
+import org.kingcobra.bft.internal.transfer.Snapshot;
 import org.kingcobra.bft.internal.transfer.TransferMessage;
 import org.kingcobra.bft.internal.transfer.TransferSettings;
 import org.kingcobra.bft.model.Digest;
@@ -234,6 +235,9 @@ final class InMemoryGroup {
         int rejoins;
         boolean isCutOff;
         boolean miscounts;
+        boolean isDiskHung;
+        boolean historyFailsAtCheckpoint;
+        private boolean hasCertified;
         Optional<Long> asked = Optional.empty();
 
         private Node(int number) {
@@ -304,6 +308,9 @@ final class InMemoryGroup {
         }
 
         private boolean syncIfAsked() {
+            if (isDiskHung) {
+                return false;
+            }
             Optional<Long> position = asked;
             asked = Optional.empty();
             position.ifPresent(upTo -> {
@@ -330,6 +337,16 @@ final class InMemoryGroup {
             if (isHeard(to)) {
                 arrives(() -> nodes.get(to).node.ifPresent(other -> other.receive(number, message, nowMicros)));
             }
+        }
+
+        @Override
+        public void certified(Snapshot snapshot) {
+            hasCertified = true;
+        }
+
+        @Override
+        public boolean writeHistory() {
+            return !(historyFailsAtCheckpoint && hasCertified);
         }
 
         @Override

@@ -171,11 +171,47 @@ class ReplicaNodeTest {
         fourth.node().receive(0, new TransferMessage.AskCheckpoint(), group.nowMicros());
         fourth.node().submit(ByteString.EMPTY, group.nowMicros());
         group.pass(SECOND_MICROS);
+        assertTrue(fourth.sent.removeIf(
+                sent -> sent instanceof Message.Echo echo && echo.syncMicros() == Message.Echo.PAUSED));
         assertEquals(List.of(), fourth.sent);
         fourth.disk.setFreeBytes(Long.MAX_VALUE);
         group.pass(SECOND_MICROS);
         group.ask(1);
         assertAllAreEqual();
+    }
+
+    @Test
+    void noSnapshotReplacesBatchesThatTheHistoryHasNotSynced() {
+        startAll();
+        fourth.historyFailsAtCheckpoint = true;
+        group.ask(5);
+        assertEquals(Optional.empty(), fourth.node().order());
+
+        fourth.node().stop();
+        fourth.crash(100);
+        fourth.executed.clear();
+        fourth.historyFailsAtCheckpoint = false;
+        fourth.start(Durability.DURABLE);
+        group.pass(SECOND_MICROS);
+
+        assertEquals(List.of(1L, 2L, 3L, 4L, 5L), fourth.executed);
+    }
+
+    @Test
+    void aSyncThatNeverEndsPausesTheReplicaUntilItDoes() {
+        startAll();
+        fourth.isDiskHung = true;
+        group.ask(1);
+        group.pass(40 * SECOND_MICROS);
+        assertEquals(Optional.empty(), fourth.node().order());
+        assertTrue(group.replica(0).node().order().orElseThrow().hasSlowDisk(3));
+
+        fourth.isDiskHung = false;
+        group.pass(2 * SECOND_MICROS);
+        group.ask(1);
+
+        assertAllAreEqual();
+        assertEquals(0, fourth.node().order().orElseThrow().replacedLeaders());
     }
 
     @Test

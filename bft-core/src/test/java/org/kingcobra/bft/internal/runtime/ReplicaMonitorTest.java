@@ -101,6 +101,22 @@ class ReplicaMonitorTest {
     }
 
     @Test
+    void aHungSyncNamesTheDiskEvenIfItBlocksTheLoop() {
+        Runnable synced = monitor.timingSync(micros -> assertEquals(6_000_000, micros));
+        assertEquals("SLOW_DISK 0", after(6, 1, 9, 9, 9));
+        assertEquals(6, monitor.level(Level.DISK_PENDING_SYNC_SECONDS));
+        synced.run();
+        assertEquals("READY 1", after(1, 9, 9, 9, 9));
+
+        monitor.timingHistory(() -> {
+            nowMicros += 100_000_000;
+            assertEquals(Health.SLOW_DISK, monitor.health());
+            assertEquals(100, monitor.level(Level.DISK_PENDING_SYNC_SECONDS));
+            return true;
+        });
+    }
+
+    @Test
     void aLagDoesNotHideThatAReplicaDoesNotVote() {
         assertEquals("LAGGING -1", after(6, 72, 72, 102, 102));
         monitor.sample(VOTERS, 72, Health.NOT_VOTING);

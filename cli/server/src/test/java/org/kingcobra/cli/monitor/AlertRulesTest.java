@@ -199,6 +199,29 @@ class AlertRulesTest {
         assertFiring("warning", alerts);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            lagging   | 0x10    | 70x10   | 0x10    | ''
+            slow_disk | 0x10    | 1x10    | 0x10    | SlowDisk
+            slow_disk | 0+60x10 | 1x10    | 0x10    | HungDisk
+            disk_full | 0x10    | 99x10   | 0x10    | DiskFull HistoryDiskFilling
+            lagging   | 0x10    | 40+1x10 | 99-9x10 | HistoryDiskFilling
+            lagging   | 0x10    | 1x10    | 7x10    | HistoryHole
+            """)
+    void anAlertNamesEachFaultOfADisk(String state, String pending, String percent, String missing, String alerts)
+            throws Exception {
+        group("kingcobra", "ready ready ready ready", "");
+        String own = "job=\"kingcobra\",instance=\"r9\",";
+        add("kingcobra_health", own + "state=\"" + state + "\"", "1x10");
+        add("kingcobra_disk_pending_sync_seconds", own, pending);
+        add("kingcobra_history_bytes", own, percent);
+        add("kingcobra_stored_bytes", own + "store=\"history file system\"", percent);
+        add("kingcobra_capacity_bytes", own + "store=\"history file system\"", "100x10");
+        add("kingcobra_history_missing_batches", own, missing);
+
+        assertFiring(".+", alerts);
+    }
+
     private void addByParty(String name, String replica, String increases, String exponent) {
         int party = 0;
         for (String increase : Splitter.on(' ').split(increases)) {
