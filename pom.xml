@@ -57,6 +57,7 @@
         <parquet-floor.version>2.3</parquet-floor.version>
         <aircompressor.version>2.0.3</aircompressor.version>
         <micrometer.version>1.18.0</micrometer.version>
+        <micrometer-tracing.version>1.8.0</micrometer-tracing.version>
         <hivemq-client.version>1.4.2</hivemq-client.version>
         <qpid-jms.version>2.9.0</qpid-jms.version>
         <selenium.version>4.35.0</selenium.version>
@@ -290,6 +291,16 @@
                 <version>${jackson.version}</version>
                 <type>pom</type>
                 <scope>import</scope>
+            </dependency>
+            <dependency>
+                <groupId>io.micrometer</groupId>
+                <artifactId>micrometer-observation</artifactId>
+                <version>${micrometer.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.micrometer</groupId>
+                <artifactId>micrometer-tracing-bridge-otel</artifactId>
+                <version>${micrometer-tracing.version}</version>
             </dependency>
             <dependency>
                 <groupId>io.micrometer</groupId>

@@ -96,7 +96,6 @@ class ArchitectureTest {
             time: bft schema service state
             idempotency: bft schema service state store
             events: bft schema typed
-            metrics: bft
             logging:
             message: crypto membership wire
             pool: message
@@ -112,6 +111,8 @@ class ArchitectureTest {
             history: backup bft crypto execution membership message order state transfer verify wire
             net: bft crypto wire
             runtime: backup bft client crypto execution history log logging membership message net order pool replica state transfer verify wire
+            observe: bft idempotency runtime schema
+            metrics: bft idempotency observe schema typed
             embedded: bft client crypto determinism execution membership net replica runtime state wire
             remote: backup bft client crypto determinism embedded execution history idempotency log membership message net order replica runtime signer state wire
             bftsmart: bft client crypto embedded execution membership replica runtime
@@ -287,8 +288,8 @@ class ArchitectureTest {
             bftsmart..                          | bft.internal.bftsmart bench.peer
             org.kingcobra.bft.internal.bftsmart | bft.internal.bftsmart bench.peer
             io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
-            io.micrometer..                     | bft.metrics cli..
             site.ycsb..                         | bench.ycsb bench.compare
+            io.micrometer..                     | bft.metrics http.. cli.. bench.compare
             com.hivemq..                        | cli.mqtt
             ch.qos.logback..                    | cli
             ..parquet..                         | cli.table

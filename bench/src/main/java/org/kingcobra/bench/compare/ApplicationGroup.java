@@ -1,5 +1,7 @@
 package org.kingcobra.bench.compare;
 
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -14,6 +16,7 @@ import org.kingcobra.bft.Command;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Query;
+import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
@@ -71,6 +74,9 @@ final class ApplicationGroup implements MeasuredGroup {
 
     private final List<ClientId> payees =
             Stream.generate(() -> Identities.generate().id()).limit(PAYEES).toList();
+    /** The replicas record their metrics as under {@code replica --monitor}. */
+    private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+
     private final TlsGroup group;
     private final Client client;
 
@@ -82,6 +88,7 @@ final class ApplicationGroup implements MeasuredGroup {
                 folder,
                 Ledger.mount(LedgerConfiguration.usual(payer.id(), Long.MAX_VALUE)),
                 Services.mount(Bank::new));
+        IntStream.range(0, spec.replicas()).forEach(id -> new ReplicaMeters(group.metrics(id)).bindTo(meters));
         client = Clients.connect(group.config(), payer);
         IntStream.range(0, ACCOUNTS / OPENED_TOGETHER)
                 .forEach(part -> client.call(new Open((long) part * OPENED_TOGETHER)));
@@ -111,5 +118,6 @@ final class ApplicationGroup implements MeasuredGroup {
     public void close() {
         client.close();
         group.close();
+        meters.close();
     }
 }

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
 import com.google.common.net.HostAndPort;
+import io.micrometer.observation.ObservationRegistry;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -120,6 +121,7 @@ public final class HttpGateway implements AutoCloseable {
         private List<String> services = List.of();
         private boolean servesCommands = true;
         private boolean isRelay;
+        private ObservationRegistry observations = ObservationRegistry.NOOP;
         private Consumer<String> log = LoggerFactory.getLogger(HttpGateway.class)::warn;
         private Consumer<ClientException> onClientEnded = reason -> {};
 
@@ -206,6 +208,15 @@ public final class HttpGateway implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Reports each HTTP request as an observation {@code kingcobra.gateway.requests} (docs/reference/metrics.md). A tracing handler
+         * continues the caller's {@code traceparent}. The calls of a client from {@code ClientObservations} become its children.
+         */
+        public Builder observations(ObservationRegistry registry) {
+            observations = registry;
+            return this;
+        }
+
         /** Sets the receiver of warnings, which must not block. The default is SLF4J. */
         public Builder log(Consumer<String> warnings) {
             log = warnings;
@@ -261,6 +272,7 @@ public final class HttpGateway implements AutoCloseable {
             GatewayApi api = isRelay
                     ? new RelayApi(client, named, onClientEnded)
                     : new HttpApi(client, names, isServed, token, onClientEnded);
+            api.observeWith(observations);
             HttpListener listener = new HttpListener(api, address, tls, LIMITS, log);
             if (!named.isEmpty()) {
                 Consumer<String> warnings = log;

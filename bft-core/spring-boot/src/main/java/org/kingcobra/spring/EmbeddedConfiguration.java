@@ -1,5 +1,6 @@
 package org.kingcobra.spring;
 
+import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -112,8 +113,12 @@ final class EmbeddedConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    Client kingcobraClient(ReplicaGroup group, Identity identity, GroupOptions options) {
-        return new TrackedClient(group.client(identity), options.client());
+    Client kingcobraClient(
+            ReplicaGroup group,
+            Identity identity,
+            GroupOptions options,
+            ObjectProvider<ObservationRegistry> observations) {
+        return new DrainingClient(group.client(identity), options.client(), observations);
     }
 
     @Bean

@@ -35,7 +35,7 @@ final class GroupProbe implements AutoCloseable {
     private boolean hasWarned;
 
     GroupProbe(Client client, int intervalMillis) {
-        this.client = client instanceof TrackedClient tracked ? tracked.untracked() : client;
+        this.client = client instanceof DrainingClient draining ? draining.direct() : client;
         this.intervalMillis = intervalMillis;
     }
 

@@ -1,5 +1,6 @@
 package org.kingcobra.spring;
 
+import io.micrometer.observation.ObservationRegistry;
 import java.util.List;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientOptions;
@@ -51,7 +52,8 @@ public final class KingCobraAutoConfiguration {
             KingCobraProperties properties,
             ObjectProvider<Client> client,
             ObjectProvider<GroupConfig> config,
-            ObjectProvider<SslBundles> bundles) {
-        return new KingCobraHttpServer(properties.http(), client, config, bundles);
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<ObservationRegistry> observations) {
+        return new KingCobraHttpServer(properties.http(), client, config, bundles, observations);
     }
 }

@@ -1,6 +1,7 @@
 package org.kingcobra.spring;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -41,11 +42,13 @@ public final class KingCobraHttpServer implements SmartLifecycle {
             KingCobraProperties.HttpProperties http,
             ObjectProvider<Client> client,
             ObjectProvider<GroupConfig> config,
-            ObjectProvider<SslBundles> bundles) {
+            ObjectProvider<SslBundles> bundles,
+            ObjectProvider<ObservationRegistry> observations) {
         this.client = client;
         this.path = http.relay() ? "/relay" : "/openapi.json";
         this.builder = http.port() == OFF ? Optional.empty() : Optional.of(builder(http, bundles));
         builder.ifPresent(gateway -> config.ifAvailable(gateway::group));
+        builder.ifPresent(gateway -> observations.ifUnique(gateway::observations));
     }
 
     private static HttpGateway.Builder builder(

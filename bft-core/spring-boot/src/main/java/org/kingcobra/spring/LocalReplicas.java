@@ -41,11 +41,6 @@ final class LocalReplicas implements ApplicationListener<ApplicationReadyEvent> 
                         reportBroken(
                                 context,
                                 "The embedded group has stopped with replica " + stop.replica() + ": " + stop.reason());
-                    } else {
-                        LOG.warn(
-                                "Replica {} has stopped: {}. Restart it with ReplicaGroup.restart, or restart the application",
-                                stop.replica(),
-                                stop.reason());
                     }
                 }));
     }

@@ -1,5 +1,6 @@
 package org.kingcobra.spring;
 
+import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.kingcobra.bft.Address;
@@ -120,10 +121,15 @@ final class NetworkConfiguration {
     @Bean
     @ConditionalOnMissingBean
     Client kingcobraClient(
-            GroupConfig config, Identity identity, ClientOptions options, Optional<ReplicaServer> replica) {
-        return new TrackedClient(
+            GroupConfig config,
+            Identity identity,
+            ClientOptions options,
+            Optional<ReplicaServer> replica,
+            ObjectProvider<ObservationRegistry> observations) {
+        return new DrainingClient(
                 SetupException.checked("kingcobra.client.key", () -> Clients.connect(config, identity, options)),
-                options);
+                options,
+                observations);
     }
 
     @Bean

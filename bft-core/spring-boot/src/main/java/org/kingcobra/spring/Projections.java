@@ -71,7 +71,7 @@ final class Projections implements SmartLifecycle {
 
     private Client client() {
         Client client = beans.getBean(Client.class);
-        return client instanceof TrackedClient tracked ? tracked.untracked() : client;
+        return client instanceof DrainingClient draining ? draining.direct() : client;
     }
 
     private SqlProjection.Database primaryDatabase() {

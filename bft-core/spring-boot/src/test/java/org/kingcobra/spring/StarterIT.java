@@ -284,11 +284,17 @@ class StarterIT {
 
         awaitActuator(application, "health/kingcobra", "'UP'", "'3':'ready'");
         awaitActuator(
-                application, "metrics/kingcobra.client.calls?tag=kind:command&tag=outcome:done", "'COUNT','value':3.0");
+                application, "metrics/kingcobra.client.requests?tag=request:Add&tag=outcome:ok", "'COUNT','value':3.0");
         awaitActuator(
                 application,
-                "metrics/kingcobra.client.calls?tag=kind:command&tag=outcome:refused",
+                "metrics/kingcobra.client.requests?tag=kind:command&tag=outcome:refused",
                 "'COUNT','value':1.0");
+        awaitActuator(
+                application,
+                "metrics/kingcobra.gateway.requests?tag=service:tally&tag=status:200",
+                "'COUNT','value':2.0");
+        awaitActuator(
+                application, "metrics/kingcobra.requests?tag=request:Add&tag=outcome:refused", "'COUNT','value':4.0");
         awaitActuator(application, "metrics/kingcobra.health?tag=state:ready", "'value':4.0");
 
         application.getBean(ReplicaGroup.class).crash(0);

@@ -1,5 +1,5 @@
 /**
- * {@link ReplicaMeters}: the only class that needs Micrometer.
+ * Meters and observations of replicas and clients. No other package of this module needs Micrometer.
  */
 @NullMarked
 package org.kingcobra.bft.metrics;

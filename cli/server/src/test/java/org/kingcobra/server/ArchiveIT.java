@@ -38,7 +38,7 @@ class ArchiveIT {
             asm asm-analysis asm-tree
             apiguardian-api failureaccess guava jackson-core jackson-jr-objects picocli protobuf-java snakeyaml-engine
             logback-classic logback-core slf4j-api
-            micrometer-commons micrometer-core micrometer-registry-prometheus
+            micrometer-commons micrometer-core micrometer-observation micrometer-registry-prometheus
             prometheus-metrics-config prometheus-metrics-core prometheus-metrics-exposition-textformats
             prometheus-metrics-model prometheus-metrics-tracer-common
             netty-buffer netty-codec-base netty-codec-http netty-common netty-handler netty-resolver

@@ -1,13 +1,29 @@
 package org.kingcobra.http.internal;
 
 import com.google.protobuf.ByteString;
+import io.micrometer.observation.ObservationRegistry;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpRequest;
 
 /** The requests that an {@link HttpListener} serves. Every method is safe to call from any thread. */
 public abstract class GatewayApi {
 
+    private volatile ObservationRegistry observations = ObservationRegistry.NOOP;
+
     GatewayApi() {}
+
+    /** Reports each later request to this registry. */
+    public void observeWith(ObservationRegistry registry) {
+        observations = registry;
+    }
+
+    boolean isObserved() {
+        return !observations.isNoop();
+    }
+
+    HttpObservation observe(HttpHeaders headers) {
+        return new HttpObservation(observations, headers);
+    }
 
     /** The probes of this API's client. */
     abstract GatewayHealth newHealth();

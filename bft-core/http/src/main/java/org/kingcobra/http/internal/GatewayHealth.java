@@ -16,7 +16,7 @@ import org.kingcobra.bft.Describe;
  * Answers the probes {@code /livez} and {@code /readyz}, as a replica's monitor port does. Anybody may ask, so all callers
  * share one read of the group, and none of them holds a thread.
  */
-final class GatewayHealth {
+public final class GatewayHealth {
     private static final String LIVE = "/livez";
     private static final String READY = "/readyz";
     private static final Duration READ_INTERVAL = Duration.ofSeconds(1);
@@ -33,7 +33,7 @@ final class GatewayHealth {
 
     private long nextReadNanos = System.nanoTime();
 
-    GatewayHealth(Client client) {
+    public GatewayHealth(Client client) {
         this.client = client;
     }
 
@@ -43,7 +43,7 @@ final class GatewayHealth {
     }
 
     /** It never blocks. The executor sends the read, because a client may wait for memory. */
-    CompletableFuture<FullHttpResponse> answer(String path, Executor executor) {
+    public CompletableFuture<FullHttpResponse> answer(String path, Executor executor) {
         return path.equals(LIVE)
                 ? CompletableFuture.completedFuture(response(HttpResponseStatus.OK, "live"))
                 : isReady(executor)

@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.ClientNotPermittedException;
@@ -89,6 +90,9 @@ public final class HttpApi extends GatewayApi {
 
     /** The connection of a request, which takes either one response or a stream of events. */
     interface Exchange {
+        /** Labels the request for metrics and traces, before its response. The names must not come from the caller. */
+        void name(String service, String request);
+
         void respond(FullHttpResponse response);
 
         /** Begins a stream of events. The subscription ends with the connection. */
@@ -114,6 +118,8 @@ public final class HttpApi extends GatewayApi {
 
     /** It has one key. All requests that wait for the group's description share one attempt, and so its failure. */
     private final LoadingCache<Boolean, HttpRoutes> routes;
+
+    private volatile @Nullable HttpRoutes lastRoutes;
 
     /** Parsed JSON takes many times the memory of its text. */
     private final Semaphore parsers = new Semaphore(2);
@@ -225,7 +231,12 @@ public final class HttpApi extends GatewayApi {
                 PARAMETERS_MAX,
                 /* semicolonIsNormalChar= */ true);
         CallScope scope = CallScope.current();
+        if (lastRoutes != null) { // While the group is down, the next step fails.
+            name(lastRoutes, uri.path(), exchange);
+        }
         HttpRoutes known = routes();
+        lastRoutes = known;
+        name(known, uri.path(), exchange);
         Entry entry = known.byPath().get(uri.path());
         boolean isDescription = uri.path().equals("/openapi.json");
         if (entry == null && !isDescription && !known.streams().containsKey(uri.path())) {
@@ -258,6 +269,15 @@ public final class HttpApi extends GatewayApi {
                     ? JsonText.of(parameters(uri)).toStringUtf8()
                     : json(request, body);
             exchange.respond(scope.run(() -> call(known, uri.path(), payload(known, entry, json), request.headers())));
+        }
+    }
+
+    private static void name(HttpRoutes known, String path, Exchange exchange) {
+        Entry entry = known.byPath().get(path);
+        if (entry != null) {
+            exchange.name(entry.service(), entry.name());
+        } else if (path.equals("/openapi.json") || known.streams().containsKey(path)) {
+            exchange.name("(gateway)", path.substring(1));
         }
     }
 

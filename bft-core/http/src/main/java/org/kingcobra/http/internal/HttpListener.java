@@ -22,10 +22,12 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -219,6 +221,9 @@ public final class HttpListener implements AutoCloseable {
 
         private final List<String> earlyEvents = new ArrayList<>();
         private @Nullable HttpRequest request;
+        /** The thread of the call reads it too. */
+        private volatile @Nullable HttpObservation observation;
+
         private Use use = Use.IDLE;
         private @Nullable Future<?> timer;
 
@@ -274,6 +279,9 @@ public final class HttpListener implements AutoCloseable {
                     take(part);
                 }
             } catch (HttpProblem problem) {
+                if (observation == null) { // The request is too malformed to be admitted.
+                    observation = api.observe(EmptyHttpHeaders.INSTANCE);
+                }
                 FullHttpResponse refusal = forCaller(problem.response());
                 request = null;
                 use = Use.IDLE;
@@ -281,7 +289,24 @@ public final class HttpListener implements AutoCloseable {
             }
         }
 
+        @Override
+        public void name(String service, String type) {
+            requireNonNull(observation).name(service, type);
+        }
+
+        private void endObservation(int status) {
+            HttpObservation ended = observation;
+            observation = null;
+            if (ended != null) {
+                ended.stop(
+                        status,
+                        api.isPublic() && request != null && request.method().equals(HttpMethod.POST));
+            }
+        }
+
+        /** Ends the observation with the true status, which the reader of a stream may not get. */
         private FullHttpResponse forCaller(FullHttpResponse response) {
+            endObservation(response.status().code());
             return use == Use.STREAM ? ServerSentEvents.forReader(requireNonNull(request), response) : response;
         }
 
@@ -291,6 +316,7 @@ public final class HttpListener implements AutoCloseable {
             if (GatewayHealth.isProbe(head.method(), path)) {
                 use = Use.PROBE;
             } else {
+                observation = api.observe(head.headers());
                 api.authorize(head.headers());
                 if (!api.isPublic()) {
                     use = ServerSentEvents.isStream(head.method(), path) ? Use.STREAM : Use.CALL;
@@ -340,7 +366,8 @@ public final class HttpListener implements AutoCloseable {
             setTimer(null);
             CompletableFuture<Void> answering = use == Use.PROBE
                     ? health.answer(path(head), calls).thenAccept(this::respond)
-                    : CompletableFuture.runAsync(() -> api.handle(head, bytes, this), calls);
+                    : CompletableFuture.runAsync(
+                            () -> requireNonNull(observation).scoped(() -> api.handle(head, bytes, this)), calls);
             var unused = answering.exceptionally(failure -> {
                 log.accept("an HTTP request has failed: " + failure.getCause());
                 respond(new HttpProblem(
@@ -403,6 +430,7 @@ public final class HttpListener implements AutoCloseable {
         }
 
         private void beginStream() {
+            endObservation(HttpResponseStatus.OK.code());
             isStreaming = true;
             HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
             head.headers()
@@ -475,6 +503,7 @@ public final class HttpListener implements AutoCloseable {
             pipelined.forEach(ReferenceCountUtil::release);
             pipelined.clear();
             if (!isCalling) {
+                endObservation(HttpObservation.CALLER_LEFT);
                 connections.remove(this);
             }
         }

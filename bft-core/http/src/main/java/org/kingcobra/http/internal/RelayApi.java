@@ -31,12 +31,15 @@ import org.kingcobra.bft.idempotency.IdempotencyService;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
 import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.observe.RequestLabels;
+import org.kingcobra.bft.internal.observe.RequestLabels.ClaimedName;
 import org.kingcobra.bft.internal.runtime.Relay;
 import org.kingcobra.bft.internal.typed.ReadEvents;
 import org.kingcobra.bft.internal.util.CallScope;
 import org.kingcobra.bft.internal.util.Wire;
 import org.kingcobra.bft.internal.wire.CoreCommandProto;
 import org.kingcobra.bft.internal.wire.LinkRelayReply;
+import org.kingcobra.bft.internal.wire.OrderedRead;
 import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.ApiSchema;
 
@@ -50,6 +53,7 @@ public final class RelayApi extends GatewayApi {
 
     private final Client client;
     private final Relay relay;
+    private final RequestLabels labels;
     private final List<String> services;
     private final Consumer<ClientException> onEnded;
 
@@ -65,6 +69,7 @@ public final class RelayApi extends GatewayApi {
     public RelayApi(Client client, List<String> services, Consumer<ClientException> onEnded) {
         this.client = client;
         this.relay = Relay.of(client);
+        this.labels = new RequestLabels(client);
         this.services = services;
         this.onEnded = onEnded;
         this.schema = CacheBuilder.newBuilder()
@@ -89,7 +94,7 @@ public final class RelayApi extends GatewayApi {
     @Override
     void handle(HttpRequest request, ByteString body, HttpApi.Exchange exchange) {
         try {
-            exchange.respond(route(request, body));
+            exchange.respond(route(request, body, exchange));
         } catch (HttpProblem problem) {
             exchange.respond(problem.response());
         } catch (ClientException | UncheckedExecutionException e) {
@@ -106,7 +111,8 @@ public final class RelayApi extends GatewayApi {
         }
     }
 
-    private FullHttpResponse route(HttpRequest request, ByteString body) throws HttpProblem, InterruptedException {
+    private FullHttpResponse route(HttpRequest request, ByteString body, HttpApi.Exchange exchange)
+            throws HttpProblem, InterruptedException {
         HttpMethod method = request.method();
         if (!new QueryStringDecoder(request.uri()).path().equals(PATH)) {
             throw new HttpProblem(
@@ -115,8 +121,16 @@ public final class RelayApi extends GatewayApi {
                     "This gateway only relays signed envelopes. Post them to " + PATH + ".");
         } else if (method.equals(HttpMethod.POST)) {
             CallScope scope = CallScope.current();
-            return HttpApi.response(HttpResponseStatus.OK, HttpApi.RECEIPT, receipt(accepted(body), scope));
+            Envelope envelope = accepted(body);
+            String name = isObserved() ? nameOf(envelope.operations().get(0)) : "";
+            var unused = labels.lookUp(name);
+            try {
+                return HttpApi.response(HttpResponseStatus.OK, HttpApi.RECEIPT, receipt(envelope, scope));
+            } finally {
+                labels.serviceOf(name).ifPresent(service -> exchange.name(service, name));
+            }
         } else if (method.equals(HttpMethod.GET)) {
+            exchange.name("(gateway)", "relay");
             ByteString json = JsonText.of(Map.of("operation", Long.toString(relay.freshOperation())));
             return HttpApi.response(HttpResponseStatus.OK, HttpApi.JSON, json);
         }
@@ -132,6 +146,19 @@ public final class RelayApi extends GatewayApi {
                 .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, HttpHeaderNames.CONTENT_TYPE)
                 .setInt(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, PREFLIGHT_SECONDS);
         return response;
+    }
+
+    private static String nameOf(RequestedOperation operation) {
+        if (operation.service() != CoreCommands.TAG) {
+            return ClaimedName.of(operation.service(), operation.payload()).name();
+        }
+        try {
+            OrderedRead read = Wire.parse(CoreCommandProto.getDefaultInstance(), operation.payload())
+                    .getRead();
+            return ClaimedName.of(read.getService(), read.getQuery()).name();
+        } catch (InvalidProtocolBufferException e) {
+            return "";
+        }
     }
 
     private Envelope accepted(ByteString body) throws HttpProblem {

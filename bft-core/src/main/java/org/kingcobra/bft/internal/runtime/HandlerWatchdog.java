@@ -56,11 +56,12 @@ public final class HandlerWatchdog implements HandlerObserver {
         running.setRelease(null);
     }
 
-    /** Starts its thread, which runs until {@link #stop}. */
-    public synchronized void start() {
+    /** Starts its thread, which runs until {@link #stop}. That thread also runs the given check once a second. */
+    public synchronized void start(Runnable check) {
         left();
         timer = Executors.newSingleThreadScheduledExecutor(Workers.named("watchdog-" + replicaId));
         var unused = timer.scheduleWithFixedDelay(() -> Workers.guarded(this::onSecond), 1, 1, TimeUnit.SECONDS);
+        var unusedCheck = timer.scheduleWithFixedDelay(() -> Workers.guarded(check), 1, 1, TimeUnit.SECONDS);
     }
 
     public synchronized void stop() {

@@ -79,6 +79,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     private final int replicaId;
     private final LongSupplier clockMicros;
+    private final HealthLog healthLog;
     private final AtomicLongArray counts = new AtomicLongArray(Count.values().length);
     private final AtomicLongArray levels = new AtomicLongArray(Level.values().length);
     private final Map<Integer, VoterProgress> progressByReplica = new ConcurrentHashMap<>();
@@ -107,7 +108,6 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private final ChainHead[] heads =
             Collections.nCopies(HEADS_KEPT, ChainHead.NONE).toArray(ChainHead[]::new);
     private volatile ChainHead lastHead = ChainHead.NONE;
-    private boolean isSplit;
     private long stableSequence;
     private long differingPeers;
     private volatile Split.Trace trace = Split.Trace.NONE;
@@ -117,6 +117,11 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     private Map<Integer, ClientId> keys = Map.of();
 
     ReplicaMonitor(int replicaId, LongSupplier clockMicros) {
+        this(replicaId, clockMicros, new HealthLog(replicaId, LOG));
+    }
+
+    ReplicaMonitor(int replicaId, LongSupplier clockMicros, HealthLog healthLog) {
+        this.healthLog = healthLog;
         this.replicaId = replicaId;
         this.clockMicros = clockMicros;
     }
@@ -179,6 +184,7 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         health = Health.STARTING;
         isStopped = false;
         syncBegunMicros = NEVER;
+        healthLog.starting();
         replacedLeaders = 0;
         completedTerms = 0;
         forgetHeads();
@@ -193,6 +199,15 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     /** A meter that reports to this monitor's listeners. */
     RequestMeter requestMeter(ThreadTime clock) {
         return new RequestMeter(clock, listeners);
+    }
+
+    HealthLog healthLog() {
+        return healthLog;
+    }
+
+    /** Logs a change of health. The watchdog's thread calls this too, because a blocked loop cannot. */
+    void logHealth() {
+        healthLog.update(this::health, levels.get(Level.SEQUENCE.ordinal()));
     }
 
     void stopped() {
@@ -301,11 +316,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
 
     void diverged(long sequence) {
         add(Count.DIVERGENCES, 1);
-        LOG.error(
-                "replica {} has diverged from its peers after batch {}, and fetches their state: a service is not deterministic. See "
-                        + Split.PAGE,
-                replicaId,
-                sequence);
+        health = Health.DIVERGED;
+        healthLog.update(() -> Health.DIVERGED, sequence); // It may be over before the next sample.
     }
 
     void received(int from, Message message) {
@@ -391,24 +403,6 @@ public final class ReplicaMonitor implements ReplicaMetrics {
     /** Any thread may call this. */
     public void setOutnumbered(boolean outnumbered) {
         isOutnumbered = outnumbered;
-    }
-
-    /** Whether this replica's results or state differ from those of too many of these voters. It logs the start of a split. */
-    private boolean isSplit(List<VoterProgress> voters, GroupSize size) {
-        boolean wasSplit = isSplit;
-        boolean resultsDiffer = compareHeads(voters, size);
-        isSplit = resultsDiffer || compareStates(voters, size);
-        if (isSplit && !wasSplit) {
-            LOG.error(
-                    "replica {} has {}, up to batch {}: a service is not deterministic, or its code differs. Leave it running, and follow "
-                            + Split.PAGE,
-                    replicaId,
-                    resultsDiffer
-                            ? "other results than more than " + size.f() + " of its peers"
-                            : "another state than so many of its peers that no checkpoint can become stable",
-                    lastHead.sequence());
-        }
-        return isSplit;
     }
 
     /** Whether other states keep these voters from a quorum for one of this replica's checkpoints. The group then soon stands still. */
@@ -513,16 +507,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             return;
         }
         OrderingReplica order = node.order().orElse(null);
-        if (order == null && health != Health.DISK_FULL) {
-            LOG.error(
-                    "replica {} has a full disk, and does not vote: free disk space, and it continues by itself",
-                    replicaId);
-        } else if (order != null && health == Health.DISK_FULL) {
-            LOG.info("replica {} has free disk space again", replicaId);
-        }
         if (order == null) {
             sampledMicros = nowMicros;
             health = pendingSyncMicros() >= HUNG_SYNC_MICROS ? Health.SLOW_DISK : Health.DISK_FULL;
+            logHealth();
             return;
         }
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
@@ -612,9 +600,10 @@ public final class ReplicaMonitor implements ReplicaMetrics {
         set(Level.LAG_BATCHES, Math.max(groupSequence, executed) - executed);
         set(Level.FAULTS_TOLERATED, size.f() - (size.n() - sound));
         sampledMicros = nowMicros;
-        found = isSplit(heard, size) ? Health.SPLIT : found;
+        found = compareHeads(heard, size) || compareStates(heard, size) ? Health.SPLIT : found;
         found = own == Health.DIVERGED ? own : found;
         health = isOutnumbered ? Health.OTHER_HISTORY : found;
+        logHealth();
     }
 
     private void set(Level level, long value) {

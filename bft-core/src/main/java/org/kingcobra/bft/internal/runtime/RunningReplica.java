@@ -207,7 +207,7 @@ public final class RunningReplica implements ReplicaHandle {
         checkState(previous == null || !previous.isAlive(), "expected replica %s to have stopped", replicaId);
         end(); // The disk is free once the previous thread has ended.
         monitor.starting();
-        watchdog.start();
+        watchdog.start(monitor::logHealth);
         Loop next = new Loop(setup);
         loop = next;
         stopReason = "";
@@ -262,6 +262,7 @@ public final class RunningReplica implements ReplicaHandle {
     /** Closes the log cleanly, and ends the thread. */
     public void close() {
         Optional.ofNullable(loop).ifPresent(Loop::close);
+        monitor.healthLog().stopped("it was closed");
         end();
     }
 
@@ -278,14 +279,15 @@ public final class RunningReplica implements ReplicaHandle {
         synchronized (replies) {
             stopReason = isRunning() ? reason : stopReason;
         }
+        monitor.healthLog().stopped(reason);
         stopListener.run();
         end();
     }
 
     /** Stops the replica because of a failure, and logs an error. */
     public void halt(String reason) {
+        monitor.healthLog().failed(reason);
         stop(reason);
-        LOG.error("replica {} stopped: {}", replicaId, reason);
     }
 
     @Override

@@ -42,7 +42,7 @@ public final class Workers implements Executor {
         return TimeUnit.NANOSECONDS.toMicros(System.nanoTime());
     }
 
-    static ThreadFactory named(String role) {
+    public static ThreadFactory named(String role) {
         return new ThreadFactoryBuilder()
                 .setNameFormat("kingcobra-" + role + "-%d")
                 .setDaemon(true)

@@ -2,11 +2,14 @@ package org.kingcobra.bft.internal.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,13 +30,19 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.metrics.ReplicaMeters;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
+import org.slf4j.Logger;
 
 class ReplicaMonitorTest {
     private static final long SILENT = -1;
     private static final List<Integer> VOTERS = List.of(0, 1, 2, 7);
 
     private long nowMicros;
-    private final ReplicaMonitor monitor = new ReplicaMonitor(0, () -> nowMicros);
+    private final List<String> lines = new ArrayList<>();
+    private final ReplicaMonitor monitor = new ReplicaMonitor(
+            0, () -> nowMicros, new HealthLog(0, Reflection.newProxy(Logger.class, (proxy, method, arguments) -> {
+                lines.add(method.getName() + " " + arguments[1]);
+                return null;
+            })));
 
     /** Health and faults tolerated, after the voters have reported these sequences for some seconds. */
     private String after(int seconds, long... executed) {
@@ -45,6 +54,34 @@ class ReplicaMonitorTest {
             monitor.sample(VOTERS, executed[0], Health.READY);
         }
         return monitor.health() + " " + monitor.level(Level.FAULTS_TOLERATED);
+    }
+
+    @Test
+    void eachChangeOfHealthIsOneLogLine() {
+        after(2, 5, SILENT, SILENT, SILENT);
+        after(3, 5, 5, 5, 5);
+        after(20, 5, 5, SILENT, SILENT);
+        after(3, 5, 5, 5, 5);
+        for (int second = 0; second < 100; second++) { // Only the watchdog's thread runs.
+            nowMicros += 1_000_000;
+            monitor.logHealth();
+        }
+        monitor.healthLog().failed("its disk failed");
+        monitor.logHealth();
+        monitor.healthLog().stopped("it was closed");
+        monitor.starting();
+
+        assertLinesMatch(
+                List.of(
+                        "info .* starting to no_quorum .*",
+                        "info replica 0 changes its health from no_quorum to ready after batch 5",
+                        "warn .* ready to no_quorum .*kingcobra status.*",
+                        "info .* no_quorum to ready .*",
+                        "warn .* ready to busy .*",
+                        "error .* busy to stuck .*",
+                        "error .* stuck to stopped: its disk failed",
+                        "info .* stopped to starting"),
+                lines);
     }
 
     @Test

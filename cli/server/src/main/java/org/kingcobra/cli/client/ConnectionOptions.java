@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.ClientNotPermittedException;
@@ -52,6 +53,13 @@ final class ConnectionOptions {
     @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for the group (default: 60)")
     private int timeoutSeconds = 60;
 
+    private UnaryOperator<Client> decorator = UnaryOperator.identity();
+
+    /** Wraps the client of each later connection. */
+    void decorate(UnaryOperator<Client> wrapper) {
+        decorator = wrapper;
+    }
+
     /** Work that needs a connection; returns an exit status. */
     interface Work {
         int run(TextClient client) throws UsageException, IOException;
@@ -93,7 +101,7 @@ final class ConnectionOptions {
         Identity identity = signer == null ? Identities.generate() : identity(config, signer);
         ClientOptions options =
                 ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
-        try (Client client = Clients.connect(config, identity, options)) {
+        try (Client client = decorator.apply(Clients.connect(config, identity, options))) {
             awaitGroup(client, onTimeout);
             return work.run(new TextClient(
                     client, identity, new AddressBook(config.keys().names()), allowed));

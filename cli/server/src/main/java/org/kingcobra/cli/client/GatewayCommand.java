@@ -2,6 +2,7 @@ package org.kingcobra.cli.client;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.micrometer.observation.ObservationRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -15,11 +16,15 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Address;
+import org.kingcobra.bft.Client;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.metrics.ClientObservations;
 import org.kingcobra.cli.UsageException;
+import org.kingcobra.cli.monitor.GatewayMonitor;
 import org.kingcobra.cli.mqtt.MqttBridge;
 import org.kingcobra.cli.mqtt.MqttOptions;
 import org.kingcobra.http.HttpGateway;
@@ -88,8 +93,30 @@ public final class GatewayCommand implements Callable<Integer> {
             description = "the number of consumers of the queue (default: 1, which keeps its order)")
     private int consumers = 1;
 
+    @Option(
+            names = "--monitor",
+            paramLabel = "HOST:PORT",
+            description = "serve /livez, /readyz and /metrics at this address (default: off)")
+    private @Nullable String monitor;
+
     @Override
     public Integer call() throws UsageException, IOException {
+        if (monitor == null) {
+            return run(ObservationRegistry.NOOP, client -> {});
+        }
+        Address address;
+        try {
+            address = Address.parse(monitor);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(SafeText.line("invalid --monitor: " + e.getMessage()));
+        }
+        try (GatewayMonitor port = new GatewayMonitor(new InetSocketAddress(address.host(), address.port()))) {
+            connection.decorate(client -> ClientObservations.observe(client, port.observations()));
+            return run(port.observations(), port::watch);
+        }
+    }
+
+    private int run(ObservationRegistry observations, Consumer<Client> onStarted) throws UsageException, IOException {
         Set<Verb> allowed;
         Optional<InetSocketAddress> address;
         Optional<BrokerBridge.Connector> connector;
@@ -105,7 +132,7 @@ public final class GatewayCommand implements Callable<Integer> {
                     .map(this::address);
             connector = Optional.ofNullable(broker).map(GatewayCommand::connector);
             sensors = mqtt.check(System.getenv());
-            web = http.check(System.getenv());
+            web = http.check(System.getenv()).map(builder -> builder.observations(observations));
         } catch (IllegalArgumentException e) {
             throw new UsageException(SafeText.line(String.valueOf(e.getMessage())));
         }
@@ -133,6 +160,7 @@ public final class GatewayCommand implements Callable<Integer> {
                 if (readings != null) {
                     awaitMqtt(readings, client);
                 }
+                onStarted.accept(client.client());
                 throw client.ended().join();
             }
         });

@@ -258,6 +258,24 @@ class AlertRulesTest {
         assertCritical(alerts);
     }
 
+    /** A series is absent until the first request of its type, and that request may already fail. */
+    @ParameterizedTest
+    @CsvSource({
+        "_x10 3, HandlerFails",
+        "_x8 NaN 0 60, HandlerFails",
+        "_x9 NaN NaN, ''",
+        "0+60x10, ''",
+        "_x9 9000 9060, ''"
+    })
+    void onlyARecentExceptionOfAHandlerRaisesItsAlert(String ages, String alerts) throws Exception {
+        group("kingcobra", "ready ready ready ready", "");
+        String share = "job=\"kingcobra\",instance=\"r0\",service=\"cake\",request=\"Share\"";
+        add("kingcobra_request_failure_age_seconds", share, ages);
+        add("kingcobra_requests_total", share + ",outcome=\"invalid\"", "0+9000x10");
+        add("kingcobra_requests_total", share + ",outcome=\"refused\"", "0+9000x10");
+        assertFiring(".+", alerts);
+    }
+
     @Test
     void aKeyRotationAndStoppedGatewaysPageNobody() throws Exception {
         String old = "job=\"kingcobra\",instance=\"old\"";

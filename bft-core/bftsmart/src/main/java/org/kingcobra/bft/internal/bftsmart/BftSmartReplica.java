@@ -82,7 +82,7 @@ final class BftSmartReplica implements ReplicaHandle, OrderedReplica {
                         mounts,
                         ExecutionLimits.SEQUENTIAL.withinHeap(heapBytes, /* isOnDisk= */ false))
                 .observedBy(watchdog);
-        watchdog.start();
+        watchdog.start(() -> {});
         this.verified = CacheBuilder.newBuilder()
                 .maximumWeight(HeapShares.ofThisMachine(n).verified())
                 .weigher((Digest digest, Envelope envelope) -> envelope.memoryBytes())
