@@ -116,10 +116,13 @@ buildah from "${offline[@]}" --name replica localhost/kingcobra
 entry=$(buildah inspect --format '{{index .OCIv1.Config.Entrypoint 0}}' replica)
 buildah run "${@:2}" --workingdir /tmp replica /bin/bash -euxc '
     [ "$(id -u)" = 10001 ]
-    "$0" init --dir group --replicas 1 --hosts 127.0.0.1
+    kingcobra init --dir group --replicas 1 --hosts 127.0.0.1
     "$0" replica --id 0 &
     trap "kill $!" EXIT
-    "$0" client --timeout 200 --as authority mint 3 alice' "$entry"
+    kingcobra client --timeout 200 --as authority mint 3 alice
+    trap - EXIT
+    kill $!
+    wait $!' "$entry"
 echo PASS
 END
     mounts=("${mounts[@]/%/:ro}")

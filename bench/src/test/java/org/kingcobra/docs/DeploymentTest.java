@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
@@ -13,26 +14,19 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.google.common.base.Splitter;
-import com.google.common.collect.Lists;
+import com.google.common.collect.Streams;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Service;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
-import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.launcher.Launcher;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -58,25 +52,30 @@ class DeploymentTest {
             })
             .build();
 
-    private static String text(String file) throws IOException {
+    static String text(String file) throws IOException {
         return Files.readString(FOLDER.resolve(file));
     }
 
-    private static List<HasMetadata> parse(String yaml, Class<?>... types) {
-        List<Object> documents =
-                Lists.newArrayList(new Load(LoadSettings.builder().build()).loadAllFromString(yaml));
-        assertEquals(types.length, documents.size());
-        return IntStream.range(0, types.length)
-                .mapToObj(i -> {
-                    Map<?, ?> document = (Map<?, ?>) documents.get(i);
-                    assertEquals(HasMetadata.getApiVersion(types[i]), document.get("apiVersion"));
-                    assertEquals(HasMetadata.getKind(types[i]), document.get("kind"));
-                    return (HasMetadata) STRICT.convertValue(document, types[i]);
+    /** The documents of this kind. It throws if one has an unknown field, or a value of the wrong type. */
+    static <T extends HasMetadata> List<T> parse(String yaml, Class<T> type) {
+        return documents(yaml)
+                .filter(document ->
+                        HasMetadata.getKind(type).equals(document.path("kind").asText()))
+                .map(document -> {
+                    assertEquals(
+                            HasMetadata.getApiVersion(type),
+                            document.path("apiVersion").asText());
+                    return STRICT.convertValue(document, type);
                 })
                 .toList();
     }
 
-    private static void assertParses(Stream<String> arguments) {
+    static Stream<JsonNode> documents(String yaml) {
+        return Streams.stream(new Load(LoadSettings.builder().build()).loadAllFromString(yaml))
+                .map(STRICT::valueToTree);
+    }
+
+    static void assertParses(Stream<String> arguments) {
         CommandLine line = Launcher.COMMANDS.parser();
         assertTrue(line.parseArgs(arguments.toArray(String[]::new)).hasSubcommand());
     }
@@ -87,71 +86,8 @@ class DeploymentTest {
     }
 
     @Test
-    void replicasStartTogetherAndFailApart() throws IOException {
-        List<HasMetadata> all =
-                parse(text("replicas.yaml"), Service.class, PodDisruptionBudget.class, StatefulSet.class);
-        var service = ((Service) all.get(0)).getSpec();
-        var budget = ((PodDisruptionBudget) all.get(1)).getSpec();
-        var set = ((StatefulSet) all.get(2)).getSpec();
-        var pod = set.getTemplate().getSpec();
-        assertEquals("None", service.getClusterIP());
-        assertTrue(service.getPublishNotReadyAddresses());
-        assertEquals(all.get(0).getMetadata().getName(), set.getServiceName());
-        assertEquals("Parallel", set.getPodManagementPolicy());
-        assertEquals(1, budget.getMaxUnavailable().getIntVal());
-
-        var hosts = pod.getAffinity()
-                .getPodAntiAffinity()
-                .getRequiredDuringSchedulingIgnoredDuringExecution()
-                .get(0);
-        var zones = pod.getTopologySpreadConstraints().get(0);
-        assertEquals("kubernetes.io/hostname", hosts.getTopologyKey());
-        assertEquals("DoNotSchedule", zones.getWhenUnsatisfiable());
-        int mostInAZone = (set.getReplicas() - zones.getMaxSkew()) / zones.getMinDomains() + zones.getMaxSkew();
-        assertEquals(new GroupSize(set.getReplicas()).f(), mostInAZone);
-        assertEquals(service.getSelector(), set.getTemplate().getMetadata().getLabels());
-        Stream.of(set.getSelector(), budget.getSelector(), hosts.getLabelSelector(), zones.getLabelSelector())
-                .forEach(selector -> assertEquals(service.getSelector(), selector.getMatchLabels()));
-
-        Container replica = pod.getContainers().get(0);
-        assertParses(replica.getArgs().stream());
-        assertEquals("/livez", replica.getLivenessProbe().getHttpGet().getPath());
-        assertEquals("/readyz", replica.getReadinessProbe().getHttpGet().getPath());
-        assertTrue(replica.getArgs()
-                .contains("--monitor=0.0.0.0:" + replica.getPorts().get(1).getContainerPort()));
-        assertTrue(pod.getVolumes().stream().allMatch(volume -> volume.getSecret() == null), "pods share no key");
-    }
-
-    @Test
-    void thePolicyOpensEachPortOfAReplicaToNamedSourcesOnly() throws IOException {
-        var policy = ((NetworkPolicy)
-                        parse(text("network-policy.yaml"), NetworkPolicy.class).get(0))
-                .getSpec();
-        var pod = ((StatefulSet)
-                        parse(text("replicas.yaml"), Service.class, PodDisruptionBudget.class, StatefulSet.class)
-                                .get(2))
-                .getSpec()
-                .getTemplate();
-        assertEquals(pod.getMetadata().getLabels(), policy.getPodSelector().getMatchLabels());
-        assertEquals(
-                pod.getSpec().getContainers().get(0).getPorts().stream()
-                        .map(port -> port.getName())
-                        .toList(),
-                policy.getIngress().stream()
-                        .flatMap(rule -> rule.getPorts().stream())
-                        .map(port -> port.getPort().getStrVal())
-                        .toList());
-        assertTrue(
-                policy.getIngress().stream().noneMatch(rule -> rule.getFrom().isEmpty()),
-                "an empty list admits everybody");
-        assertEquals(
-                policy.getPodSelector(),
-                policy.getIngress().get(0).getFrom().get(0).getPodSelector());
-    }
-
-    @Test
     void eachPodOfTheJobRunsItsOwnPart() throws IOException {
-        var job = ((Job) parse(text("simulation.yaml"), Job.class).get(0)).getSpec();
+        var job = parse(text("simulation.yaml"), Job.class).get(0).getSpec();
         Container simulation = job.getTemplate().getSpec().getContainers().get(0);
         assertEquals("Indexed", job.getCompletionMode());
         assertTrue(arguments(simulation).anyMatch("--index=3"::equals));

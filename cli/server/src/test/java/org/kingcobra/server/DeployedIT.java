@@ -20,7 +20,8 @@ class DeployedIT {
     }
 
     @Test
-    void theImageRunsAReplicaWithoutPrivileges(@TempDir Path folder) throws IOException, InterruptedException {
+    void theImageRunsAReplicaWithoutPrivilegesAndStopsItCleanly(@TempDir Path folder)
+            throws IOException, InterruptedException {
         run("image", folder);
     }
 

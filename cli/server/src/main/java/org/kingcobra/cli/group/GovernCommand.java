@@ -84,6 +84,15 @@ public final class GovernCommand implements Callable<Integer> {
     @Option(names = "--as", paramLabel = "NAME", description = "sign with the key NAME.p12 (default: authority)")
     private String signer = GroupConfig.AUTHORITY;
 
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "write the updated group.yaml here, as when --config is read-only (default: --config)")
+    private Optional<Path> out = Optional.empty();
+
+    /** Whether the group file could not be updated. */
+    private boolean isFileStale;
+
     @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long a change may take (default: 300)")
     private int timeoutSeconds = 300;
 
@@ -201,7 +210,8 @@ public final class GovernCommand implements Callable<Integer> {
             name = "refresh",
             description = "Brings group.yaml up to date with the changes that others have completed.")
     int refresh() throws UsageException {
-        return run(authority -> describe(record(authority, authority.configuration())));
+        int status = run(authority -> describe(record(authority, authority.configuration())));
+        return isFileStale ? ExitCode.GROUP_FAILED : status;
     }
 
     @Command(name = "admit", description = "Admits the party of a card, with its replica.")
@@ -597,10 +607,13 @@ public final class GovernCommand implements Callable<Integer> {
                 }
             });
             GroupConfig moved = config.withAddresses(addresses);
-            moved.save(group.file());
-            moved.withChain(authority.chain(config.chain())).save(group.file());
+            Path file = out.orElse(group.file());
+            moved.save(file);
+            moved.withChain(authority.chain(config.chain())).save(file);
         } catch (GroupStartException | ClientException | IllegalArgumentException e) {
-            warn("the change is in force, but the file is out of date until 'govern await': " + e.getMessage());
+            isFileStale = true;
+            warn("the configuration is active, but the group file was not updated: " + e.getMessage()
+                    + ". Run 'govern refresh', or 'govern --out FILE refresh' if the file is read-only");
         }
         return changed;
     }

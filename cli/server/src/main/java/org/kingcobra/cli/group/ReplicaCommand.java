@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Durability;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.internal.text.SafeText;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.ServiceOptions;
@@ -99,6 +101,14 @@ public final class ReplicaCommand implements Callable<Integer> {
             description = "serve /livez, /readyz and /metrics at this address (default: off)")
     private Optional<String> monitor = Optional.empty();
 
+    @Option(
+            names = "--idle-after-leaving",
+            description =
+                    "do not exit after leaving the group; for a supervisor that restarts every process, such as Kubernetes")
+    private boolean idlesAfterLeaving;
+
+    private volatile boolean isTerminating;
+
     @Mixin
     private ServiceOptions services;
 
@@ -139,16 +149,37 @@ public final class ReplicaCommand implements Callable<Integer> {
         List<Mount> mounts = services.checkedMounts(config.services(), Optional.of(config.genesis()));
         Optional<Address> watched = GroupFileOptions.checked(() -> monitor.map(Address::parse));
         try (MonitorServer http = watched.isPresent()
-                        ? new MonitorServer(new InetSocketAddress(
-                                watched.get().host(), watched.get().port()))
-                        : null;
-                ReplicaServer server = Replicas.join(config, id, options, mounts.toArray(Mount[]::new))) {
-            if (http != null) {
-                http.watch(server.metrics(), data.orElse(config.keyFolder()));
-                http.watchServices(server, config);
+                ? new MonitorServer(new InetSocketAddress(
+                        watched.get().host(), watched.get().port()))
+                : null) {
+            if (!idlesAfterLeaving || !isIdReused(config, options)) {
+                try (ReplicaServer server = Replicas.join(config, id, options, mounts.toArray(Mount[]::new))) {
+                    if (http != null) {
+                        http.watch(server.metrics(), data.orElse(config.keyFolder()));
+                        http.watchServices(server, config);
+                    }
+                    int status = serve(server);
+                    if (status != ExitCode.OK || !idlesAfterLeaving || isTerminating) {
+                        return status;
+                    }
+                }
             }
-            return serve(server);
+            if (http != null) {
+                http.reportLeft();
+            }
+            say("has left the group, and idles: uninstall it");
+            new CountDownLatch(1).await();
+            return ExitCode.OK;
         }
+    }
+
+    /** Whether this replica has left, and a later one has its id. */
+    private boolean isIdReused(GroupConfig config, ReplicaOptions options) {
+        ClientId own = options.identity().orElseThrow().id();
+        var newest = config.chain().newest();
+        return config.chain().lastWith(own).isPresent()
+                && newest.replicaIdOf(own) < 0
+                && newest.key(id).isPresent();
     }
 
     private int idOfKey(GroupConfig config) {
@@ -157,7 +188,10 @@ public final class ReplicaCommand implements Callable<Integer> {
                 config.keys().has(name),
                 "there is no %s: name the replica with --id, or its key with --key",
                 config.keyFile(name));
-        int found = config.chain().newest().replicaIdOf(config.identity(name).id());
+        ClientId own = config.identity(name).id();
+        // A replica that has just handed over still serves its peers, and may have to start again.
+        int found =
+                config.chain().lastWith(own).map(last -> last.replicaIdOf(own)).orElse(-1);
         checkArgument(
                 found >= 0,
                 "no replica in group.yaml has the key %s: run kingcobra govern refresh, or name another with --key",
@@ -194,7 +228,13 @@ public final class ReplicaCommand implements Callable<Integer> {
     }
 
     private int serve(ReplicaServer server) throws InterruptedException {
-        Runtime.getRuntime().addShutdownHook(new Thread(server::close, "kingcobra-shutdown"));
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> {
+                            isTerminating = true;
+                            server.close();
+                        },
+                        "kingcobra-shutdown"));
         say("listens");
         if (server.awaitReady(ChronoUnit.FOREVER.getDuration())) {
             say("is ready");

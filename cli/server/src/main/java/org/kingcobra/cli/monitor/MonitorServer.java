@@ -25,6 +25,7 @@ public final class MonitorServer implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final ServiceMeters services = new ServiceMeters();
     private final HttpPort port;
+    private volatile boolean hasLeft;
     private volatile Supplier<Health> health = () -> Health.STARTING;
 
     /** Answers at once, so that a replica is live while it loads its files. */
@@ -57,6 +58,11 @@ public final class MonitorServer implements AutoCloseable {
         services.start(replica, config);
     }
 
+    /** Reports from now on that the replica has left its group. It stays live, because a restart would not help. */
+    public void reportLeft() {
+        hasLeft = true;
+    }
+
     int port() {
         return port.port();
     }
@@ -66,6 +72,9 @@ public final class MonitorServer implements AutoCloseable {
     }
 
     private FullHttpResponse answer(String path) {
+        if (hasLeft) {
+            return HttpPort.text(status(path.equals("/livez")), "left\n");
+        }
         Health now = health.get();
         String state = now.name().toLowerCase(Locale.ROOT) + "\n";
         return switch (path) {

@@ -1,0 +1,32 @@
+{{- /* values.schema.json checks each value alone. This file checks the rest, and renders nothing. */ -}}
+{{- if not (regexMatch "^[a-z][-a-z0-9]{0,44}$" .Release.Name) }}
+{{- fail "the release's name becomes a host name: begin it with a letter, and use at most 45 letters, digits and hyphens" }}
+{{- end }}
+{{- with .Values }}
+{{- $_ := required "image.repository is missing: name the image that you have built" .image.repository }}
+{{- $_ = required "group.name is missing: give all releases of a group the same one" .group.name }}
+{{- $_ = required "group.existingConfigMap is missing: name the ConfigMap with group.yaml" .group.existingConfigMap }}
+{{- if and .application.volume (not .application.classes) }}
+{{- fail "application.volume has jars, but no service would run: add application.classes" }}
+{{- end }}
+{{- if and .backup.enabled (not .replica.enabled) }}
+{{- fail "backup.enabled needs a replica's key: move it to a release with a replica" }}
+{{- end }}
+{{- with .history }}
+{{- if and (or .maxAge .maxSize) (not .enabled) }}
+{{- fail "history.maxAge and history.maxSize have no effect: remove them, or set history.enabled" }}
+{{- end }}
+{{- if and .maxSize (not .persistence.existingClaim) (ge (include "kingcobra.bytes" .maxSize | int64) (include "kingcobra.bytes" .persistence.size | int64)) }}
+{{- fail "the volume would fill before history.maxSize applies: keep that below history.persistence.size" }}
+{{- end }}
+{{- end }}
+{{- range $part, $values := pick . "replica" "gateway" }}
+{{- $isInternal := eq .service.type "ClusterIP" }}
+{{- if and $isInternal .service.nodePort }}
+{{- fail (printf "%s.service.nodePort has no effect: set the type NodePort" $part) }}
+{{- end }}
+{{- if and .enabled (not $isInternal) $.Values.networkPolicy.enabled (not (get $.Values.networkPolicy (print $part "From") | toJson | contains "ipBlock")) }}
+{{- fail (printf "%s.service.type opens a port that the network policy closes: add an ipBlock to networkPolicy.%sFrom" $part $part) }}
+{{- end }}
+{{- end }}
+{{- end }}
