@@ -219,8 +219,11 @@ class RequestMetricsTest {
     @Test
     void aCancelledCallIsWithdrawnAndCounted() {
         List<CompletableFuture<Reply>> pending = new ArrayList<>();
-        pending.add(
-                new CallFuture<>(outcome -> CallFuture.cancelWith(pending.get(0), new NotSentException("withdrawn"))));
+        NotSentException withdrawn = new NotSentException("withdrawn");
+        pending.add(new CallFuture<>(outcome -> {
+            outcome.accept(withdrawn);
+            CallFuture.cancelWith(pending.get(0), withdrawn);
+        }));
         Client silent = Reflection.newProxy(Client.class, (proxy, method, arguments) -> pending.get(0));
 
         assertTrue(ClientObservations.observe(silent, observations)
