@@ -1,5 +1,8 @@
 package org.kingcobra.bench;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +16,8 @@ import org.kingcobra.bench.compare.MeasuredService;
 import org.kingcobra.bench.hosts.CheckCallsCommand;
 import org.kingcobra.bench.hosts.RecordCallsCommand;
 import org.kingcobra.bench.jmh.Microbenchmarks;
+import org.kingcobra.bench.load.LoadOptions;
+import org.kingcobra.bench.load.LoadRun;
 import org.kingcobra.bench.measure.BenchRow;
 import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bench.peer.SilentRunner;
@@ -29,22 +34,29 @@ import org.kingcobra.cli.UsageException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 @Command(
         name = "bench",
-        description = "Measures rate, latency and the cost of a faulty leader. It also measures Raft or "
-                + "your own service.",
+        description = "Measures throughput and latency, of your own group or of the library. "
+                + "With --operation it loads your group at a fixed rate or in a sweep. "
+                + "Otherwise it runs the built-in workloads, also beside Raft.",
+        sortOptions = false,
         subcommands = {FaultsCommand.class, YcsbCommand.class, RecordCallsCommand.class, CheckCallsCommand.class},
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Standard output is three sentences and the table, or one JSON object. docs/reference/benchmarks.md "
-                    + "explains each row.",
+            "Examples:",
+            "  kingcobra bench --operation shop.Restocking --as alice --rate 500",
+            "  kingcobra bench --operation shop.Restocking --service shop.Inventory",
+            "  kingcobra bench --only application",
             "",
-            "Exit status: 0 if all was measured, 2 for wrong usage, 3 if a group fails."
+            "Standard output is a summary and a table, or one JSON object. docs/how-to/measure.md has the steps, and docs/reference/benchmarks.md explains each row.",
+            "",
+            "Exit status: 0 if all was measured, 1 if no operation succeeded, 2 for wrong usage, 3 if a group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class BenchCommand implements Callable<Integer> {
@@ -53,7 +65,10 @@ public final class BenchCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--quick", description = "use shorter windows")
+    @Mixin
+    private LoadOptions load;
+
+    @Option(names = "--quick", description = "measure for a shorter time")
     private boolean quick;
 
     @Option(
@@ -87,13 +102,16 @@ public final class BenchCommand implements Callable<Integer> {
             description = "compare with another build of KingCobra: a built checkout, or its class path")
     private @Nullable String against;
 
-    @Mixin
-    private MeasuredService.Options service;
+    @Option(
+            names = "--payload",
+            paramLabel = "BYTES",
+            description = "measure an echo service whose requests and replies have this size, such as 0 or 1024")
+    private @Nullable Integer payloadBytes;
 
     @Option(
             names = "--html",
             paramLabel = "FILE",
-            description = "also draw throughput, latency and group sizes as one page")
+            description = "also write a page that plots latency against throughput")
     private @Nullable Path html;
 
     @Option(
@@ -110,35 +128,53 @@ public final class BenchCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws UsageException {
-        checkOptions();
         if (html != null) {
             OutputFile.check(html);
         }
-        var unusedService = service.load(); // A mistake is reported before anything runs.
-        Comparison.Settings settings = new Comparison.Settings(
-                against == null ? Optional.empty() : Optional.of(ClassPaths.other(against)),
-                serviceOptions(),
-                html != null,
-                notice -> spec.commandLine().getErr().println("kingcobra: " + notice));
+        List<String> given = spec.commandLine().getParseResult().matchedOptions().stream()
+                .map(OptionSpec::longestName)
+                .toList();
         try {
-            Report report = SilentRunner.call(() -> measure(settings));
-            print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
-            if (html != null) {
-                OutputFile.write(html, BenchPage.of(report));
-            }
-            return ExitCode.OK;
+            return given.stream().anyMatch(this::isLoadOption) ? measureOperation(given) : measureLibrary();
         } catch (LoadFailedException e) {
             spec.commandLine().getErr().println("kingcobra: " + e.getMessage());
             return ExitCode.GROUP_FAILED;
         }
     }
 
-    /** The JVM of each build loads the user's classes again. */
-    private List<String> serviceOptions() {
-        return Stream.of("--service", "--class-path", "--operation", "--payload")
-                .flatMap(name ->
-                        spec.findOption(name).originalStringValues().stream().map(value -> name + "=" + value))
-                .toList();
+    private boolean isLoadOption(String name) {
+        return requireNonNull(spec.mixins().get("load")).optionsMap().containsKey(name);
+    }
+
+    private int measureOperation(List<String> given) throws UsageException {
+        String first = given.stream().filter(this::isLoadOption).findFirst().orElseThrow();
+        for (String name : given) {
+            expect(
+                    isLoadOption(name) || List.of("--quick", "--json", "--html").contains(name),
+                    "either " + first + " for your own operation, or " + name + " for the built-in workloads");
+        }
+        expect(
+                !given.contains("--service") || !(given.contains("--config") || given.contains("--keys")),
+                "either --service for a temporary group, or --config and --keys for a running one");
+        if (quick) {
+            load.shorten();
+        }
+        return new LoadRun(load, spec.commandLine().getOut(), spec.commandLine().getErr()).run(json, html);
+    }
+
+    private int measureLibrary() throws UsageException {
+        checkOptions();
+        Comparison.Settings settings = new Comparison.Settings(
+                against == null ? Optional.empty() : Optional.of(ClassPaths.other(against)),
+                payloadBytes == null ? List.of() : List.of(payloadBytes.toString()),
+                html != null,
+                notice -> spec.commandLine().getErr().println("kingcobra: " + notice));
+        Report report = SilentRunner.call(() -> measure(settings));
+        print(json ? JsonReport.of(report) + "\n" : TextTable.of(report));
+        if (html != null) {
+            OutputFile.write(html, BenchPage.of(report));
+        }
+        return ExitCode.OK;
     }
 
     /** The parts and rows to measure. */
@@ -149,7 +185,7 @@ public final class BenchCommand implements Callable<Integer> {
         Stream<Section> parts;
         if (html != null) {
             parts = Stream.of(Section.SUMMARY, Section.SIZES);
-        } else if (!service.isEmpty() || service.payloadBytes().isPresent()) {
+        } else if (payloadBytes != null) {
             parts = Stream.of(Section.SUMMARY);
         } else if (against != null) {
             parts = Stream.of(Section.SUMMARY, Section.EMBEDDED);
@@ -172,24 +208,20 @@ public final class BenchCommand implements Callable<Integer> {
         expect(List.of("smart", "bftsmart").contains(engine), "--engine smart or bftsmart, got " + engine);
         expect(coins == null || coins >= COINS_MIN, "--coins of at least " + COINS_MIN + ", got " + coins);
 
+        expect(
+                payloadBytes == null || (payloadBytes >= 0 && payloadBytes <= MeasuredService.PAYLOAD_BYTES_MAX),
+                "--payload of 0 to " + MeasuredService.PAYLOAD_BYTES_MAX + " bytes, got " + payloadBytes);
         checkCombination();
     }
 
     private void checkCombination() {
         expect(
-                !jmh
-                        || (only.isEmpty()
-                                && against == null
-                                && html == null
-                                && serviceOptions().isEmpty()),
-                "--jmh without --only, --against, --html, --payload and --service");
+                !jmh || (only.isEmpty() && against == null && html == null && payloadBytes == null),
+                "--jmh without --only, --against, --html and --payload");
         List<Section> parts =
                 selection().stream().flatMap(name -> Section.of(name).stream()).toList();
         expect(
-                service.isEmpty() || parts.stream().allMatch(Section::acceptsService),
-                "--service with the parts summary, sizes, slow-leader and terms only");
-        expect(
-                service.payloadBytes().isEmpty() || parts.stream().allMatch(Section::acceptsPayload),
+                payloadBytes == null || parts.stream().allMatch(Section::acceptsPayload),
                 "--payload with the parts summary, sizes, slow-leader, terms, tls and async only");
         expect(
                 against == null || parts.stream().anyMatch(part -> part.isComparison() && part != Section.TERMS),
@@ -208,7 +240,7 @@ public final class BenchCommand implements Callable<Integer> {
     private Report measure(Comparison.Settings settings) {
         Scale usual = (quick ? Scale.QUICK : Scale.FULL)
                 .with(windowMillis, coins)
-                .withPayloadBytes(service.payloadBytes().orElse(0));
+                .withPayloadBytes(requireNonNullElse(payloadBytes, 0));
         Scale scale = windows == null ? usual : usual.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();

@@ -42,8 +42,8 @@ enum Section {
         return acceptsService() || this == PEERS || this == APPLICATION || this == EMBEDDED;
     }
 
-    /** Whether it can measure a user's service. */
-    boolean acceptsService() {
+    /** Whether its groups run any {@code MeasuredService}. */
+    private boolean acceptsService() {
         return this == SUMMARY || this == SLOW_LEADER || this == TERMS || this == SIZES;
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,13 +59,25 @@ class BenchCommandTest {
         assertTrue(err.toString().contains("./kingcobra version"), err::toString);
     }
 
+    public static final class OfStrings implements Consumer<String> {
+        @Override
+        public void accept(String text) {}
+    }
+
     @ParameterizedTest
     @CsvSource({
         "--service org.kingcobra.shop.Inventory, implements Consumer<Client>",
         "--service org.kingcobra.shop.Inventory --operation java.lang.String, implements Consumer<Client>",
         "--service org.kingcobra.shop.Inventory --operation Missing, --class-path",
-        "--operation org.kingcobra.shop.Restocking, add --service",
-        "--service org.kingcobra.shop.Inventory --only peers, with the parts summary"
+        "--operation org.kingcobra.shop.Restocking, either --rate N or --sweep",
+        "--operation shop.Restocking --rate 5 --sweep, either --rate N or --sweep",
+        "--operation shop.Restocking --rate NaN, a --rate above 0",
+        "--operation shop.Restocking --rate 5 --duration soon, such as 500ms",
+        "--operation shop.Restocking --rate 5 --hdr-log ., which is a folder",
+        "--operation shop.Restocking --rate 5 --config absent.yaml, absent.yaml",
+        "--operation org.kingcobra.bench.BenchCommandTest$OfStrings --rate 5, implements Consumer<Client>",
+        "--service shop.Inventory --config group.yaml, either --service for a temporary group",
+        "--service org.kingcobra.shop.Inventory --only peers, --only for the built-in workloads"
     })
     void aServiceThatCannotBeMeasuredIsExplained(String options, String advice) {
         assertEquals(ExitCode.USAGE, run(("bench " + options).split(" ", -1)));

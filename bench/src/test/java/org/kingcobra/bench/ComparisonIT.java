@@ -9,16 +9,12 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kingcobra.bft.Client;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.launcher.Launcher;
-import org.kingcobra.shop.Inventory;
-import org.kingcobra.shop.Restocking;
 
 /** The parts that start JVMs, with the shortest windows. */
 class ComparisonIT {
@@ -43,38 +39,14 @@ class ComparisonIT {
     }
 
     @Test
-    void aUsersServiceIsMeasuredOverTlsAndAcrossACrashOfTheLeader(@TempDir Path folder) throws IOException {
+    void theEchoServiceIsMeasuredOverTlsAndAcrossACrashOfTheLeader(@TempDir Path folder) throws IOException {
         Path page = folder.resolve("bench.html");
-        bench(
-                ExitCode.OK,
-                "--service=" + Inventory.class.getName(),
-                "--operation=" + Restocking.class.getName(),
-                "--only=kingcobra-tls-1,kingcobra-crash",
-                "--html=" + page);
+        bench(ExitCode.OK, "--payload=16", "--only=kingcobra-tls-1,kingcobra-crash", "--html=" + page);
         List<String> lines = out.toString().lines().toList();
         assertTrue(lines.get(0).startsWith("One client waits "), out::toString);
         assertTrue(lines.get(1).startsWith("A crashed leader costs a pause of "), out::toString);
         expectOutput("  floor ");
         assertTrue(Files.readString(page).contains("Throughput against latency"));
-    }
-
-    /** The service refuses this operation. */
-    public static final class Overdrawing implements Consumer<Client> {
-        @Override
-        public void accept(Client client) {
-            client.call(new Inventory.Restock("sku", -1));
-        }
-    }
-
-    @Test
-    void aRefusedOperationEndsTheRunWithItsReason() {
-        bench(
-                ExitCode.GROUP_FAILED,
-                "--service=" + Inventory.class.getName(),
-                "--operation=" + Overdrawing.class.getName(),
-                "--only=kingcobra-timely-1");
-        assertEquals("", out.toString());
-        assertTrue(err.toString().matches("(?s)kingcobra: kingcobra-timely-1: .*NOT_POSITIVE.*"), err::toString);
     }
 
     @Test

@@ -31,7 +31,7 @@ public final class BenchJvm implements AutoCloseable {
      * Starts the JVM. It runs the harness of this build.
      *
      * @param classPath of the system
-     * @param serviceOptions {@link MeasuredService.Options}, as on the command line
+     * @param serviceOptions the payload size of the echo service, or nothing
      */
     public BenchJvm(String classPath, List<String> serviceOptions) {
         this(classPath, BenchJvmMain.class, serviceOptions);

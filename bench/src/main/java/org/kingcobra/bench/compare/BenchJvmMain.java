@@ -29,7 +29,7 @@ public final class BenchJvmMain {
         this.serviceOptions = serviceOptions;
     }
 
-    /** The arguments are {@link MeasuredService.Options}. */
+    /** The optional argument is the payload size of the echo service. */
     public static void main(String[] arguments) throws IOException {
         BenchJvmMain jvm = new BenchJvmMain(arguments);
         serve(request -> request.equals(STOP) ? jvm.stop() : jvm.run(request));

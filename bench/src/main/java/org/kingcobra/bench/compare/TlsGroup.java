@@ -51,7 +51,7 @@ public final class TlsGroup implements KingCobraGroup.Hosting {
         servers.forEach(TlsGroup::awaitReady);
     }
 
-    GroupConfig config() {
+    public GroupConfig config() {
         return config;
     }
 

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.bft.internal.text.SafeText;
@@ -74,6 +75,7 @@ public final class ServiceOptions {
     private final List<Mount> typed = new ArrayList<>();
     private final List<Mount> others = new ArrayList<>();
     private Map<String, String> groupSettings = Map.of();
+    private @Nullable ClassLoader classLoader;
 
     /** Whether no service is named. */
     public boolean isEmpty() {
@@ -147,8 +149,7 @@ public final class ServiceOptions {
         if (isEmpty()) {
             return;
         }
-        ClassLoader loader = loader(classPath);
-        Thread.currentThread().setContextClassLoader(loader); // A replica's threads inherit it, for ServiceLoader.
+        ClassLoader loader = sharedLoader();
         for (String given : classes) {
             int equals = given.indexOf('=');
             String name = given.substring(equals + 1);
@@ -166,6 +167,19 @@ public final class ServiceOptions {
                 throw new UsageException(SafeText.line("cannot run " + name + ": " + e.getMessage()));
             }
         }
+    }
+
+    /** Loads another class from the {@code --class-path}, and makes its loader that of the current thread. */
+    public Class<?> loadClass(String name) throws UsageException, ClassNotFoundException {
+        return find(name, sharedLoader());
+    }
+
+    private ClassLoader sharedLoader() throws UsageException {
+        if (classLoader == null) {
+            classLoader = loader(classPath);
+        }
+        Thread.currentThread().setContextClassLoader(classLoader); // A replica's threads inherit it, for ServiceLoader.
+        return classLoader;
     }
 
     private Class<?> find(String name, ClassLoader loader) throws ClassNotFoundException {

@@ -50,6 +50,15 @@ public final class HtmlReport {
      * @param pictures SVG documents of this package; the first one gets the full width
      */
     public static String html(List<Section> sections, Collection<String> pictures) {
+        return page(sections, pictures, STYLE);
+    }
+
+    /** As {@link #html}, but every picture and table has the full width, and tables show all their rows. */
+    public static String singleColumn(List<Section> sections, Collection<String> pictures) {
+        return page(sections, pictures, STYLE + "main{grid-template-columns:100%}.rows{max-height:none}");
+    }
+
+    private static String page(List<Section> sections, Collection<String> pictures, String style) {
         Section head = sections.get(0);
         StringBuilder page = new StringBuilder("""
                 <!DOCTYPE html>
@@ -57,7 +66,7 @@ public final class HtmlReport {
                 <meta http-equiv='Content-Security-Policy' content="default-src 'none'; style-src 'unsafe-inline'"/>
                 """);
         page.append(Svg.fill("<title>%s: %s</title><style>", head.title, head.note))
-                .append(STYLE);
+                .append(style);
         page.append(Svg.fill("</style></head><body><header><div><h1>%s</h1>", head.title));
         appendBody(page, head);
         page.append("</div></header><main>\n");

@@ -4,7 +4,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.kingcobra.bft.Client;
 
-/** An operation for {@code kingcobra bench --service}: it restocks one of a thousand goods of the {@link Inventory}. */
+/** An operation for {@code kingcobra bench --operation}: it restocks one of a thousand goods of the {@link Inventory}. */
 public final class Restocking implements Consumer<Client> {
     @Override
     public void accept(Client client) {
