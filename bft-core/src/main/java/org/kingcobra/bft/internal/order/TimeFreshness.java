@@ -63,7 +63,7 @@ public final class TimeFreshness {
 
     /** The executed state has this agreed time, and this latest reading of the replica itself. */
     public void onState(long agreedEpochMicros, long ownEpochMicros) {
-        if (ownEpochMicros != ownMicros && ownMicros < shownAgo(proposalLimitMicros())) {
+        if (ownEpochMicros != ownMicros && !isFresh(ownMicros, proposalLimitMicros())) {
             renewedMicros = nowMicros;
         }
         agreedMicros = agreedEpochMicros;
@@ -72,7 +72,7 @@ public final class TimeFreshness {
 
     /** Whether the replica may vote for a client's command, or answer a read. */
     public boolean mayVote() {
-        return Math.max(agreedMicros, ownMicros) >= shownAgo(ageLimitMicros());
+        return isFresh(Math.max(agreedMicros, ownMicros), ageLimitMicros());
     }
 
     /**
@@ -80,9 +80,10 @@ public final class TimeFreshness {
      * own reading is fresh, its clock may be ahead. It then gives the other readings half a leader timeout to arrive.
      */
     public boolean mayPropose() {
-        long leastMicros = shownAgo(proposalLimitMicros());
-        return agreedMicros >= leastMicros
-                || (ownMicros >= leastMicros && nowMicros - renewedMicros >= leaderTimeoutMicros.getAsLong() / 2);
+        long limitMicros = proposalLimitMicros();
+        return isFresh(agreedMicros, limitMicros)
+                || (isFresh(ownMicros, limitMicros)
+                        && nowMicros - renewedMicros >= leaderTimeoutMicros.getAsLong() / 2);
     }
 
     private long ageLimitMicros() {
@@ -94,10 +95,11 @@ public final class TimeFreshness {
     }
 
     /**
-     * What the wall clock showed that long ago. The last sample before that moment gives it, or else the first one after.
+     * Whether a time has reached what the wall clock showed that long ago.
+     * The last sample before that moment gives that value, or else the first one after.
      * A later sample that shows less counts instead, because the clock was then set back or runs slow.
      */
-    private long shownAgo(long ageMicros) {
+    private boolean isFresh(long epochMicros, long ageMicros) {
         long thenMicros = nowMicros - ageMicros;
         long shownMicros = Long.MIN_VALUE;
         for (int i = 0; i < samples.size(); i++) {
@@ -105,7 +107,10 @@ public final class TimeFreshness {
             shownMicros = i == 0 || sample.atMicros() <= thenMicros
                     ? LongMath.saturatedAdd(sample.epochMicros(), thenMicros - sample.atMicros())
                     : Math.min(shownMicros, sample.epochMicros());
+            if (sample.atMicros() > thenMicros && epochMicros >= shownMicros) {
+                return true; // Later samples can only lower the value, and every read passes here.
+            }
         }
-        return shownMicros;
+        return epochMicros >= shownMicros;
     }
 }
