@@ -189,7 +189,11 @@ final class ServiceBugs {
                         new Edit(
                                 "org.kingcobra.fusion.service.SensorStatistics",
                                 "boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());",
-                                "boolean isBroken = !others.contains(reading);")));
+                                "boolean isBroken = !others.contains(reading);")),
+                bug(
+                        "held-value-is-new-evidence",
+                        "each copy of a held value changes the scores",
+                        new Edit("org.kingcobra.fusion.service.Readings", "value.heldSince().orElse(time)", "time")));
     }
 
     /** Bugs in the services' deadlines and escrows. */

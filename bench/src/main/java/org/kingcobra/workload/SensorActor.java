@@ -21,7 +21,7 @@ import org.kingcobra.sim.workload.Size;
 
 /**
  * A simulated sensor. It signs a true or a false reading in each round, and sometimes queries the result. The first
- * sensor owns the channel.
+ * sensor owns the channel, and is also the bridge of {@link HeldSensors}.
  */
 final class SensorActor extends ServiceUser {
     private static final int OWNER = 0;
@@ -34,6 +34,7 @@ final class SensorActor extends ServiceUser {
     private boolean isOpen;
     private boolean waits;
     private long round = 1;
+    private long bridged;
 
     SensorActor(int me, List<ClientId> all, Size size, RandomStream random, FusionConfig config, boolean isFaulty) {
         super(me, all, size, random);
@@ -49,6 +50,7 @@ final class SensorActor extends ServiceUser {
         }
         if (me == OWNER && hasNotBegun()) {
             ask(envelope, new CreateChannel(config.channel(), config.rules()));
+            ask(envelope, new CreateChannel(HeldSensors.CHANNEL, HeldSensors.rules(config.owner())));
             isOpen = true;
         }
         if (!isOpen) {
@@ -58,6 +60,9 @@ final class SensorActor extends ServiceUser {
                 isOpen = reply.isDone();
             });
             return envelope;
+        }
+        if (me == OWNER && random.below(2) == 0) {
+            ask(envelope, HeldSensors.values(bridged++));
         }
         int count = 1 + random.below(size.together());
         while (envelope.size() < count && !isDone()) {

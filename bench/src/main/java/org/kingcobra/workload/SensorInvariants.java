@@ -21,12 +21,13 @@ import org.kingcobra.sim.check.Violations;
 
 /**
  * Checks I12 and I10. I12: a fused interval lies within the hull of the honest readings, and contains the true value if
- * no sensor was missing (docs/explanation/fusion.md). I10: no honest sensor is convicted.
+ * no sensor was missing (docs/explanation/fusion.md). I10: no honest sensor is convicted, and a held value is evidence once.
  */
 final class SensorInvariants implements Check {
     private final FusionConfig config;
     private final int honest;
     private final Violations findings;
+    private final HeldSensors held = new HeldSensors();
     private long checked;
 
     /** @param honest the number of honest sensors, which come first */
@@ -43,12 +44,39 @@ final class SensorInvariants implements Check {
                 return; // another replica has already executed this batch, with the same result
             }
             checked = executed.sequence();
-            String topic = FusionService.topic(config.channel());
-            executed.execution().leaves().stream()
-                    .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
-                    .map(SensorInvariants::closed)
-                    .forEach(round -> judge(executed, round));
+            closedIn(executed, config.channel()).forEach(round -> judge(executed, round));
             accuracy(executed);
+            judgeHeld(executed);
+        }
+    }
+
+    private static List<ClosedRound> closedIn(Executed event, String channel) {
+        String topic = FusionService.topic(channel);
+        return event.execution().leaves().stream()
+                .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
+                .map(SensorInvariants::closed)
+                .toList();
+    }
+
+    private void judgeHeld(Executed event) {
+        List<ClosedRound> rounds = closedIn(event, HeldSensors.CHANNEL);
+        if (rounds.isEmpty()) {
+            return;
+        }
+        rounds.forEach(round -> held.close(round.round()));
+        FusionService service = event.executor().service(FusionService.class);
+        List<Sensor> sensors = HeldSensors.rules(config.owner()).sensors();
+        for (int i = 0; i < sensors.size(); i++) {
+            long compared = service.record(HeldSensors.CHANNEL, sensors.get(i).id())
+                    .counts()
+                    .compared();
+            if (compared != held.comparisons(i)) {
+                add(
+                        "I10",
+                        event,
+                        sensors.get(i).name() + " was compared " + compared + " times, but there was new evidence for "
+                                + held.comparisons(i));
+            }
         }
     }
 

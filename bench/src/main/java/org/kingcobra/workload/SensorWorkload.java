@@ -30,7 +30,7 @@ public final class SensorWorkload implements Workload {
     private static final long REACH = 2 * Measurand.RANGE;
 
     /** The first hundred rounds take readings at once. They fall due within a long run. */
-    private static final CloseRule ROUNDS = new CloseRule(Duration.ofMillis(50), Duration.ofSeconds(7));
+    static final CloseRule ROUNDS = new CloseRule(Duration.ofMillis(50), Duration.ofSeconds(7));
 
     private final Size size;
 

@@ -11,7 +11,7 @@ import org.kingcobra.fusion.Interval;
  *
  * @param reading the sensor's reading in the round that raised the alarm
  * @param others the hull of the points on which enough reporting sensors agree; the reading meets none of these points
- * @param reported how many readings counted in the round
+ * @param reported how many readings were compared in the round
  * @param score the test's score, in sixteenths of a bit
  */
 public record ContractEvidence(

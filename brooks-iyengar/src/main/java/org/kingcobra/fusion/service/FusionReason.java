@@ -9,7 +9,7 @@ enum FusionReason implements Reason {
     PERIOD_FIXED("the period numbers the rounds: delete the channel, and create it again"),
     ROUNDS_CLOSE_BY_TIME("the rounds of this channel close by themselves"),
     ALARM_PREMISE(
-            "at most {0} of the sensors may be faulty, and an honest one misses the true value with a chance of at most 0.27 % in each round, whatever came before"),
+            "at most {0} of the sensors may be faulty, and an honest one misses the true value with a chance of at most 0.27 % in each measurement, whatever came before"),
     ;
 
     private final String sentence;

@@ -28,8 +28,13 @@ final class FusionState {
      * The first reading of a sensor for an open round.
      *
      * @param counts whether it keeps the channel's limits; otherwise the round is fused without it
+     * @param measuredMillis when a bridged value was measured; empty for a reading that cannot be held
      */
-    record KeptReading(int sensor, long lo, long hi, boolean counts) {}
+    record KeptReading(int sensor, long lo, long hi, boolean counts, Optional<Long> measuredMillis) {
+        Optional<SensorRecord.Measurement> measurement() {
+            return measuredMillis.map(millis -> new SensorRecord.Measurement(Instant.ofEpochMilli(millis), lo));
+        }
+    }
 
     /** A round that has taken readings and is not closed. They are sorted by the index of their sensor. */
     record OpenRound(List<KeptReading> readings) {}

@@ -62,7 +62,9 @@ public enum FusionStatus {
     /** The channel lacks a period or a half-width: submit intervals for numbered rounds. */
     TAKES_NO_VALUES,
     /** Neither new rules nor the owner can change when the rounds of a channel end. */
-    PERIOD_IS_FIXED;
+    PERIOD_IS_FIXED,
+    /** The value is marked as held, but its sensor is not bridged. Such a sensor must measure in each round. */
+    HOLD_NEEDS_A_BRIDGE;
 
     /** Refuses a command, for its gravest reason, unless one of its readings or rounds has taken effect. */
     static void requireEffect(List<FusionStatus> outcomes) {

@@ -1,6 +1,7 @@
 package org.kingcobra.fusion.service;
 
 import com.google.protobuf.ByteString;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,14 +50,14 @@ final class Readings {
         Rounds rounds = new Rounds(state, channel, call);
         List<FusionStatus> statuses = new ArrayList<>();
         for (Reading reading : submission.readings()) {
-            statuses.add(rounds.receive(sensor, reading));
+            statuses.add(rounds.receive(sensor, reading, Optional.empty()));
         }
         FusionStatus.requireEffect(statuses);
         rounds.store();
         return statuses;
     }
 
-    /** Tests each value for UNKNOWN_SENSOR, its signer and OTHER_UNIT, and then as a reading. */
+    /** Tests each value for UNKNOWN_SENSOR, its signer, HOLD_NEEDS_A_BRIDGE and OTHER_UNIT, and then as a reading. */
     List<FusionStatus> submitValues(SubmitValues submission, Invocation call) {
         Channel channel = state.channel(submission.channel());
         call.require(channel.rules().takesValues(), FusionStatus.TAKES_NO_VALUES);
@@ -85,14 +86,22 @@ final class Readings {
                 return FusionStatus.SIGNATURE_DOES_NOT_VERIFY;
             }
         }
+        boolean isBridged = channel.config().sensor(sensor.getAsInt()).bridged();
+        if (value.heldSince().isPresent() && !isBridged) {
+            return FusionStatus.HOLD_NEEDS_A_BRIDGE;
+        }
         ChannelRules rules = channel.rules();
         if (!value.unit().map(rules.unit().name()::equals).orElse(true)) {
             return FusionStatus.OTHER_UNIT;
         }
-        long round = rules.closeRule().roundAt(value.time().orElseGet(call::now));
+        Instant time = value.time().orElseGet(call::now);
+        long round = rules.closeRule().roundAt(time);
         long middle = rules.unit().units(value.value());
         long half = rules.limits().maxWidth() / 2;
-        return rounds.receive(sensor.getAsInt(), new Reading(round, middle - half, middle + half));
+        return rounds.receive(
+                sensor.getAsInt(),
+                new Reading(round, middle - half, middle + half),
+                isBridged ? Optional.of(value.heldSince().orElse(time).toEpochMilli()) : Optional.empty());
     }
 
     /** The group's id, at the cost of checking one signature. */

@@ -70,7 +70,7 @@ final class Rounds {
     }
 
     /** Takes a sensor's first reading for a round. {@link #store} must follow. */
-    FusionStatus receive(int sensor, Reading reading) {
+    FusionStatus receive(int sensor, Reading reading, Optional<Long> measuredMillis) {
         NavigableMap<Integer, KeptReading> readings = loaded.get(reading.round());
         if (readings == null) {
             FusionStatus status = statusOf(reading.round());
@@ -85,10 +85,12 @@ final class Rounds {
         }
         boolean counts =
                 channel.rules().limits().violation(reading.lo(), reading.hi()).isEmpty();
-        KeptReading kept = new KeptReading(sensor, reading.lo(), reading.hi(), counts);
+        KeptReading kept = new KeptReading(sensor, reading.lo(), reading.hi(), counts, measuredMillis);
         KeptReading earlier = readings.putIfAbsent(sensor, kept);
         if (earlier != null) {
-            return earlier.equals(kept) ? FusionStatus.DUPLICATE : FusionStatus.FIRST_READING_STANDS;
+            return earlier.lo() == kept.lo() && earlier.hi() == kept.hi()
+                    ? FusionStatus.DUPLICATE
+                    : FusionStatus.FIRST_READING_STANDS;
         }
         changed.add(reading.round());
         return counts ? FusionStatus.ACCEPTED : FusionStatus.BEYOND_THE_LIMITS;

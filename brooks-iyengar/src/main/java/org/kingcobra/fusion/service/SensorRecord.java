@@ -1,9 +1,23 @@
 package org.kingcobra.fusion.service;
 
+import java.time.Instant;
+import java.util.Optional;
 import org.kingcobra.fusion.DriftCusum;
 
-/** The history of one sensor in one channel. No count is derived from the others. */
-public record SensorRecord(Counts counts, ContractScore contract, DriftCusum drift) {
+/**
+ * The history of one sensor in one channel. No count is derived from the others.
+ *
+ * @param lastCompared the measurement of a bridged sensor that was compared last. Its held copies are no new evidence
+ */
+public record SensorRecord(
+        Counts counts, ContractScore contract, DriftCusum drift, Optional<Measurement> lastCompared) {
+    /**
+     * Identifies a measurement. It includes the value, so a bridge cannot pass a new value off as a held one.
+     *
+     * @param lo the lower end of its interval, in whole units of the channel
+     */
+    public record Measurement(Instant time, long lo) {}
+
     /**
      * The counts of a sensor's rounds and offences.
      *
@@ -46,14 +60,15 @@ public record SensorRecord(Counts counts, ContractScore contract, DriftCusum dri
         }
     }
 
-    static final SensorRecord NEW = new SensorRecord(Counts.NONE, ContractScore.START, DriftCusum.start());
+    static final SensorRecord NEW =
+            new SensorRecord(Counts.NONE, ContractScore.START, DriftCusum.start(), Optional.empty());
 
     SensorRecord plus(Counts more) {
-        return new SensorRecord(counts.plus(more), contract, drift);
+        return new SensorRecord(counts.plus(more), contract, drift, lastCompared);
     }
 
     /** A copy with the same counts, and with both tests reset. */
     SensorRecord untested() {
-        return new SensorRecord(counts, ContractScore.START, DriftCusum.start());
+        return new SensorRecord(counts, ContractScore.START, DriftCusum.start(), Optional.empty());
     }
 }

@@ -27,6 +27,10 @@ import org.kingcobra.fusion.service.SensorRecord.Counts;
  * honest sensors cannot keep.
  *
  * <p>A round in which no point qualifies proves that more than tau sensors are off, but not which. It changes no score.
+ *
+ * <p>A measurement takes part in one comparison at most, however long a bridge holds it. Afterwards it counts as missing here, so it
+ * is evidence neither about its own sensor nor about another. Sensors that report out of step are compared once more than 2 tau of
+ * them have a new measurement.
  */
 final class SensorStatistics {
     private static final long PERMILLE = 1_000;
@@ -48,26 +52,23 @@ final class SensorStatistics {
 
     /** Advances every sensor of the channel by one round. */
     Watch observe(long round, Map<Integer, KeptReading> readings) {
-        int reported =
-                (int) readings.values().stream().filter(KeptReading::counts).count();
-        Outcome agreement = fuseReported(reported, readings.values());
-        SortedMap<Integer, ContractEvidence> raised = new TreeMap<>();
         List<Integer> silent = new ArrayList<>();
         for (int sensor = 0; sensor < records.size(); sensor++) {
             KeptReading reading = readings.get(sensor);
-            if (reading == null) {
-                add(sensor, Counts.OMITTED);
-                silent.add(sensor);
-                continue;
-            }
-            if (!reading.counts()) {
-                add(sensor, Counts.REFUSED);
+            if (reading == null || !reading.counts()) {
+                add(sensor, reading == null ? Counts.OMITTED : Counts.REFUSED);
                 silent.add(sensor);
             }
-            if (agreement == Outcome.FUSED && Interval.check(reading.lo(), reading.hi()) == Interval.Status.LEGAL) {
-                Interval interval = new Interval(reading.lo(), reading.hi());
-                if (compare(sensor, interval)) {
-                    raised.put(sensor, evidence(sensor, round, interval, reported));
+        }
+        Outcome agreement = fuseReported(readings.values());
+        List<KeptReading> fresh =
+                readings.values().stream().filter(this::isNewEvidence).toList();
+        SortedMap<Integer, ContractEvidence> raised = new TreeMap<>();
+        if ((fresh.size() == readings.size() ? agreement : fuseReported(fresh)) == Outcome.FUSED) {
+            int reported = reported(fresh);
+            for (KeptReading reading : fresh) {
+                if (Interval.check(reading.lo(), reading.hi()) == Interval.Status.LEGAL && compare(reading)) {
+                    raised.put(reading.sensor(), evidence(reading, round, reported));
                 }
             }
         }
@@ -91,8 +92,18 @@ final class SensorStatistics {
                 .toList();
     }
 
+    private boolean isNewEvidence(KeptReading reading) {
+        return reading.measuredMillis().isEmpty()
+                || !reading.measurement().equals(records.get(reading.sensor()).lastCompared());
+    }
+
+    private static int reported(Collection<KeptReading> readings) {
+        return (int) readings.stream().filter(KeptReading::counts).count();
+    }
+
     /** Fuses the reported readings into the scratch. They are too few unless there are more than 2 tau. */
-    private Outcome fuseReported(int reported, Collection<KeptReading> readings) {
+    private Outcome fuseReported(Collection<KeptReading> readings) {
+        int reported = reported(readings);
         int tau = channel.rules().tau();
         if (FusionParameters.check(reported, tau) != FusionParameters.Status.LEGAL) {
             return Outcome.TOO_FEW_READINGS;
@@ -111,7 +122,9 @@ final class SensorStatistics {
     }
 
     /** Compares a reading with the regions in the scratch. Returns whether that raises an alarm. */
-    private boolean compare(int sensor, Interval reading) {
+    private boolean compare(KeptReading kept) {
+        int sensor = kept.sensor();
+        Interval reading = new Interval(kept.lo(), kept.hi());
         SensorRecord before = records.get(sensor);
         Interval others = new Interval(scratch.boundLo(), scratch.boundHi());
         boolean isBroken = scratch.isDisjointFromRegions(reading.lo(), reading.hi());
@@ -121,7 +134,7 @@ final class SensorStatistics {
         Interval middle = new Interval(scratch.faultTolerantLo(), scratch.faultTolerantHi());
         records.set(
                 sensor,
-                new SensorRecord(before.counts(), contract, before.drift().next(reading, middle))
+                new SensorRecord(before.counts(), contract, before.drift().next(reading, middle), kept.measurement())
                         .plus(Counts.compared(isBroken, information(others, reading))));
         boolean isRaised = contract.isAlarmed() && !before.contract().isAlarmed();
         if (isRaised) {
@@ -130,15 +143,15 @@ final class SensorStatistics {
         return isRaised;
     }
 
-    private ContractEvidence evidence(int sensor, long round, Interval reading, int reported) {
+    private ContractEvidence evidence(KeptReading reading, long round, int reported) {
         return new ContractEvidence(
                 channel.name(),
                 round,
-                reading,
+                new Interval(reading.lo(), reading.hi()),
                 new Interval(scratch.boundLo(), scratch.boundHi()),
                 reported,
                 channel.rules().tau(),
-                records.get(sensor).contract().score());
+                records.get(reading.sensor()).contract().score());
     }
 
     private static long information(Interval bounds, Interval reading) {

@@ -18,13 +18,15 @@ import org.kingcobra.bft.model.Identity;
  * @param time when it was measured; the agreed time if empty
  * @param unit if present, the value counts only in a channel with this unit
  * @param signature of the sensor's key, so that any other client can submit the value: see {@link #signedBy}
+ * @param heldSince when it was measured, if a bridge repeats it for the later round of {@code time}: see {@link #heldAt}
  */
 public record SensorValue(
         String sensor,
         BigDecimal value,
         Optional<Instant> time,
         Optional<String> unit,
-        Optional<ByteString> signature) {
+        Optional<ByteString> signature,
+        Optional<Instant> heldSince) {
     private static final int DIGITS_MAX = 100;
     private static final int SIGNATURE_BYTES = 64;
     private static final Instant TIME_MAX = Instant.parse("9999-12-31T00:00:00Z");
@@ -32,7 +34,8 @@ public record SensorValue(
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if one is out of range, or there is a signature without a time
+     * @throws IllegalArgumentException if one is out of range, there is a signature without a time, or a held value is signed or
+     *     precedes its measurement
      */
     public SensorValue {
         LegalNames.check(sensor);
@@ -51,6 +54,22 @@ public record SensorValue(
                 signature.isEmpty() || (time.isPresent() && signature.get().size() == SIGNATURE_BYTES),
                 "expected a signature of %s bytes, together with a time",
                 SIGNATURE_BYTES);
+        heldSince.ifPresent(since -> checkArgument(
+                signature.isEmpty()
+                        && !since.isBefore(Instant.EPOCH)
+                        && time.filter(at -> !at.isBefore(since)).isPresent(),
+                "expected a held value without a signature, and with a time from %s on",
+                since));
+    }
+
+    /** A value that is not held. */
+    public SensorValue(
+            String sensor,
+            BigDecimal value,
+            Optional<Instant> time,
+            Optional<String> unit,
+            Optional<ByteString> signature) {
+        this(sensor, value, time, unit, signature, Optional.empty());
     }
 
     /** A value for the current round. */
@@ -64,15 +83,27 @@ public record SensorValue(
     }
 
     /**
+     * Repeats this measurement in the round of a later moment. It is fused in each round, but is evidence for alarms only once.
+     * Only the bridge of a {@linkplain ChannelRules.Sensor#bridged bridged} sensor may submit it.
+     *
+     * @throws IllegalArgumentException if the value has no time, or was measured after that moment
+     */
+    public SensorValue heldAt(Instant later) {
+        checkArgument(time.isPresent(), "a held value needs the time of its measurement: call at() first");
+        return new SensorValue(sensor, value, Optional.of(later), unit, Optional.empty(), heldSince.or(() -> time));
+    }
+
+    /**
      * Signs the text {@code kingcobra-value-1 GROUP CHANNEL SENSOR MILLISECONDS VALUE UNIT}. A bridge can then withhold the
      * value, but cannot change it. The signature stays valid under new rules with the same unit.
      *
      * @param group {@link org.kingcobra.bft.Client#groupId()}
-     * @throws IllegalArgumentException if the value has no time
+     * @throws IllegalArgumentException if the value has no time, or is held
      */
     public SensorValue signedBy(Identity device, Digest group, FusionConfig config) {
         checkArgument(time.isPresent(), "a signed value needs a time: call at() first");
-        return new SensorValue(sensor, value, time, unit, Optional.of(device.sign(signedText(group, config))));
+        return new SensorValue(
+                sensor, value, time, unit, Optional.of(device.sign(signedText(group, config))), heldSince);
     }
 
     /** Only the last field can hold a space. The text is longer than a digest, so it is no other signed message. */

@@ -270,4 +270,30 @@ class PeriodsTest {
         assertEquals(rounds, retained(ClosedRound.class).size());
         assertTrue(rig.client(OWNER).submit(new DeleteChannel(ROOM)).join().isDone());
     }
+
+    @Test
+    void aSensorCannotMarkItsOwnValueAsHeld() {
+        assertEquals(
+                List.of(FusionStatus.HOLD_NEEDS_A_BRIDGE),
+                send(sensor(4), value(4, "99").at(second(-1)).heldAt(second(0))));
+    }
+
+    @Test
+    void aChangingValueIsEvidenceAlthoughItsBridgeMarksItAsHeld() {
+        rig = started(3, 1);
+        for (int round = 0; round < 4; round++) {
+            Instant now = second(round);
+            send(
+                    BRIDGE,
+                    value(1, "20").at(now),
+                    value(2, "20").at(now),
+                    value(3, "9" + round).at(second(0)).heldAt(now));
+        }
+        assertTrue(rig.client(BRIDGE)
+                .call(new FusionRequests.GetSensors(ROOM))
+                .records()
+                .get(2)
+                .contract()
+                .isAlarmed());
+    }
 }

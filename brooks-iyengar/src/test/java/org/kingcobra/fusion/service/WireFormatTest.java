@@ -95,7 +95,7 @@ class WireFormatTest {
                         + "UNKNOWN_SENSOR, SIGNED_UNDER_OTHER_RULES, ROUND_CLOSED, ROUND_TOO_FAR_AHEAD, DUPLICATE, "
                         + "BEYOND_THE_LIMITS, FIRST_READING_STANDS, ROUND_STILL_OPEN, ROUND_FORGOTTEN, "
                         + "SIGNED_TO_SOMEBODY_ELSE, NOTHING_TO_COMPARE, READINGS_AGREE, SIGNATURE_DOES_NOT_VERIFY, "
-                        + "NOT_THE_SENSORS_KEY, OTHER_UNIT, TAKES_NO_VALUES, PERIOD_IS_FIXED]",
+                        + "NOT_THE_SENSORS_KEY, OTHER_UNIT, TAKES_NO_VALUES, PERIOD_IS_FIXED, HOLD_NEEDS_A_BRIDGE]",
                 Arrays.toString(FusionStatus.values()));
     }
 }

@@ -22,11 +22,15 @@ final class ChannelRoutes {
     /** The key of the hold for sensors without their own. It is no legal name. */
     private static final String ALL = "";
 
+    private record Hold(Duration age, boolean isMixed) {
+        static final Hold NONE = new Hold(Duration.ZERO, /* isMixed= */ false);
+    }
+
     private final String channel;
     private final Route common;
     private final Map<String, Route> own = new TreeMap<>();
     private final SetMultimap<String, String> ownByFilter = LinkedHashMultimap.create();
-    private final Map<String, Duration> holds = new TreeMap<>();
+    private final Map<String, Hold> holds = new TreeMap<>();
 
     private ChannelRoutes(String channel, String route) {
         this.channel = channel;
@@ -59,8 +63,8 @@ final class ChannelRoutes {
         for (String text : holds) {
             Matcher parts = match(
                     text,
-                    NAME + "(?:/" + NAME + ")?=(\\d{1,9}[smh])",
-                    "--mqtt-hold CHANNEL[/SENSOR]=AGE, with an age such as 90s, 65m or 25h");
+                    NAME + "(?:/" + NAME + ")?=(\\d{1,9}[smh])(,mixed)?",
+                    "--mqtt-hold CHANNEL[/SENSOR]=AGE[,mixed], with an age such as 90s, 65m or 25h");
             ChannelRoutes routes = all.get(parts.group(1));
             if (routes == null) {
                 throw new IllegalArgumentException(
@@ -69,7 +73,7 @@ final class ChannelRoutes {
             putOnce(
                     routes.holds,
                     parts.group(2) == null ? ALL : parts.group(2),
-                    Duration.parse("PT" + parts.group(3)),
+                    new Hold(Duration.parse("PT" + parts.group(3)), parts.group(4) != null),
                     text);
         }
         return List.copyOf(all.values());
@@ -101,7 +105,16 @@ final class ChannelRoutes {
 
     /** The age up to which the last value of a sensor counts in later rounds. */
     Duration hold(String sensor) {
-        return holds.getOrDefault(sensor, holds.getOrDefault(ALL, Duration.ZERO));
+        return holdOf(sensor).age();
+    }
+
+    /** Whether the sensor's topic also has messages about other things, which do not end its hold. */
+    boolean isMixed(String sensor) {
+        return holdOf(sensor).isMixed();
+    }
+
+    private Hold holdOf(String sensor) {
+        return holds.getOrDefault(sensor, holds.getOrDefault(ALL, Hold.NONE));
     }
 
     /** The filters that these sensors need. */

@@ -36,6 +36,8 @@ final class Intake {
     /** The reasons of the bridge itself, beside those of {@link FusionStatus}. */
     enum Dropped {
         BAD_PAYLOAD,
+        /** The device reports that its value is bad or uncertain. */
+        BAD_STATUS,
         /** The broker has stored the message, which may be of any age. */
         RETAINED,
         /** The sensor has more rounds waiting than can be open, so its oldest has left. */
@@ -136,10 +138,11 @@ final class Intake {
                     .read(message.getPayload().orElseGet(() -> ByteBuffer.allocate(0)))
                     .forEach(value -> offer(value, now));
         } catch (IllegalArgumentException e) {
-            if (!(e instanceof Payloads.FieldMissingException)) {
-                held.remove(sensor); // A device that has lost its probe sends "nan" or null.
+            if (!(e instanceof Payloads.FieldMissingException && routes.isMixed(sensor))) {
+                held.remove(sensor); // A device that has lost its probe sends "nan", null or no value.
             }
-            count(Dropped.BAD_PAYLOAD.name(), message.getTopic() + ": " + e.getMessage(), now);
+            Dropped reason = e instanceof Payloads.BadStatusException ? Dropped.BAD_STATUS : Dropped.BAD_PAYLOAD;
+            count(reason.name(), message.getTopic() + ": " + e.getMessage(), now);
         }
     }
 
@@ -185,7 +188,7 @@ final class Intake {
             Held last = entry.getValue();
             if (isInLaterRound(now, last.served())) {
                 entry.setValue(new Held(last.value(), now));
-                add(last.value().at(now), now);
+                add(last.value().heldAt(now), now);
             }
         }
     }

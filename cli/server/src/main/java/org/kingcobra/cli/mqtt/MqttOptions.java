@@ -50,8 +50,9 @@ public final class MqttOptions {
 
     @Option(
             names = "--mqtt-hold",
-            paramLabel = "CHANNEL[/SENSOR]=AGE",
-            description = "repeat a sensor's last value in each round, up to an age such as 65m. Repeatable")
+            paramLabel = "CHANNEL[/SENSOR]=AGE[,mixed]",
+            description =
+                    "repeat a sensor's last value in each round, up to an age such as 65m. With mixed, a message without its field does not end the hold. Repeatable")
     private List<String> holds = new ArrayList<>();
 
     @Option(

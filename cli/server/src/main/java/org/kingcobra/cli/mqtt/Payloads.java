@@ -8,7 +8,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.google.common.base.CharMatcher;
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Maps;
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.fusion.service.SensorValue;
@@ -58,12 +61,38 @@ final class Payloads {
                     .build())
             .build();
 
-    /** The message is about something else, so it says nothing against the sensor's last value. */
+    /** The value of an OPC UA DataValue in JSON (OPC 10000-6, 5.4.2.18). Before version 1.05, it may lie in a Body. */
+    private static final Pattern DATA_VALUE = Pattern.compile("(.*)/Value(/Body)?(/\\d+)*");
+
+    /** Where the versions and encodings of a DataValue have its status. A bad status may also replace the value. */
+    private static final ImmutableList<String> STATUS_FIELDS = ImmutableList.of(
+            "/Status/Symbol",
+            "/Status/Code",
+            "/Status",
+            "/StatusCode/Symbol",
+            "/StatusCode/Code",
+            "/StatusCode",
+            "/Value/Code");
+
+    /** The two highest of a status code's 32 bits are its severity, which is 0 for Good. */
+    private static final int SEVERITY_SHIFT = 30;
+
+    /** The device says that it has no usable value. */
+    static final class BadStatusException extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        BadStatusException(String status) {
+            super("the device reports the OPC UA status " + SafeText.of(status) + ": check its sensor");
+        }
+    }
+
+    /** The sensor has failed, the route is wrong, or the message is about something else. */
     static final class FieldMissingException extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
         FieldMissingException(String field, Set<String> found) {
-            super("expected a number under " + field + ": set the route's #FIELD to one of " + listed(found));
+            super("expected a number under " + field + ": check the device, or set the route's #FIELD to one of "
+                    + listed(found) + ". If the topic has other messages too, end its --mqtt-hold with ,mixed");
         }
     }
 
@@ -91,6 +120,7 @@ final class Payloads {
         try {
             Map<String, String> scalars = scalars(text);
             String pointer = pointer(route.field().orElse("/value"));
+            checkDataValue(pointer, scalars);
             String value = scalars.get(pointer);
             if (value != null) {
                 return List.of(
@@ -115,6 +145,27 @@ final class Payloads {
                             + " for milliseconds, or with #FIELD for the time of arrival",
                     e);
         }
+    }
+
+    /** Refuses a DataValue whose status is not Good, or whose value is null. */
+    private static void checkDataValue(String pointer, Map<String, String> scalars) {
+        Matcher dataValue = DATA_VALUE.matcher(pointer);
+        if (!dataValue.matches()) {
+            return;
+        }
+        for (String field : STATUS_FIELDS) {
+            String status = scalars.getOrDefault(dataValue.group(1) + field, "");
+            Long code = Longs.tryParse(status);
+            if (code == null
+                    ? status.startsWith("Bad") || status.startsWith("Uncertain")
+                    : code >> SEVERITY_SHIFT != 0) {
+                throw new BadStatusException(status);
+            }
+        }
+        checkArgument(
+                scalars.containsKey(pointer) || !scalars.containsKey(dataValue.group(1) + "/UaType"),
+                "expected a number under %s: if the device leaves out a value of 0, choose its verbose encoding",
+                pointer);
     }
 
     /** The scalars of a document as text, by their JSON Pointers (RFC 6901), in their order. */

@@ -194,7 +194,7 @@ class IntakeTest {
     @CsvSource(delimiter = '|', textBlock = """
             nan                           | ''
             {"value":null}                | ''
-            {"battery":80}                | 1@1000
+            {"battery":80}                | ''
             {"value":2,"unit":"F"}        | 1@1000
             {"value":2,"time":1799999999} | 1@1000
             {"value":2,"time":1800001800} | 1@1000
@@ -228,5 +228,26 @@ class IntakeTest {
         intake.advance(Duration.ofSeconds(1));
         assertLinesMatch(
                 List.of(".*RETAINED.*", "no message arrives on z/a: .*hall/a.*", "messages arrive on z/a again"), log);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Value      | {"Status":{"Code":2156658688,"Symbol":"BadSensorFailure"}} | ''     | BAD_STATUS
+            Value      | {"Value":2,"Status":{"Code":2156658688}}                   | ''     | BAD_STATUS
+            Value      | {"Value":2,"StatusCode":{"Symbol":"UncertainSubNormal"}}   | ''     | BAD_STATUS
+            Value.Body | {"Value":{"Type":11,"Body":2},"Status":1083179008}         | ''     | BAD_STATUS
+            T.Value    | {"T":{"UaType":19,"Value":{"Code":2156658688}}}            | ''     | BAD_STATUS
+            Value      | {"UaType":11}                                              | ''     | BAD_PAYLOAD
+            T.Value    | {"H":{"Status":{"Code":2156658688}}}                       | 1@1000 | BAD_PAYLOAD
+            Value      | {"Value":2,"Status":{"Code":9830400}}                      | 2@1000 | HELD
+            t          | {"t":2,"Status":2156658688}                                | 2@1000 | HELD
+            """)
+    void onlyTheSensorsOwnFailureEndsAHoldOnAMixedTopic(String field, String payload, String expected, String fate) {
+        Intake intake = intake("hall=+#" + field, "hall=1h,mixed");
+        receive(intake, "a", "1");
+        receive(intake, "a", payload);
+        intake.take();
+        assertEquals(expected, takenAfter(intake, 1));
+        assertTrue(intake.report(NOW).contains(fate), intake.report(NOW));
     }
 }

@@ -1,11 +1,14 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
 import java.util.stream.Stream;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ContractScore;
@@ -17,6 +20,8 @@ import org.kingcobra.fusion.service.FusionService;
  * <p>If all readings of a round share a point, that point qualifies whatever any tau sensors send instead. No other sensor
  * misses then. So it is enough that fewer rounds lack such a point than an alarm needs misses. This also holds if readings or
  * whole rounds are lost, and for every tau.
+ *
+ * <p>A channel compares a held reading once. So all rounds in which it is the outermost count as one, and are also judged without it.
  */
 final class AlarmWidth implements RoundReader.Sink {
     /** The outermost sensor of a round, by index, and how many units every interval must grow in all to share a point. */
@@ -28,8 +33,13 @@ final class AlarmWidth implements RoundReader.Sink {
 
     private final int tau;
 
-    /** The rounds that need the most. */
-    private final PriorityQueue<Widest> worst = new PriorityQueue<>(Comparator.comparingLong(Widest::widthMissing));
+    /** @param report counts the sensor's reports, so the copies of a held reading are equal */
+    private record Given(int sensor, int report, long lo, long hi) {}
+
+    private final Multiset<Integer> reports = HashMultiset.create();
+
+    /** The outermost readings of the rounds that need the most, with the width that is missing. */
+    private final Map<Given, Long> worst = new LinkedHashMap<>();
 
     AlarmWidth(int tau) {
         this.tau = tau;
@@ -37,7 +47,13 @@ final class AlarmWidth implements RoundReader.Sink {
 
     /** Empty if the readings are wide enough as they are. */
     Optional<Widest> widest() {
-        return worst.size() < MISSES_FOR_AN_ALARM ? Optional.empty() : Optional.of(worst.element());
+        return worst.size() < MISSES_FOR_AN_ALARM
+                ? Optional.empty()
+                : Optional.of(mildest()).map(entry -> new Widest(entry.getKey().sensor, entry.getValue()));
+    }
+
+    private Map.Entry<Given, Long> mildest() {
+        return Collections.min(worst.entrySet(), Map.Entry.comparingByValue());
     }
 
     @Override
@@ -45,30 +61,37 @@ final class AlarmWidth implements RoundReader.Sink {
         if (!round.isLabelUnique() || round.sensors().size() > FusionService.SENSORS_PER_CHANNEL_MAX) {
             return;
         }
-        record Given(int sensor, long lo, long hi) {}
+
         List<Given> readings = new ArrayList<>();
         for (int position = 0; position < round.sensors().size(); position++) {
             List<Interval> given = round.given().get(position);
             if (!given.isEmpty()) {
+                int sensor = round.sensors().get(position);
+                reports.add(sensor, round.held().contains(sensor) ? 0 : 1);
                 readings.add(new Given(
-                        round.sensors().get(position),
+                        sensor,
+                        reports.count(sensor),
                         given.get(0).lo(),
                         given.get(0).hi()));
             }
         }
-        if (readings.size() <= tau) { // Even with tau more, they would be too few for a comparison.
-            return;
-        }
         readings.sort(Comparator.comparingLong(Given::lo));
-        Given highest = readings.get(readings.size() - 1);
-        Given lowest = Collections.min(readings, Comparator.comparingLong(Given::hi));
-        if (highest.lo > lowest.hi) {
+        while (readings.size() > tau) { // Otherwise they would be too few for a comparison, even with tau more.
+            Given highest = readings.get(readings.size() - 1);
+            Given lowest = Collections.min(readings, Comparator.comparingLong(Given::hi));
+            if (highest.lo - lowest.hi <= widest().map(Widest::widthMissing).orElse(0L)) {
+                return;
+            }
             Given median = readings.get(readings.size() / 2);
             Given outermost = highest.lo - median.lo >= median.hi - lowest.hi ? highest : lowest;
-            worst.add(new Widest(outermost.sensor, highest.lo - lowest.hi));
+            worst.merge(outermost, highest.lo - lowest.hi, Math::max);
             if (worst.size() > MISSES_FOR_AN_ALARM) {
-                worst.remove();
+                worst.remove(mildest().getKey());
             }
+            if (!round.held().contains(outermost.sensor)) {
+                return;
+            }
+            readings.remove(outermost);
         }
     }
 }

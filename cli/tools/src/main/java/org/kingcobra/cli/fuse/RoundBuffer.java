@@ -1,5 +1,6 @@
 package org.kingcobra.cli.fuse;
 
+import com.google.common.collect.Sets;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.kingcobra.fusion.Interval;
 
@@ -128,8 +130,9 @@ final class RoundBuffer {
             isClear &= counting.size() < 2;
             all.add(counting);
         }
+        Set<Integer> repeats = Set.copyOf(Sets.difference(held.keySet(), given.keySet()));
         given.clear();
-        return new RoundReadings(label, everySensor, all, isClear || isNumbered || repeated.isPresent());
+        return new RoundReadings(label, everySensor, all, repeats, isClear || isNumbered || repeated.isPresent());
     }
 
     private List<Interval> counting(int sensor, long startNanos) {

@@ -239,7 +239,10 @@ final class RoundReader {
                         && (open.isMomentTwice()
                                 || hoursTwice.intersects(Range.closedOpen(start, start + rules.everyNanos())));
                 RoundReadings round = open.close(times().format(start), start, true);
-                sink.round(isTwice ? new RoundReadings(round.label(), round.sensors(), round.given(), false) : round);
+                sink.round(
+                        isTwice
+                                ? new RoundReadings(round.label(), round.sensors(), round.given(), round.held(), false)
+                                : round);
             } else {
                 boolean isNumber = label.nanos().isEmpty()
                         && NUMBERED.matcher(label.text()).matches()

@@ -2,6 +2,7 @@ package org.kingcobra.cli.fuse;
 
 import com.google.common.collect.Lists;
 import java.util.List;
+import java.util.Set;
 import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.SensorReport;
@@ -11,12 +12,14 @@ import org.kingcobra.fusion.SensorReport;
  *
  * @param sensors the sensors that count in this round, by their index in order of first appearance
  * @param given for each sensor no reading, one reading, or two contradictory ones
+ * @param held the sensors whose reading is held from an earlier round, by that index
  * @param isLabelUnique false if the label stands for more than one round, which then has no result
  */
-record RoundReadings(String label, List<Integer> sensors, List<List<Interval>> given, boolean isLabelUnique) {
+record RoundReadings(
+        String label, List<Integer> sensors, List<List<Interval>> given, Set<Integer> held, boolean isLabelUnique) {
     /** The same round among fewer sensors. This one must list all. */
     RoundReadings among(List<Integer> roster) {
-        return new RoundReadings(label, roster, roster.stream().map(given::get).toList(), isLabelUnique);
+        return new RoundReadings(label, roster, roster.stream().map(given::get).toList(), held, isLabelUnique);
     }
 
     FusionParameters parameters(int tau) {

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.CommandRun;
+import org.kingcobra.fusion.Interval;
 import org.kingcobra.fusion.service.ContractScore;
 
 /** Tests the advice for rounds that do not fuse. */
@@ -172,5 +174,22 @@ class FuseAdviceTest {
     static CommandRun fuse(Path file, String tau, String halfWidth) {
         return CommandRun.of(
                 "analyse", "fuse", "--input", file.toString(), "--local", "--tau", tau, "--half-width", halfWidth);
+    }
+
+    @Test
+    void aHeldOutlierCountsOnceForTheWidthAgainstAlarms() {
+        for (int reports : List.of(3, 4)) {
+            RoundBuffer buffer = new RoundBuffer(3, Optional.empty(), 100);
+            AlarmWidth width = new AlarmWidth(1);
+            for (int round = 0; round < 9; round++) {
+                buffer.add(0, new Interval(0, 2), round);
+                buffer.add(1, new Interval(0, 2), round);
+                if (round < reports) {
+                    buffer.add(2, new Interval(7, 9), round);
+                }
+                width.round(buffer.close("round " + round, round, /* isNumbered= */ true));
+            }
+            assertEquals(reports == 4 ? Optional.of(new AlarmWidth.Widest(2, 5)) : Optional.empty(), width.widest());
+        }
     }
 }
