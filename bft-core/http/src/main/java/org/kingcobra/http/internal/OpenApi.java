@@ -5,8 +5,11 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,8 +66,12 @@ public final class OpenApi {
     /** The types that occur in a request's body. Only their exact numbers have two forms. */
     private final Set<Integer> requested = new TreeSet<>();
 
-    /** The components that stand for both forms of a number, by the names that they would like. */
-    private final Map<String, String> numberNames = new TreeMap<>();
+    /** The first service that uses each type. */
+    private final Map<Integer, String> services = new TreeMap<>();
+
+    /** The names that the types would like, beside the gateway's own. */
+    private final Multiset<String> plainNames =
+            TreeMultiset.create(List.of(PROBLEM, "Int64", "ExactInteger", "ExactDecimal", "FloatingPoint"));
 
     private final Map<Integer, String> names = new TreeMap<>();
     private final Map<String, Object> schemas = new TreeMap<>();
@@ -74,6 +81,25 @@ public final class OpenApi {
         routes.byPath().values().stream()
                 .filter(entry -> !routes.takesGet(entry))
                 .forEach(entry -> addRequested(entry.type()));
+        plainNames.addAll(GATEWAY_EVENTS.keySet());
+        for (Entry entry : routes.byPath().values()) {
+            addUsed(entry.type(), entry.service());
+            entry.answer().ifPresent(answer -> addUsed(answer, entry.service()));
+        }
+    }
+
+    private void addUsed(int index, String service) {
+        DataType type = routes.schema().type(index);
+        if (services.putIfAbsent(index, service) == null) {
+            if (EnumSet.of(Form.RECORD, Form.GENERATED, Form.UNION, Form.ENUM).contains(type.form())) {
+                plainNames.add(plainName(type));
+            }
+            type.members().forEach(member -> addUsed(member.type(), service));
+        }
+    }
+
+    private static String plainName(DataType type) {
+        return type.name().replaceAll("[^A-Za-z0-9]", "");
     }
 
     private void addRequested(int index) {
@@ -333,17 +359,22 @@ public final class OpenApi {
     }
 
     /** Generators make a class for each {@code anyOf}, so all fields share one component. */
-    private Map<String, Object> either(String plain, Object usual, Object other) {
-        String name = numberNames.computeIfAbsent(plain, this::reserve);
+    private Map<String, Object> either(String name, Object usual, Object other) {
         schemas.put(name, ImmutableMap.of("anyOf", List.of(usual, other)));
         return reference(name);
     }
 
-    /** Another type of that name gets a number. */
-    private String reserve(String plain) {
-        String name = plain;
+    /**
+     * All types of one name are qualified with their services, so a new service never takes over the name of another's type.
+     * Within one service, they get a number too.
+     */
+    private String reserve(int index, DataType type) {
+        String wanted = plainNames.count(plainName(type)) == 1
+                ? plainName(type)
+                : requireNonNull(services.get(index)).replaceAll("[^\\w.-]", "_") + "." + plainName(type);
+        String name = wanted;
         for (int number = 2; schemas.putIfAbsent(name, TEXT) != null; number++) {
-            name = plain + number;
+            name = wanted + number;
         }
         return name;
     }
@@ -365,7 +396,7 @@ public final class OpenApi {
     /** A type gets its name before its members do, so it may contain itself. */
     private String component(int index, DataType type) {
         if (!names.containsKey(index)) {
-            String name = reserve(type.name().replaceAll("[^A-Za-z0-9]", ""));
+            String name = reserve(index, type);
             names.put(index, name);
             schemas.put(name, definition(type, requested.contains(index)));
         }
