@@ -71,8 +71,8 @@ class ErasureIT {
     }
 
     @Test
-    void anIdleGroupErasesFromItsFoldersANewBackupAndAJoiningReplica(@TempDir Path folder, @TempDir Path before)
-            throws Exception {
+    void aPartlyRestartedIdleGroupErasesFromItsFoldersANewBackupAndAJoiningReplica(
+            @TempDir Path folder, @TempDir Path before) throws Exception {
         GroupConfig config = GroupConfig.create(
                 folder,
                 FreeAddresses.of(4),
@@ -93,12 +93,17 @@ class ErasureIT {
             assertFalse(filesWith(before, SECRET).isEmpty());
             assertFalse(filesWith(folder, SECRET_AS_KEY).isEmpty());
 
+            // These two erase between a restart and their next write, and must not write old bytes back.
+            restart(group, 0, 1);
             GroupAuthority authority = new GroupAuthority(client);
             authority.erase();
             assertTrue(authority.isErasing());
             await().atMost(LoopbackGroup.WAIT)
                     .pollInterval(Duration.ofSeconds(2))
                     .until(() -> !authority.isErasing());
+            awaitClean(folder);
+            client.call(new Put("next", "write"));
+            restart(group, 1, 2);
             Backups.take(config, owner, folder.resolve("backup"));
             awaitClean(folder);
 
@@ -117,6 +122,14 @@ class ErasureIT {
             awaitClean(folder);
             assertEquals(Optional.of("anonymous"), client.call(new Remove("key 29")));
         }
+    }
+
+    private static void restart(LoopbackGroup group, int... ids) throws InterruptedException {
+        group.crash(ids);
+        for (int id : ids) {
+            group.join(id, ReplicaOptions.DEFAULT, PEOPLE);
+        }
+        group.awaitReady();
     }
 
     private static void awaitClean(Path folder) {
