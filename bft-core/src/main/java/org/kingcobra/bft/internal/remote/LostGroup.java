@@ -1,5 +1,6 @@
 package org.kingcobra.bft.internal.remote;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -31,6 +33,7 @@ import org.kingcobra.bft.internal.log.FileStorage;
 import org.kingcobra.bft.internal.log.Storage;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.membership.ConfigurationChain;
+import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.state.MalformedStateException;
 
@@ -158,7 +161,11 @@ final class LostGroup {
             warnings.add("Agreed time continues from " + time
                     + ". So large a jump needs consent: start the replicas with --confirm-date and today's date.");
         }
+        Set<ClientId> replicas = chain().newestFirst()
+                .flatMap(configuration -> configuration.members().values().stream())
+                .map(member -> member.key())
+                .collect(ImmutableSet.toImmutableSet());
         return new Backups.Recovery(
-                genesis, stored.group().genesis().groupId(), old.source(), sequence, time, warnings);
+                genesis, stored.group().genesis().groupId(), replicas, old.source(), sequence, time, warnings);
     }
 }

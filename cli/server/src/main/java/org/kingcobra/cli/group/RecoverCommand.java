@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -215,15 +216,31 @@ public final class RecoverCommand implements Callable<Integer> {
                         "the group has services of its own: name them with --service and --class-path"));
     }
 
-    /** Clients keep their keys, and tools look for these beside the group.yaml. Returns the names that were found. */
-    private List<String> copyKeys(GroupConfig old, GroupConfig successor) throws IOException {
+    /**
+     * Clients keep their keys, and tools look for these beside the group.yaml. Returns the names that were copied. A rotated voting
+     * key can have any name, so its public key identifies it.
+     */
+    private static List<String> copyKeys(
+            GroupConfig old, GroupConfig successor, Set<ClientId> oldReplicas, List<String> notes) throws IOException {
+        Map<String, ClientId> known = old.keys().names();
         List<String> copied = new ArrayList<>();
         for (Path file : new TreeSet<>(MoreFiles.listFiles(old.keys().path().toAbsolutePath()))) {
             String name = MoreFiles.getNameWithoutExtension(file);
             if (String.valueOf(file.getFileName()).matches("(?!(replica|standby)([-.]))\\w[\\w.-]*\\.p12")
                     && !Files.exists(successor.keyFile(name))) {
-                Files.copy(old.keyFile(name), successor.keyFile(name), StandardCopyOption.COPY_ATTRIBUTES);
-                copied.add(name);
+                try {
+                    ClientId key = Optional.ofNullable(known.get(name))
+                            .orElseGet(() -> old.identity(name).id());
+                    if (oldReplicas.contains(key) || old.chain().lastWith(key).isPresent()) {
+                        notes.add(file + " is the key of an old replica, and was not copied. Destroy it.");
+                    } else {
+                        Files.copy(old.keyFile(name), successor.keyFile(name), StandardCopyOption.COPY_ATTRIBUTES);
+                        copied.add(name);
+                    }
+                } catch (GroupStartException e) {
+                    notes.add(
+                            file + " cannot be opened, and was not copied. Copy it yourself if it is a client's key.");
+                }
             }
         }
         return copied;
@@ -262,8 +279,10 @@ public final class RecoverCommand implements Callable<Integer> {
                 new Backups.NewGroup(target.folder, addresses, target.rules()),
                 mounts(old).toArray(Mount[]::new));
         GroupConfig config = GroupConfig.load(target.folder.resolve(GroupConfig.FILE_NAME));
-        List<String> clientKeys = old.isPresent() ? copyKeys(old.get(), config) : List.of(GroupConfig.AUTHORITY);
         List<String> lines = describeLoss(recovery, old);
+        List<String> clientKeys = old.isPresent()
+                ? copyKeys(old.get(), config, recovery.oldReplicas(), lines)
+                : List.of(GroupConfig.AUTHORITY);
         lines.add(config.genesis() + " replicas, which tolerates "
                 + config.genesis().size().f() + " faulty: " + target.folder.resolve(GroupConfig.FILE_NAME));
         config.addresses()

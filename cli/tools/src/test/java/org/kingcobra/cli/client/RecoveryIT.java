@@ -1,6 +1,7 @@
 package org.kingcobra.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
@@ -24,9 +25,12 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Clients;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.GroupStatus;
+import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaOptions;
+import org.kingcobra.bft.admin.GroupAuthority;
 import org.kingcobra.bft.internal.backup.StoredGroup;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Identity;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.StandardGroup;
 import org.kingcobra.cli.UsageException;
@@ -78,6 +82,10 @@ class RecoveryIT {
         AtomicLong acknowledged = new AtomicLong();
         long beforeBackup;
         try (Client mint = Clients.connect(old, old.identity("authority"), LoopbackGroup.PATIENT)) {
+            Identity successor = Identities.generate();
+            old.saveIdentity("new-1", successor);
+            new GroupAuthority(mint)
+                    .replace(1, successor.id(), FreeAddresses.next().toString());
             MacClient ledger = new MacClient(mint);
             ledger.client().call(new Mint(1, 1, old.identity("bob").id()));
             run(0, "client", "--config", file("old/group.yaml"), "--as", "bob", "send", "1", "gateway");
@@ -135,6 +143,8 @@ class RecoveryIT {
         assertTrue(
                 said.contains("recovered batch") && said.contains("is lost") && said.contains("must stay stopped"),
                 said);
+        assertTrue(said.contains("new-1.p12 is the key of an old replica"), said);
+        assertFalse(Files.exists(folder.resolve(name + "/new-1.p12")));
         GroupConfig config = start(name, 3);
         try (Client alice = Clients.connect(config, config.identity("alice"), LoopbackGroup.PATIENT)) {
             MacClient ledger = new MacClient(alice);
