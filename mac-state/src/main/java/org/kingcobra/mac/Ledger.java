@@ -73,6 +73,7 @@ public final class Ledger implements Service, StakeRegistry {
     private final TransactionCommands transactionCommands;
     private final Reaper reaper;
     private final QueryHandler queries;
+    private final PaymentBook book;
 
     /** Defines the ledger's state and handlers. Applications call {@link #mount(LedgerConfiguration)} instead. */
     public Ledger(LedgerConfiguration configuration, Definition service) {
@@ -93,7 +94,7 @@ public final class Ledger implements Service, StakeRegistry {
         reaper = new Reaper(state, rule, space);
         index = new CoinIndex(state, change, reaper, service);
         escrows = new Escrows(state, index, service);
-        PaymentBook book = new PaymentBook(state, service);
+        book = new PaymentBook(state, service);
         escrowCommands = new EscrowCommands(state, rule, escrows, index, book);
         ReceiptBook receipts = new ReceiptBook(state, escrows, service);
         transactionCommands = new TransactionCommands(state, rule, receipts, service);
@@ -125,7 +126,7 @@ public final class Ledger implements Service, StakeRegistry {
                 Redeem.class, balancing(new SlipCommands(state, rule, escrows, book, Ed25519.fastest())::redeem));
         service.command(Commit.class, balancing(transactionCommands::commit));
         service.command(ProveTrail.class, queries::proveTrail);
-        defineQueries(service, book, receipts);
+        defineQueries(service, receipts);
     }
 
     private void definePayments(Definition service, PaymentCommands payments) {
@@ -145,7 +146,7 @@ public final class Ledger implements Service, StakeRegistry {
                 .action(Money.Grant.class, (grant, call) -> payments.grant(grant));
     }
 
-    private void defineQueries(Definition service, PaymentBook book, ReceiptBook receipts) {
+    private void defineQueries(Definition service, ReceiptBook receipts) {
         service.query(LedgerQueries.StatementOf.class, book::statement);
         service.query(LedgerQueries.PaymentOf.class, book::find);
         service.query(LedgerQueries.RecentPayments.class, book::recent);
@@ -286,6 +287,16 @@ public final class Ledger implements Service, StakeRegistry {
     /** As {@link #trail}, for a verifier that trusts the current state root. Call it between two batches. */
     public Optional<TrailProof> trailProof(CoinId coin) {
         return trail(coin).map(trail -> new TrailProof(trail, rootProofs.now()));
+    }
+
+    /**
+     * The next {@value LedgerQueries#PAGE_PAYMENTS} payments that the ledger still keeps, oldest first. They have their references,
+     * which a service must show only to payer and payee.
+     *
+     * @param number 0, or that of the last payment of the previous page
+     */
+    public List<Payment> paymentsAfter(long number) {
+        return book.after(number);
     }
 
     /** The totals of minted, held, escrowed and retired value. */

@@ -19,6 +19,7 @@ import org.kingcobra.bft.model.ClientId;
  *     that is neither payer nor payee
  * @param firstHop the hop of its first coin. The hops of the others follow it
  * @param coins how many coins moved
+ * @param minted whether the coins are new. They then do not leave the balance of {@code from}
  */
 @API(status = API.Status.STABLE)
 public record Payment(
@@ -29,7 +30,8 @@ public record Payment(
         long amount,
         Optional<String> reference,
         long firstHop,
-        int coins) {
+        int coins,
+        boolean minted) {
     /** The longest reference, in UTF-8. */
     public static final int REFERENCE_BYTES_MAX = 140;
 
@@ -44,6 +46,6 @@ public record Payment(
     Payment shownTo(Requester reader) {
         return reader.client().equals(from) || reader.client().equals(to)
                 ? this
-                : new Payment(number, time, from, to, amount, Optional.empty(), firstHop, coins);
+                : new Payment(number, time, from, to, amount, Optional.empty(), firstHop, coins, minted);
     }
 }

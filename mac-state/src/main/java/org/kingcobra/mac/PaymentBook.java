@@ -114,7 +114,8 @@ final class PaymentBook {
                 amount,
                 Optional.of(reference),
                 moved.firstHop,
-                moved.coins);
+                moved.coins,
+                payer == 0);
 
         for (int i = 0; i < FORGOTTEN_AT_ONCE && payments.size() >= places.capacity(); i++) {
             forgetOne();
@@ -189,6 +190,13 @@ final class PaymentBook {
                 .orElseGet(() -> payments.before(before).reversed().keys())
                 .limit(LedgerQueries.PAGE_PAYMENTS)
                 .map(number -> shown(number, reader))
+                .toList();
+    }
+
+    List<Payment> after(long number) {
+        return payments.after(number)
+                .values()
+                .limit(LedgerQueries.PAGE_PAYMENTS)
                 .toList();
     }
 

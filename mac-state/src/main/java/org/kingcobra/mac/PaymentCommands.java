@@ -49,7 +49,7 @@ final class PaymentCommands {
     private Payment pay(ClientId from, Money.Pay pay, Invocation call) {
         String reference = pay.reference().orElse("");
         if (pay.amount() == 0 && call.caller().isPresent()) {
-            return new Payment(0, call.now(), from, pay.to(), 0, Optional.of(reference), 0, 0);
+            return new Payment(0, call.now(), from, pay.to(), 0, Optional.of(reference), 0, 0, /* minted= */ false);
         }
         LedgerState.requireInUse(pay.to(), call);
         int payer = state.participants.number(from);

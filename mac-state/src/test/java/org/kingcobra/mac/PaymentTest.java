@@ -57,7 +57,8 @@ class PaymentTest {
     void changeIsNeitherMintedNorRetiredAndBothStatementsShowThePayment() {
         cast.done(MINT, new Mint(100, 1, ALICE.id()));
         Payment paid = cast.answer(ALICE, new Pay(BOB.id(), 30, "invoice 17"));
-        assertEquals(new Payment(2, paid.time(), ALICE.id(), BOB.id(), 30, Optional.of("invoice 17"), 7, 2), paid);
+        assertEquals(
+                new Payment(2, paid.time(), ALICE.id(), BOB.id(), 30, Optional.of("invoice 17"), 7, 2, false), paid);
         assertEquals(
                 new Supply(USUAL.supplyCap(), 100, 100, 0, 0, 0), cast.ledger().supply());
         assertEquals(

@@ -212,7 +212,8 @@ final class ModelPayments {
     Payment pay(ClientId payer, Money.Pay pay, LedgerStep step) {
         String reference = pay.reference().orElse("");
         if (pay.amount() == 0 && step.isOfService()) {
-            return new Payment(0, statements.now(), payer, pay.to(), 0, Optional.of(reference), 0, 0);
+            return new Payment(
+                    0, statements.now(), payer, pay.to(), 0, Optional.of(reference), 0, 0, /* minted= */ false);
         }
         coins.keys.statusAsReceiver(pay.to()).orRefuse();
         unless(payable(payer, pay.to(), pay.amount(), step) == pay.amount(), LedgerStatus.AMOUNT_NOT_PAYABLE);

@@ -62,7 +62,8 @@ final class ModelStatements {
                 amount,
                 Optional.of(reference),
                 first.number(),
-                hopCount);
+                hopCount,
+                first.kind() == HopKind.MINTED);
         Map<ClientId, StatementLine> lines = new TreeMap<>();
         for (ClientId key : ImmutableSet.of(payment.to(), first.kind() == HopKind.MINTED ? payment.to() : payer)) {
             long line = lineCounts.getOrDefault(key, 0L) + 1;
@@ -142,6 +143,7 @@ final class ModelStatements {
                 whole.amount(),
                 reference,
                 whole.firstHop(),
-                whole.coins());
+                whole.coins(),
+                whole.minted());
     }
 }

@@ -40,7 +40,7 @@ final class MoneyPages {
                                 Html.heading(
                                         "Payment " + number,
                                         Html.of(
-                                                "{} paid {} to {}",
+                                                payment.minted() ? "{} minted {} for {}" : "{} paid {} to {}",
                                                 names.of(payment.from()),
                                                 Html.number(payment.amount()),
                                                 names.of(payment.to())),

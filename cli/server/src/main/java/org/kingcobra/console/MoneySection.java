@@ -64,11 +64,14 @@ final class MoneySection {
                                         payment.reference()
                                                 .filter(text -> !text.isEmpty())
                                                 .map(text -> Html.of("<small>{}</small>", Html.quoted(text)))),
-                                names.of(payment.from()),
+                                Html.of(
+                                        payment.minted() ? "{} <small>new coins</small>" : "{}",
+                                        names.of(payment.from())),
                                 names.of(payment.to()),
                                 Html.of(
                                         "{}{}",
-                                        account.filter(key -> !payment.from().equals(payment.to()))
+                                        account.filter(key -> payment.minted()
+                                                        || !payment.from().equals(payment.to()))
                                                 .map(key -> key.equals(payment.to()) ? "+" : "−"),
                                         Html.number(payment.amount())))));
     }

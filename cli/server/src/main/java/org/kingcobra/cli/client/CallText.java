@@ -234,6 +234,10 @@ final class CallText {
     }
 
     private String paid(Payment payment) {
+        if (payment.minted()) {
+            return names.name(payment.from()) + " minted " + payment.amount() + " for " + names.name(payment.to())
+                    + ".";
+        }
         String purpose = payment.reference()
                 .filter(text -> !text.isEmpty())
                 .map(text -> PLAIN_REFERENCE.matcher(text).matches()

@@ -221,7 +221,7 @@ final class Interpreter {
             Payment payment = line.payment();
             text.append("line=" + line.line() + " payment=" + payment.number() + " time="
                     + payment.time().truncatedTo(ChronoUnit.SECONDS) + " from="
-                    + (payment.from().equals(ClientId.AUTHORITY) ? "(mint)" : names.name(payment.from()))
+                    + (payment.minted() ? "(mint)" : names.name(payment.from()))
                     + " to=" + names.name(payment.to()) + " amount=" + payment.amount() + " balance=" + line.balance()
                     + " reference="
                     + SafeText.json(ByteString.copyFromUtf8(payment.reference().orElse(""))) + "\n");

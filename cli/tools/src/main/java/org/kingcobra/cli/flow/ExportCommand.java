@@ -4,19 +4,29 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Lists;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.UsageException;
 import org.kingcobra.cli.table.TableWriter;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph;
 import org.kingcobra.mac.economy.flow.MoneyFlowGraph.Edge;
+import org.kingcobra.mac.ledger.HopKind;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,7 +35,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "export",
-        description = "Writes a ledger's hops and edges as Parquet or CSV, for Spark and other tools.",
+        description = "Writes a ledger's payments, hops and edges as Parquet or CSV, for Spark and other tools.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -33,7 +43,15 @@ public final class ExportCommand implements Callable<Integer> {
     private static final String EDGE =
             "required binary payer (STRING); required binary payee (STRING); required int64 amount; required int64 payments;";
     private static final String HOP = "required int64 time; " + EDGE
-            + " optional int64 batch; optional int64 coin; optional int64 position; optional binary kind (STRING);";
+            + " optional int64 batch; optional int64 coin; optional int64 position; optional binary kind (STRING);"
+            + " optional int64 payment; optional binary earliest (STRING); optional binary latest (STRING);";
+    private static final String PAYMENT =
+            "required int64 number; required binary date (STRING); required binary kind (STRING);"
+                    + " required binary payer (STRING); required binary payee (STRING); required int64 amount;"
+                    + " required binary reference (STRING);";
+
+    /** A spreadsheet would run such a reference as a formula. The apostrophe is escaped too, so that a reader can undo this. */
+    private static final Pattern FORMULA = Pattern.compile("\\s*[=+@'-]");
 
     private enum Format {
         PARQUET,
@@ -50,18 +68,24 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--output",
             required = true,
             paramLabel = "FOLDER",
-            description = "the output folder for the tables hops and edges; existing files are never replaced")
+            description = "the output folder for the tables; existing files are never replaced")
     private Path output;
 
     @Option(names = "--format", paramLabel = "NAME", description = "parquet (default) or csv")
     private Format format = Format.PARQUET;
 
+    private boolean isLedger;
     private long hops;
+    private long payments;
+
+    /** The numbers of the hops that moved money and have no row in the table of payments, by the reason. */
+    private final Map<String, LongSummaryStatistics> missing = new TreeMap<>();
 
     @Override
     public Integer call() throws UsageException {
+        isLedger = source.isLedger();
         try {
-            for (Path file : List.of(file("hops"), file("edges"))) {
+            for (Path file : Lists.transform(tables(), this::file)) {
                 checkArgument(!Files.exists(file), "%s exists: remove it, or choose another --output", file);
             }
             Files.createDirectories(output);
@@ -79,40 +103,95 @@ public final class ExportCommand implements Callable<Integer> {
         return output.resolve(table + "." + format.name().toLowerCase(Locale.ROOT));
     }
 
-    /** The tables get their names only when both are complete. */
+    private Path draft(String table) {
+        return file(".partial-" + table);
+    }
+
+    private List<String> tables() {
+        return isLedger ? List.of("payments", "edges", "hops") : List.of("edges", "hops");
+    }
+
+    /** The tables get their names only when all are written. */
     private void export() throws IOException, UsageException {
-        Path hopsDraft = file(".partial-hops");
-        Path edgesDraft = file(".partial-edges");
         try {
-            List<Edge<String>> edges = writeHops(hopsDraft).edges();
-            try (TableWriter table = TableWriter.create(edgesDraft, EDGE)) {
+            List<Edge<String>> edges = writeHopsAndPayments().edges();
+            try (TableWriter table = TableWriter.create(draft("edges"), EDGE)) {
                 edges.forEach(edge -> table.write(List.of(edge.payer(), edge.payee(), edge.amount(), edge.payments())));
             }
-            Files.move(edgesDraft, file("edges"));
-            Files.move(hopsDraft, file("hops"));
-            spec.commandLine()
-                    .getOut()
-                    .print(file("hops") + ": " + hops + " rows\n" + file("edges") + ": " + edges.size() + " rows\n");
+            for (String table : tables()) {
+                Files.move(draft(table), file(table));
+            }
+            report(edges.size());
         } finally {
-            Files.deleteIfExists(hopsDraft);
-            Files.deleteIfExists(edgesDraft);
+            for (String table : List.of("payments", "edges", "hops")) {
+                Files.deleteIfExists(draft(table));
+            }
         }
     }
 
-    private MoneyFlowGraph<String> writeHops(Path file) throws IOException, UsageException {
+    private void report(int edges) {
+        PrintWriter out = spec.commandLine().getOut();
+        out.print(file("hops") + ": " + hops + " rows\n" + file("edges") + ": " + edges + " rows\n");
+        if (isLedger) {
+            out.print(file("payments") + ": " + payments + " rows\n");
+            missing.forEach((reason, numbers) -> out.print("  incomplete: it lacks " + reason
+                    + ". The table hops has them as " + numbers.getCount() + " rows without a payment, from hop "
+                    + numbers.getMin() + " to " + numbers.getMax() + "\n"));
+        }
+    }
+
+    private MoneyFlowGraph<String> writeHopsAndPayments() throws IOException, UsageException {
         MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
-        try (TableWriter table = TableWriter.create(file, HOP)) {
+
+        try (TableWriter hopTable = TableWriter.create(draft("hops"), HOP);
+                TableWriter paymentTable = TableWriter.create(draft("payments"), PAYMENT)) {
             source.read(row -> {
                 graph.add(row.payer(), row.payee(), row.amount(), row.payments());
-                List<Object> cells =
-                        Lists.newArrayList(row.time(), row.payer(), row.payee(), row.amount(), row.payments());
-                row.trace()
-                        .ifPresent(trace ->
-                                Collections.addAll(cells, trace.batch(), trace.coin(), trace.position(), trace.kind()));
-                table.write(cells);
+                hopTable.write(hopCells(row));
                 hops++;
+                if (isLedger) {
+                    writePayment(row, row.trace().orElseThrow(), paymentTable);
+                }
             });
         }
         return graph.build();
+    }
+
+    private static List<@Nullable Object> hopCells(PaymentRow row) {
+        List<@Nullable Object> cells = new ArrayList<>();
+        Collections.addAll(cells, row.time(), row.payer(), row.payee(), row.amount(), row.payments());
+        row.trace().ifPresent(trace -> {
+            Collections.addAll(cells, trace.batch(), trace.coin(), trace.position(), trace.kind());
+            cells.add(trace.payment().map(Payment::number).orElse(null));
+            trace.dates().ifPresent(dates -> Collections.addAll(cells, date(dates.earliest()), date(dates.latest())));
+        });
+        return cells;
+    }
+
+    /** Writes a payment at its first hop, or notes that a hop has none. */
+    private void writePayment(PaymentRow row, PaymentRow.Trace trace, TableWriter table) {
+        HopKind kind = HopKind.valueOf(trace.kind());
+        if (trace.payment().isEmpty() && !LedgerRows.isChange(kind)) {
+            String reason =
+                    kind == HopKind.TRANSFERRED ? "transfers of named coins" : "payments that the ledger has forgotten";
+            missing.computeIfAbsent(reason, absent -> new LongSummaryStatistics())
+                    .accept(row.time());
+        } else if (row.payments() > 0) {
+            Payment payment = trace.payment().orElseThrow();
+            String reference = payment.reference().orElseThrow();
+            table.write(List.of(
+                    payment.number(),
+                    date(payment.time().getEpochSecond()),
+                    payment.minted() ? "MINT" : "PAYMENT",
+                    row.payer(),
+                    row.payee(),
+                    payment.amount(),
+                    format == Format.CSV && FORMULA.matcher(reference).lookingAt() ? "'" + reference : reference));
+            payments++;
+        }
+    }
+
+    private static String date(long seconds) {
+        return Instant.ofEpochSecond(seconds).toString();
     }
 }

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +51,7 @@ public final class FlowCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "TIME",
-            description = "the first time to include: a hop number, or a table's time")
+            description = "the first time to include: a date, a hop number, or a table's time")
     private Optional<String> from = Optional.empty();
 
     @Option(names = "--until", paramLabel = "TIME", description = "the first time to leave out")
@@ -120,6 +121,11 @@ public final class FlowCommand implements Callable<Integer> {
     private final TrailAudit<String> trails = new TrailAudit<>();
     private final Set<String> exempt = new TreeSet<>();
 
+    /** The hops that cannot be assigned to the period or to one window, by their numbers. */
+    private final LongSummaryStatistics undated = new LongSummaryStatistics();
+
+    private boolean hasDatedHops;
+
     @Override
     public Integer call() throws UsageException {
         try {
@@ -175,29 +181,52 @@ public final class FlowCommand implements Callable<Integer> {
         }
         checkArgument(first <= last, "the time range is empty: give --from before --until");
         MoneyFlowGraph.Builder<String> graph = MoneyFlowGraph.builder();
+        List<String> bounds = Stream.concat(from.stream(), until.stream()).toList();
+        boolean isByDate = bounds.stream().anyMatch(bound -> Longs.tryParse(bound) == null);
+        hasDatedHops = isByDate && input.isLedger();
         input.read(row -> {
-            row.trace().ifPresent(trace -> {
-                if (trace.kind().equals(HopKind.CHANGED.name())) {
-                    trails.addChange(trace.coin(), trace.position(), row.payee(), row.amount());
-                } else {
-                    trails.add(trace.coin(), trace.position(), row.payer(), row.payee(), row.amount());
-                }
-                if (trace.kind().equals(HopKind.MINTED.name())) {
-                    exempt.add(row.payer());
-                }
-            });
-            if (row.time() >= first && row.time() <= last) {
+            row.trace().ifPresent(trace -> audit(row, trace));
+            Optional<PaymentRow.Dates> dates =
+                    isByDate ? row.trace().flatMap(PaymentRow.Trace::dates) : Optional.empty();
+            hasDatedHops |= dates.isPresent();
+            long earliest = dates.map(PaymentRow.Dates::earliest).orElse(row.time());
+            long latest = dates.map(PaymentRow.Dates::latest).orElse(row.time());
+            boolean isChange = row.payments() == 0 && row.payer().equals(row.payee());
+            if (latest < first || earliest > last || (isChange && isByDate)) {
+                return;
+            }
+            if (earliest >= first
+                    && latest <= last
+                    && window.map(length -> earliest / length == latest / length)
+                            .orElse(true)) {
                 graph.add(row.payer(), row.payee(), row.amount(), row.payments());
-                windows.ifPresent(
-                        timed -> timed.add(row.time(), row.payer(), row.payee(), row.amount(), row.payments()));
+                windows.ifPresent(timed -> timed.add(earliest, row.payer(), row.payee(), row.amount(), row.payments()));
+            } else {
+                undated.accept(row.time());
             }
         });
-        Stream.concat(from.stream(), until.stream()).forEach(this::checkKindOfTime);
+        bounds.forEach(this::checkKindOfTime);
+        if (undated.getCount() > 0) {
+            input.warn(undated.getCount() + " hops from " + undated.getMin() + " to " + undated.getMax()
+                    + " may belong to the period, and were left out: transfers of named coins and forgotten payments"
+                    + " have no exact date. Give hop numbers after --from and --until to include them");
+        }
         checkArgument(
                 policy.length == 0
                         || input.table().filter(PaymentTable::isUnitChosenHere).isEmpty(),
                 "the numbers of --redistribute have no unit: add --decimals");
         return graph.build();
+    }
+
+    private void audit(PaymentRow row, PaymentRow.Trace trace) {
+        if (trace.kind().equals(HopKind.CHANGED.name())) {
+            trails.addChange(trace.coin(), trace.position(), row.payee(), row.amount());
+        } else {
+            trails.add(trace.coin(), trace.position(), row.payer(), row.payee(), row.amount());
+        }
+        if (trace.kind().equals(HopKind.MINTED.name())) {
+            exempt.add(row.payer());
+        }
     }
 
     /** A date as seconds since 1970, or another whole number as it is. */
@@ -210,7 +239,12 @@ public final class FlowCommand implements Callable<Integer> {
 
     /** A date would lie after all hops and steps, and a year such as 2026 before all dates. */
     private void checkKindOfTime(String bound) {
-        if (input.table().filter(PaymentTable::hasDates).isPresent()) {
+        if (hasDatedHops) {
+            checkArgument(
+                    Longs.tryParse(bound) == null,
+                    "a date is mixed with the hop number %s: give two dates or two numbers",
+                    bound);
+        } else if (input.table().filter(PaymentTable::hasDates).isPresent()) {
             checkArgument(
                     !bound.matches("[1-9]\\d{0,7}"),
                     "the table has dates, and %s is not one: give a date such as 2026-01-31 after --from and --until",

@@ -329,6 +329,10 @@ final class PaymentColumns {
         if (isGiven(Role.TIME)) {
             return;
         }
+        if (isExport() && table.header().containsAll(List.of("time", "position", "earliest"))) {
+            roles.put(Role.TIME, List.of(table.header().indexOf("time")));
+            return;
+        }
         List<Integer> dates = free(column -> table.kind(column) == CellKind.DATES);
         List<Integer> clocks = free(column -> table.kind(column) == CellKind.TIMES_OF_DAY);
         List<Integer> byContent = free(

@@ -3,11 +3,15 @@ package org.kingcobra.cli.flow;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterators;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +36,7 @@ import org.kingcobra.cli.table.Table;
 import org.kingcobra.mac.HopReader;
 import org.kingcobra.mac.HyperLedgerText;
 import org.kingcobra.mac.Ledger;
+import org.kingcobra.mac.Payment;
 import org.kingcobra.mac.economy.price.PriceSeries;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -95,6 +100,15 @@ final class PaymentSource {
     /** The table that was read; empty for a ledger. */
     Optional<PaymentTable> table() {
         return table;
+    }
+
+    /** Whether the input is a ledger itself, and not a file of its hops. */
+    boolean isLedger() throws UsageException {
+        try {
+            return input.isPresent() ? StoredGroup.isAt(input.get()) : isSample;
+        } catch (IOException e) {
+            throw SourceFile.unreadable(description(), e);
+        }
     }
 
     /** Says that the times of the payments do not change the answer, so that a table need not settle them. */
@@ -190,7 +204,8 @@ final class PaymentSource {
         payments.read(consumer, this::warn);
     }
 
-    private void warn(String message) {
+    /** Reports that a part of the input is left out. */
+    void warn(String message) {
         if (++warnings <= WARNINGS_MAX) {
             spec.commandLine().getErr().println("kingcobra: " + SafeText.line(message));
         }
@@ -220,8 +235,18 @@ final class PaymentSource {
         Map<ClientId, String> keys = new HashMap<>();
         Function<ClientId, String> hex = id -> keys.computeIfAbsent(id, ClientId::toHex);
         if (executor.hasServices()) {
+            Iterator<List<Payment>> pages = Stream.iterate(
+                            executor.service(Ledger.class).paymentsAfter(0),
+                            page -> !page.isEmpty(),
+                            page -> executor.service(Ledger.class)
+                                    .paymentsAfter(page.get(page.size() - 1).number()))
+                    .iterator();
+            LedgerRows joined = new LedgerRows(
+                    Iterators.concat(Iterators.transform(pages, List::iterator)),
+                    Instant.EPOCH.plus(executor.agreedTimeMicros(), ChronoUnit.MICROS),
+                    hex);
             new HopReader(query -> executor.read(NamedRequest.TAG, query))
-                    .forEachRemaining(move -> consumer.accept(PaymentRow.of(move, hex)));
+                    .forEachRemaining(move -> consumer.accept(joined.next(move)));
         }
     }
 }

@@ -5,6 +5,8 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.base.CharMatcher;
 import com.google.common.primitives.Longs;
 import java.math.BigDecimal;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -138,7 +140,7 @@ final class PaymentTable {
         for (Role party : columns.isStatement() ? List.<Role>of() : List.of(Role.PAYER, Role.PAYEE)) {
             columns.bank(party).ifPresent(column -> bankColumns.put(party, column));
         }
-        Stream.of("payments", "batch", "coin", "position", "kind")
+        Stream.of("payments", "batch", "coin", "position", "kind", "earliest", "latest")
                 .filter(name -> columns.isExport() && table.header().contains(name))
                 .forEach(name -> exported.put(name, table.header().indexOf(name)));
         // PayPal and DKB name payer and payee, and also sign each amount as the account's owner sees it
@@ -407,12 +409,18 @@ final class PaymentTable {
         String unnamedParty = direction > 0 ? UNNAMED_PAYEE : UNNAMED_PAYER;
         String to = isUnnamed(row) ? unnamedParty : party(row, isStatement ? Role.COUNTERPARTY : Role.PAYEE);
         long payments = exported(row, "payments").isEmpty() ? 1 : whole(row, "payments");
-        checkArgument(payments >= 1, "expected at least 1 payment");
-        Optional<PaymentRow.Trace> trace = exported(row, "coin").isEmpty()
-                        || exported(row, "position").isEmpty()
-                ? Optional.empty()
-                : Optional.of(new PaymentRow.Trace(
-                        whole(row, "batch"), whole(row, "coin"), whole(row, "position"), exported(row, "kind")));
+
+        Optional<PaymentRow.Trace> trace =
+                exported(row, "coin").isEmpty() || exported(row, "position").isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new PaymentRow.Trace(
+                                whole(row, "batch"),
+                                whole(row, "coin"),
+                                whole(row, "position"),
+                                exported(row, "kind"),
+                                dates(row),
+                                Optional.empty()));
+        checkArgument(payments >= (trace.isPresent() ? 0 : 1), "expected at least 1 payment");
         return Optional.of(new PaymentRow(
                 times.isPresent() ? times.get().time(row) : number,
                 direction > 0 ? from : to,
@@ -521,6 +529,19 @@ final class PaymentTable {
     private String exported(TableRow row, String name) {
         Integer column = exported.get(name);
         return column == null ? "" : row.cell(column);
+    }
+
+    private Optional<PaymentRow.Dates> dates(TableRow row) {
+        try {
+            return exported(row, "earliest").isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(new PaymentRow.Dates(
+                            Instant.parse(exported(row, "earliest")).getEpochSecond(),
+                            Instant.parse(exported(row, "latest")).getEpochSecond()));
+        } catch (DateTimeParseException e) {
+            throw new IllegalArgumentException(
+                    "expected a time such as 2026-01-31T14:00:00Z, got " + SafeText.of(e.getParsedString()), e);
+        }
     }
 
     private long whole(TableRow row, String name) {

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +27,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
 import org.kingcobra.mac.LedgerCommands.Mint;
 import org.kingcobra.mac.LedgerConfiguration;
+import org.kingcobra.mac.LedgerQueries.PaymentOf;
 import org.kingcobra.mac.MacClient;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.mac.economy.price.PriceSeries;
@@ -75,10 +77,12 @@ final class SampleEconomy {
             town.collectTax();
             Map<ClientId, String> names = Maps.uniqueIndex(
                     town.accounts.keySet(), name -> town.account(name).client.id());
-            new MacClient(town.account(MINT).client)
-                    .hops()
-                    .forEachRemaining(
-                            move -> consumer.accept(PaymentRow.of(move, id -> requireNonNull(names.get(id)))));
+            Client mint = town.account(MINT).client;
+            LedgerRows joined = new LedgerRows(
+                    List.of(mint.call(new PaymentOf(1))).iterator(),
+                    Instant.now(),
+                    id -> requireNonNull(names.get(id)));
+            new MacClient(mint).hops().forEachRemaining(move -> consumer.accept(joined.next(move)));
             return IntStream.range(0, GOODS.size())
                     .mapToObj(good -> PriceSeries.of(GOODS.get(good), town.prices[good]))
                     .toList();

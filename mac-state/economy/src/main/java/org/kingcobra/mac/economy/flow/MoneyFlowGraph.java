@@ -83,7 +83,10 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
         return new Builder<>();
     }
 
-    /** The graph of a ledger's hops, such as {@code MacClient.hops()}. The mint is the payer of new coins. */
+    /**
+     * The graph of a ledger's hops, such as {@code MacClient.hops()}. Each hop counts as a payment, and the mint is the payer of new
+     * coins.
+     */
     public static MoneyFlowGraph<ClientId> of(Iterator<CoinMove> hops) {
         Builder<ClientId> builder = builder();
         hops.forEachRemaining(hop -> builder.add(hop.payer(), hop.payee(), hop.value()));
@@ -230,13 +233,14 @@ public final class MoneyFlowGraph<P extends Comparable<P>> {
         }
 
         /**
-         * Adds several payments by their sum and their count.
+         * Adds several payments by their sum and their count. A further part of a counted payment has the count 0.
          *
-         * @throws IllegalArgumentException if a number is below 1, or a total would exceed 2^63 - 1; nothing is added
+         * @throws IllegalArgumentException if the amount is below 1, the count is negative, or a total would exceed
+         *     2^63 - 1; nothing is added
          */
         public Builder<P> add(P payer, P payee, long amount, long count) {
             checkArgument(amount >= 1, "expected an amount of at least 1, got %s", amount);
-            checkArgument(count >= 1, "expected at least 1 payment, got %s", count);
+            checkArgument(count >= 0, "expected at least 0 payments, got %s", count);
             checkArgument(
                     amount <= Long.MAX_VALUE - volume && count <= Long.MAX_VALUE - payments,
                     "expected payments that sum to less than 2^63: use a shorter period or a larger unit");
