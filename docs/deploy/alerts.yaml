@@ -18,8 +18,11 @@ groups:
           summary: "Replica {{ $labels.replica }} is not ready. /readyz gives the reason."
       - record: job:kingcobra_group:present
         expr: group by (job) (up{job=~"kingcobra.*", job!~"kingcobra-gateway.*"})
+      # A replica with a slow disk still votes, unless that disk hangs.
       - record: instance:kingcobra_serving:present
-        expr: group by (job, instance) (kingcobra_health{state=~"ready|clock_ahead"} == 1)
+        expr: >-
+          group by (job, instance) (kingcobra_health{state=~"ready|clock_ahead|slow_disk"} == 1)
+          unless on (job, instance) kingcobra_disk_pending_sync_seconds >= 10
       # Gateways and standbys do not count. A target that has not answered for a day may be a voter.
       - record: job:kingcobra_failed_voters:count
         expr: >-
@@ -115,6 +118,12 @@ groups:
         labels: {severity: warning, evidence: testimony}
         annotations:
           summary: "Testimony: a scraped replica distrusts replica {{ $labels.peer }}, without proof. Its log gives the reason."
+      # A gateway or a Spring application reports this. A wrong answer that its client can prove becomes a conviction.
+      - alert: KingCobraWrongAnswers
+        expr: delta(kingcobra_client_suspicions[15m]) > 0
+        labels: {severity: warning, evidence: testimony}
+        annotations:
+          summary: "Testimony: the client in {{ $labels.instance }} has seen wrong answers, without proof. Its log names the replica."
       - alert: KingCobraDiverged
         expr: increase(kingcobra_divergences_total[1h]) > 0
         labels: {severity: critical}

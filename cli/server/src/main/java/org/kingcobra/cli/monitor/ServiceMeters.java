@@ -94,7 +94,8 @@ final class ServiceMeters implements AutoCloseable {
     /** A replica that is not ready may have an old state, in which each channel looks stale. It keeps its last findings. */
     @SuppressWarnings("IllegalCatch") // A thread boundary: the next read may succeed.
     void refresh(int replica, Health health, Supplier<ServiceHealth> services) {
-        if (health == Health.READY) {
+        boolean isCurrent = health == Health.READY || health == Health.SLOW_DISK;
+        if (isCurrent) {
             try {
                 warnings = Optional.of(services.get().alerts());
                 hasFailed = false;
@@ -108,7 +109,7 @@ final class ServiceMeters implements AutoCloseable {
                 hasFailed = true;
             }
         }
-        int readable = health == Health.READY && !hasFailed ? 1 : 0;
+        int readable = isCurrent && !hasFailed ? 1 : 0;
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         registry.config().commonTags("replica", Integer.toString(replica));
         Gauge.builder("kingcobra.services.readable", () -> readable)

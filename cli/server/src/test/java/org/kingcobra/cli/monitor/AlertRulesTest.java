@@ -233,6 +233,7 @@ class AlertRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
             ready                    | ''
             ready no_quorum          | ''
+            slow_disk                | ''
             ready ready down         | ''
             ready stuck down         | ''
             no_quorum                | NoQuorum
@@ -307,6 +308,13 @@ class AlertRulesTest {
             add("kingcobra_conviction_timestamp_seconds", labels, "_ _ " + seconds + "+0x8");
         }
         assertCritical(alerts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0x10, ''", "0x5 1x4, WrongAnswers"})
+    void aClientThatSeesAWrongAnswerWarns(String suspicions, String alerts) throws Exception {
+        add("kingcobra_client_suspicions", "job=\"shop\"", suspicions);
+        assertFiring("warning", alerts);
     }
 
     @Test

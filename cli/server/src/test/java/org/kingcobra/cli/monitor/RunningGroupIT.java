@@ -189,6 +189,7 @@ class RunningGroupIT {
         queries.addAll(new ObjectMapper()
                 .readTree(DOCS.resolve("deploy/dashboard.json").toFile())
                 .findValuesAsText("expr"));
+        queries.removeIf(query -> query.matches(".*kingcobra_(gateway|client)_.*")); // No replica serves these.
         assertTrue(queries.size() > 30);
         Set<String> recorded = found("record: (\\S+)", Files.readString(DOCS.resolve("deploy/alerts.yaml")));
         recorded.forEach(name -> queries.replaceAll(
