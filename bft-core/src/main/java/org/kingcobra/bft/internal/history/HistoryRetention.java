@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -94,18 +93,10 @@ final class HistoryRetention {
 
     /** Deletes what exceeds a limit. After a failure, the next call continues. */
     void enforce(long agreedMicros, long openBytes) throws IOException {
-        List<Path> expired = new ArrayList<>();
-        long leftBytes = bytes + openBytes;
-        for (Map.Entry<Path, KeptFile> entry : files.entrySet()) {
-            KeptFile file = entry.getValue();
-            if (file.lastBatch() >= checkpoint
-                    || (leftBytes <= bytesMax && agreedMicros - file.datedMicros() <= ageMicrosMax)) {
-                break;
-            }
-            expired.add(entry.getKey());
-            leftBytes -= file.bytes();
-            firstBatch = Math.max(firstBatch, file.lastBatch() + 1);
-        }
+        List<Path> expired = expired(agreedMicros, openBytes);
+        firstBatch = expired.stream()
+                .mapToLong(file -> requireNonNull(files.get(file)).lastBatch() + 1)
+                .reduce(firstBatch, Math::max);
         try {
             if (markedBatch < firstBatch) {
                 folder.markFirstBatch(firstBatch);
@@ -117,5 +108,22 @@ final class HistoryRetention {
                 bytes -= requireNonNull(files.remove(file)).bytes();
             }
         }
+    }
+
+    /** A date in the future comes from a wrong clock. Such a file expires with the next one. */
+    private List<Path> expired(long agreedMicros, long openBytes) {
+        Path last = null;
+        long leftBytes = bytes + openBytes;
+        for (Map.Entry<Path, KeptFile> entry : files.entrySet()) {
+            KeptFile file = entry.getValue();
+            long ageMicros = agreedMicros - file.datedMicros();
+            boolean isOverLimit = leftBytes > bytesMax || ageMicros > ageMicrosMax;
+            if (file.lastBatch() >= checkpoint || (!isOverLimit && ageMicros >= 0)) {
+                break;
+            }
+            last = isOverLimit ? entry.getKey() : last;
+            leftBytes -= file.bytes();
+        }
+        return last == null ? List.of() : List.copyOf(files.headMap(last, true).keySet());
     }
 }

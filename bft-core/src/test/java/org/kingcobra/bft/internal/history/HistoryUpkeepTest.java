@@ -114,6 +114,20 @@ class HistoryUpkeepTest {
     }
 
     @Test
+    void aFileFromTheFutureDoesNotKeepLaterOnes() throws Exception {
+        Machine only = start(TWO_DAYS, 1, 0);
+        assertTrue(only.execute(only.upkeep.writer(), 1, 28));
+        HistoryFolder.date(
+                HistoryFolder.in(only.parent, MadeHistory.ID, MadeHistory.ID)
+                        .files()
+                        .get(0),
+                20_000 * DAY_MICROS);
+        only.turn();
+
+        only.assertProves(16, 28);
+    }
+
+    @Test
     void aSizeLimitEndsTheFetchingOfOlderBatches() throws Exception {
         start(TWO_DAYS.withHistoryMaxAge(Duration.ofDays(8)), 1, 30);
         Machine small = start(ReplicaOptions.DEFAULT.withHistoryMaxBytes(20_000), 26, 30);

@@ -236,6 +236,7 @@ final class InMemoryGroup {
         boolean isCutOff;
         boolean miscounts;
         boolean isDiskHung;
+        long syncMicros;
         boolean historyFailsAtCheckpoint;
         private boolean hasCertified;
         Optional<Long> asked = Optional.empty();
@@ -315,7 +316,7 @@ final class InMemoryGroup {
             asked = Optional.empty();
             position.ifPresent(upTo -> {
                 disk.sync();
-                node.ifPresent(running -> running.synced(upTo, 0, nowMicros));
+                node.ifPresent(running -> running.synced(upTo, syncMicros, nowMicros));
             });
             return position.isPresent();
         }

@@ -198,6 +198,17 @@ class ReplicaNodeTest {
     }
 
     @Test
+    void aLeaderWhoseDiskBecomesSlowHandsOverBeforeItsTermEnds() {
+        startAll();
+        group.pass(SECOND_MICROS);
+        group.replica(0).syncMicros = 300_000;
+        group.ask(3);
+
+        assertEquals(1, fourth.node().order().orElseThrow().leader());
+        assertEquals(0, fourth.node().order().orElseThrow().replacedLeaders());
+    }
+
+    @Test
     void aSyncThatNeverEndsPausesTheReplicaUntilItDoes() {
         startAll();
         fourth.isDiskHung = true;

@@ -28,6 +28,7 @@ class StatusAdviceTest {
 
     private final List<GroupStatus.MemberStatus> replicas = new ArrayList<>();
     private List<Integer> distrusted = List.of();
+    private long missingBatches;
 
     private void add(int count, Health health, Digest historyId, Digest head, Integer... foreignPeers) {
         for (int i = 0; i < count; i++) {
@@ -44,7 +45,7 @@ class StatusAdviceTest {
                             List.of(foreignPeers),
                             distrusted,
                             0,
-                            0,
+                            missingBatches,
                             0,
                             List.of(),
                             new TreeMap<>(),
@@ -82,6 +83,19 @@ class StatusAdviceTest {
         add(2, Health.READY, ONE, OTHER);
 
         assertFinds("differ from batch 7", "[0, 1] against [2, 3]");
+    }
+
+    @Test
+    void aSlowDiskAndAHoleInAHistoryAreNamed() {
+        add(3, Health.READY, ONE, ONE);
+        missingBatches = 40;
+        add(1, Health.SLOW_DISK, ONE, ONE);
+
+        assertFinds("replica 3", "slow or hangs");
+        assertTrue(new StatusAdvice(new GroupStatus(replicas), Optional.of(ONE))
+                .lines()
+                .get(1)
+                .startsWith("replica 3: batches missing from its history: 40"));
     }
 
     @Test

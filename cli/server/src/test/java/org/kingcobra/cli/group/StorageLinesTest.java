@@ -37,4 +37,16 @@ class StorageLinesTest {
                         "orders: 50 % full, and one client alone gets about half. See docs/explanation/state-on-disk.md."),
                 StorageLines.of(reports));
     }
+
+    @Test
+    void aFillingHistoryDiskGetsAdvice() {
+        SortedMap<Integer, SortedMap<String, Usage>> byReplica = new TreeMap<>();
+        byReplica.put(2, new TreeMap<>(Map.of(ReplicaMetrics.HISTORY_FILE_SYSTEM, new Usage(8L << 30, 10L << 30))));
+
+        assertEquals(
+                List.of(
+                        "history disks: replica 2 80 % of 10 GiB",
+                        "replica 2: its history disk is 80 % full, and a full one stops its votes. Enlarge it, or set --history-max-size."),
+                StorageLines.of(byReplica));
+    }
 }
