@@ -193,6 +193,7 @@ record LoadReport(
                 .filter(step -> step.limit() != Bottleneck.NONE
                         && step.offeredPerSecond()
                                 > best.map(Step::offeredPerSecond).orElse(0.0))
+                .filter(step -> step.latencyMillis().isPresent())
                 .min(Comparator.comparingDouble(Step::offeredPerSecond))
                 .ifPresent(step -> summary.add(explainLimit(step, setup)));
         summary.addAll(caveats(setup, steps));
