@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.kingcobra.bench.measure.Tally.Ending;
 import org.kingcobra.bft.ClientException;
 import org.kingcobra.bft.CoreStatus;
@@ -53,11 +54,12 @@ final class Failures {
                 : Ending.ERROR;
     }
 
-    Ending run(Runnable operation) {
-        return of(operation).map(this::count).orElse(Ending.OK);
+    /** Runs an operation. A failure is counted and reported under this object's lock, so that both counts agree. */
+    void run(Runnable operation, Consumer<Ending> onEnd) {
+        of(operation).ifPresentOrElse(thrown -> count(thrown, onEnd), () -> onEnd.accept(Ending.OK));
     }
 
-    private synchronized Ending count(Throwable thrown) {
+    private synchronized void count(Throwable thrown, Consumer<Ending> onEnd) {
         Ending ending = endingOf(thrown);
         String name = thrown instanceof RefusedException refusal
                 ? refusal.status().name()
@@ -67,7 +69,7 @@ final class Failures {
                 ? refusal.explanation()
                 : Strings.nullToEmpty(thrown.getMessage());
         causes.merge(ending + reason, new Cause(ending.toString(), reason, 1, message), Failures::sum);
-        return ending;
+        onEnd.accept(ending);
     }
 
     static Cause sum(Cause first, Cause second) {

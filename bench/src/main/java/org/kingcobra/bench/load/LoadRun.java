@@ -191,19 +191,20 @@ public final class LoadRun {
             Pacer pacer = Pacer.start(
                     plan,
                     threads,
-                    (request, onEnd) ->
-                            onEnd.accept(failures.run(operations.get((int) (request % operations.size())))));
+                    (request, onEnd) -> failures.run(operations.get((int) (request % operations.size())), onEnd));
             try {
                 watch(pacer);
                 double cores = (double) (cpuNanos() - cpuBefore) / pacer.elapsedNanos();
-                // A temporary group shares this process, so the generator's part is unknown.
-                RateStep result = pacer.end(
-                        options.startsGroup()
-                                ? Double.NaN
-                                : cores / Runtime.getRuntime().availableProcessors());
-                if (log != null) {
-                    results.add(result);
-                    steps.add(LoadReport.Step.of(result, failures.causes()));
+                synchronized (failures) {
+                    // A temporary group shares this process, so the generator's part is unknown.
+                    RateStep result = pacer.end(
+                            options.startsGroup()
+                                    ? Double.NaN
+                                    : cores / Runtime.getRuntime().availableProcessors());
+                    if (log != null) {
+                        results.add(result);
+                        steps.add(LoadReport.Step.of(result, failures.causes()));
+                    }
                 }
                 endInterval(pacer);
             } finally {

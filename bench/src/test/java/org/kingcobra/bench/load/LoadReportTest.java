@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -82,15 +83,17 @@ class LoadReportTest {
     @Test
     void refusalsTimeoutsAndErrorsAreToldApartInsideWrappers() {
         Failures failures = new Failures();
-        List<Ending> endings = Stream.of(
+        List<Ending> endings = new ArrayList<>();
+        Stream.of(
                         new RefusedException(Inventory.Refusal.OUT_OF_STOCK),
                         NotSentException.ofQuery("late"),
                         new RefusedException(CoreStatus.SERVICE_FAILED),
                         new AssertionError())
-                .map(thrown -> failures.run(() -> {
-                    throw new CompletionException(thrown);
-                }))
-                .toList();
+                .forEach(thrown -> failures.run(
+                        () -> {
+                            throw new CompletionException(thrown);
+                        },
+                        endings::add));
         assertEquals(List.of(Ending.REFUSED, Ending.TIMEOUT, Ending.ERROR, Ending.ERROR), endings);
         assertEquals(
                 new Failures.Cause("refused", "OUT_OF_STOCK", 1, ""),
