@@ -69,6 +69,13 @@ final class FaultLog {
             size += other.size();
         }
         int known = count(fault.replica(), fault.kind());
+        if (known == 0 && !fault.isProof()) {
+            LOG.warn(
+                    "{} suspects replica {} of a wrong answer ({}), without proof. Check that replica",
+                    client,
+                    fault.replica(),
+                    fault.kind());
+        }
         if (known == 0 || (known < FAULTS_OF_A_KIND_MAX && bytes + size <= group.pastBytesMax())) {
             faults.put(new FaultKey(fault.replica(), fault.kind()), fault);
             bytes += size;
