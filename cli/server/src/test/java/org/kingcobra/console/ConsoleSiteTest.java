@@ -90,7 +90,7 @@ class ConsoleSiteTest {
     }
 
     private List<String> warnings() {
-        return ServiceHealth.read(reader, NAMES, now()).warnings().stream()
+        return ServiceHealth.readOverview(reader::call, NAMES, now()).warnings().stream()
                 .map(warning -> (warning.isOwnerNamed() ? "" : "other ") + warning.name() + ": " + warning.reason())
                 .toList();
     }
