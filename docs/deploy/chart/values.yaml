@@ -47,7 +47,8 @@ application:
 
 history:
   enabled: true
-  # The retention, such as 90d and 80Gi. Without one, the replica stops when the volume is full.
+  # The retention, such as 90d and 60Gi. Without one, the replica stops when the volume is full.
+  # Keep the size below 70 % of the volume, because an alert fires at 80 %.
   maxAge: ""
   maxSize: ""
   persistence: {size: 100Gi, storageClass: "", accessMode: ReadWriteOncePod, existingClaim: ""}

@@ -6,6 +6,16 @@
 {{- $_ := required "image.repository is missing: name the image that you have built" .image.repository }}
 {{- $_ = required "group.name is missing: give all releases of a group the same one" .group.name }}
 {{- $_ = required "group.existingConfigMap is missing: name the ConfigMap with group.yaml" .group.existingConfigMap }}
+{{- if regexMatch ":[^/]*$" .image.repository }}
+{{- fail "image.repository ends with a tag or a digest: move that to image.tag" }}
+{{- end }}
+{{- range $part, $values := pick . "replica" "gateway" "backup" "admin" }}
+{{- $request := dig "resources" "requests" "memory" "" . | toString }}
+{{- $limit := dig "resources" "limits" "memory" "" . | toString }}
+{{- if and (regexMatch "^([0-9]+[MGT]i? ){2}$" (printf "%s %s " $request $limit)) (gt (include "kingcobra.bytes" $request | int64) (include "kingcobra.bytes" $limit | int64)) }}
+{{- fail (printf "%s.resources requests %s of memory, above its limit of %s: set both" $part $request $limit) }}
+{{- end }}
+{{- end }}
 {{- if and .application.volume (not .application.classes) }}
 {{- fail "application.volume has jars, but no service would run: add application.classes" }}
 {{- end }}

@@ -240,6 +240,8 @@ class ChartTest {
             history.enabled=false,history.maxAge=1d       | set history.enabled
             replica.existingSecret=                       | replica.existingSecret is missing
             replica.resources.limits.memory=4GB           | memory
+            replica.resources.requests.memory=8Gi         | above its limit of 4Gi
+            image.repository=registry:5000/image:1.0      | move that to image.tag
             replica.service.type=LoadBalancer             | add an ipBlock
             application.volume.configMap.name=jar         | add application.classes
             backup.keep=0                                 | keep

@@ -37,19 +37,19 @@ public final class SlowDiskRuns {
     }
 
     /** The scenario with such a disk instead of its faults. It has the timeouts of production, and lasts some rounds of short terms. */
-    public static Scenario of(Scenario drawn, RandomStream random) {
-        long endMicros = (8L + 2L * drawn.replicas()) * TIMEOUT_MICROS;
-        ClientLoad load = drawn.load();
+    public static Scenario of(Scenario base, RandomStream random) {
+        long endMicros = (8L + 2L * base.replicas()) * TIMEOUT_MICROS;
+        ClientLoad load = base.load();
         return Scenario.builder()
-                .replicas(drawn.replicas())
-                .seed(drawn.seed())
-                .workload(drawn.workload())
-                .settings(withTimers(drawn.settings()))
+                .replicas(base.replicas())
+                .seed(base.seed())
+                .workload(base.workload())
+                .settings(withTimers(base.settings()))
                 .load(new ClientLoad(
                         load.clients(), load.operationsPerClient(), 1, endMicros / load.operationsPerClient()))
                 .healAtMicros(endMicros)
                 .plan(new FaultPlan(List.of(new Fault.DiskFault(
-                        random.below(drawn.replicas()),
+                        random.below(base.replicas()),
                         new TimeSpan(random.below(3_000_000), endMicros),
                         random.pick(KINDS)))))
                 .deployment(Deployment.PLAIN)
