@@ -91,8 +91,9 @@ public record Violation(String invariant, long atMicros, int node, long sequence
      */
     public Violation {
         checkArgument(
-                invariant.matches("I([0-9]|1[0-9]|2[0-9]|3[0-3])"),
-                "expected an invariant from I0 to I34, got %s",
+                invariant.matches("I[1-9]?[0-9]") && Integer.parseInt(invariant.substring(1)) <= LAST_INVARIANT,
+                "expected an invariant from I0 to I%s, got %s",
+                LAST_INVARIANT,
                 invariant);
         details = ImmutableList.copyOf(details);
     }
