@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.ReplicaMetrics.Health;
+import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.ReplicaServer;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.bft.membership.Configuration;
@@ -66,7 +67,8 @@ final class ServiceMeters implements AutoCloseable {
                 Thread.sleep(PAUSE_MILLIS_MIN);
                 while (!thread.isShutdown()) {
                     Stopwatch reading = Stopwatch.createStarted();
-                    refresh(replica.id(), replica.metrics().health(), () -> read(replica, config));
+                    long pendingSyncSeconds = replica.metrics().level(Level.DISK_PENDING_SYNC_SECONDS);
+                    refresh(replica.id(), replica.metrics().health(), pendingSyncSeconds, () -> read(replica, config));
                     Thread.sleep(Longs.constrainToRange(
                             PAUSE_FACTOR * reading.elapsed().toMillis(), PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX));
                 }
@@ -91,10 +93,13 @@ final class ServiceMeters implements AutoCloseable {
         return ServiceHealth.readFrom(ownState, ConsoleSnapshot.namesOf(config, party), Instant.now());
     }
 
-    /** A replica that is not ready may have an old state, in which each channel looks stale. It keeps its last findings. */
+    /**
+     * A replica that is not ready may have an old state, in which each channel looks stale. It keeps its last findings.
+     * A slow disk lets the replica follow its group, but a hung one does not.
+     */
     @SuppressWarnings("IllegalCatch") // A thread boundary: the next read may succeed.
-    void refresh(int replica, Health health, Supplier<ServiceHealth> services) {
-        boolean isCurrent = health == Health.READY || health == Health.SLOW_DISK;
+    void refresh(int replica, Health health, long pendingSyncSeconds, Supplier<ServiceHealth> services) {
+        boolean isCurrent = health == Health.READY || (health == Health.SLOW_DISK && pendingSyncSeconds == 0);
         if (isCurrent) {
             try {
                 warnings = Optional.of(services.get().alerts());

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.ReplicaMetrics.Health;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.testing.ServiceHarness;
@@ -54,7 +56,7 @@ class ServiceMetersTest {
 
     static String scrape(Supplier<ServiceHealth> health) {
         try (ServiceMeters meters = new ServiceMeters()) {
-            meters.refresh(0, Health.READY, health);
+            meters.refresh(0, Health.READY, 0, health);
             return meters.scrape();
         }
     }
@@ -150,12 +152,14 @@ class ServiceMetersTest {
         assertTrue(subjects.contains("proof,suspended_key,,bonded,(see kingcobra status) 3.0"));
     }
 
-    @Test
-    void aReplicaThatIsNotReadyKeepsItsLastFindings() {
+    @ParameterizedTest
+    @CsvSource({"LAGGING, 0", "SLOW_DISK, 100"})
+    void aReplicaThatLagsOrHasAHungDiskKeepsItsLastFindings(Health health, long pendingSyncSeconds) {
         try (ServiceMeters meters = new ServiceMeters()) {
-            meters.refresh(0, Health.READY, () -> withWarnings(ServiceWarning.Kind.ALARMED_SENSOR));
+            meters.refresh(0, Health.SLOW_DISK, 0, () -> withWarnings(ServiceWarning.Kind.ALARMED_SENSOR));
             String before = meters.scrape();
-            meters.refresh(0, Health.LAGGING, () -> withWarnings(ServiceWarning.Kind.STALE_CHANNEL));
+            assertTrue(before.contains("alarmed_sensor"));
+            meters.refresh(0, health, pendingSyncSeconds, () -> withWarnings(ServiceWarning.Kind.STALE_CHANNEL));
             assertEquals(before.replace("readable{replica=\"0\"} 1", "readable{replica=\"0\"} 0"), meters.scrape());
         }
     }
