@@ -33,6 +33,9 @@ class HistoryUpkeepTest {
     private final Path root;
     private long nowNanos;
 
+    /** The clock advances this much at each reading, so each sync takes this long. */
+    private long stepNanos;
+
     HistoryUpkeepTest(@TempDir Path root) {
         this.root = root;
     }
@@ -87,6 +90,17 @@ class HistoryUpkeepTest {
         assertTrue(writer.write());
         writer.close();
         only.assertProves(1, 22);
+    }
+
+    @Test
+    void aSlowDiskIsReportedUntilAProbeIsFast() throws Exception {
+        stepNanos = 300_000_000;
+        Machine only = start(ReplicaOptions.DEFAULT, 1, 5);
+        assertEquals(300_000, only.upkeep.syncMicros());
+
+        stepNanos = 0;
+        only.turn();
+        assertEquals(0, only.upkeep.syncMicros());
     }
 
     @Test
@@ -202,6 +216,7 @@ class HistoryUpkeepTest {
 
         @Override
         public long read() {
+            nowNanos += stepNanos;
             return nowNanos;
         }
 

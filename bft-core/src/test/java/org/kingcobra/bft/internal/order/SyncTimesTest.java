@@ -68,6 +68,50 @@ class SyncTimesTest {
     }
 
     @Test
+    void anUnfinishedSyncCountsAfterALeaderTimeout() {
+        hear(1, 1, 1);
+        node.replica.syncTimes().onSyncBegun(0);
+        node.tickAt(999_999);
+        assertEquals(List.of(), slow());
+        node.tickAt(1_000_000);
+        assertEquals(List.of(3), slow());
+    }
+
+    @Test
+    void aPausedPeerIsSlowAndHasNoRoundTrip() {
+        hear(1, 1);
+        node.receive(2, new Message.Echo(node.now, Message.Echo.PAUSED));
+
+        assertEquals(List.of(2), slow());
+        assertEquals(
+                List.of(0, 1),
+                List.copyOf(node.replica.roundTrips().byPeerMicros().keySet()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "300, false"})
+    void onlyAReplicaWithAFastDiskPingsItsLeader(long ownMillis, boolean pings) {
+        hear(1, 1, 1);
+        sync(5, ownMillis);
+        node.submit("one");
+
+        assertEquals(pings, TestReplica.sent(node.tickAt(500_000)).contains("Ping >0"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "300, 0"})
+    void onlyAReplicaWithAFastDiskBlamesItsLeader(long ownMillis, long replaced) {
+        hear(1, 1, 1);
+        sync(5, ownMillis);
+        node.peersSuspect(1, 2);
+        node.receive(1, TestReplica.stop(1, 1));
+        node.receive(2, TestReplica.stop(2, 1));
+
+        assertEquals(1, node.replica.leader());
+        assertEquals(replaced, node.replica.replacedLeaders());
+    }
+
+    @Test
     void aSlowHistoryDiskCountsToo() {
         hear(1, 1, 1);
         node.replica.syncTimes().setHistoryMicros(300_000);
