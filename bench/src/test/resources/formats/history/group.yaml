@@ -1,8 +1,8 @@
 # A KingCobra group (docs/reference/configuration.md). This file holds no secret.
 # The group id covers 'genesis' and 'rules', so they cannot be edited.
-group: ea52c7896278f157c22c8ce7fc6c4bd4b1f204ec8423a3cf99ed8218fc4efa34
+group: 22304a5bd14ef226a8aad3699305002993e37fc0f7fca57014188d46fad6783d
 replicas:
-  0: localhost:15001
+  0: localhost:20001
 services:
   arbiters: ''
   bond: '100'
@@ -11,10 +11,10 @@ services:
   responseSeconds: '3600'
   supplyCap: '1000000000000'
 genesis:
-  nonce: 8b80957b12089a92199728a581c9b0077a43aae3ce2306d36880d104de203e9d
-  authority: 125227852484a148b430229fcac527b306cc0891c282d1c1dc67d1fb22a0b157
+  nonce: af6ef1d9c65d4dfd9e651e9fc562b82e7a43aae3ce2306d36880d104de203e9d
+  authority: 23870ed9965957734535304bfb9e04b952b14d0ef1c6fea9ca51736ee548a590
   keys:
-    0: 166a1483e26dd7a17a49f550d8c16ede56d03a42da8c6ba4120786ded6620cad
+    0: 2d97bce477b683c60d13389a5a0d9983235e029171036545d8ac47eef5f82926
   parties: acme
   operators: acme
 rules:
