@@ -69,7 +69,7 @@ final class FaultLog {
             size += other.size();
         }
         int known = count(fault.replica(), fault.kind());
-        if (known == 0 && !fault.isProof()) {
+        if (known == 0 && !fault.isProof() && !mayAnswerEarlierIncarnation(fault)) {
             LOG.warn(
                     "{} suspects replica {} of a wrong answer ({}), without proof. Check that replica",
                     client,
@@ -80,6 +80,12 @@ final class FaultLog {
             faults.put(new FaultKey(fault.replica(), fault.kind()), fault);
             bytes += size;
         }
+    }
+
+    /** A replica's own client keeps its instance across restarts, so a replay of the log answers commands that it has not sent. */
+    boolean mayAnswerEarlierIncarnation(ReplicaFault fault) {
+        return fault.kind() == Kind.ANSWERED_SOMETHING_ELSE
+                && group.configurations().lastWith(client).isPresent();
     }
 
     private synchronized int count(int replica, Kind kind) {

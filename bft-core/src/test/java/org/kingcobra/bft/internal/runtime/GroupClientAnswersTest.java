@@ -22,6 +22,7 @@ import org.kingcobra.bft.Describe;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.NamedRequest;
+import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.client.Replies;
@@ -120,6 +121,17 @@ class GroupClientAnswersTest {
                 .setSequence(1)
                 .setChainHead(Digest.ZERO.bytes());
         return SignedReplies.alone(Replies.REPLICAS.get(replica), batch, leaf);
+    }
+
+    @Test
+    void onlyAReplicasOwnClientExpectsAnswersToItsEarlierIncarnation() {
+        FaultLog own = new FaultLog(Replies.REPLICAS.get(0).id(), group, fault -> {});
+        ReplicaFault unasked = new ReplicaFault(ReplicaFault.Kind.ANSWERED_SOMETHING_ELSE, 0, ByteString.EMPTY);
+        ReplicaFault unsigned = new ReplicaFault(ReplicaFault.Kind.UNSIGNED_ANSWER, 0, ByteString.EMPTY);
+
+        assertTrue(own.mayAnswerEarlierIncarnation(unasked));
+        assertFalse(own.mayAnswerEarlierIncarnation(unsigned));
+        assertFalse(new FaultLog(ALICE.id(), group, fault -> {}).mayAnswerEarlierIncarnation(unasked));
     }
 
     @Test
