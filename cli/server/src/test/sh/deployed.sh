@@ -108,6 +108,9 @@ for cache in /var/lib /var/cache; do mount -t tmpfs tmpfs $cache; done
 # buildah starts itself again without LD_LIBRARY_PATH, which the copy from .ci/install needs.
 ldconfig -i -X -C /run/libraries "$(dirname "$(command -v buildah)")"/../debian/usr/lib/*-linux-gnu
 mount --bind /run/libraries /etc/ld.so.cache
+# By default it leaves a lock file in the machine's /etc.
+export CONTAINERS_CONF=/run/containers.conf
+printf '[network]\nnetwork_config_dir = "/run/networks"\n' >$CONTAINERS_CONF
 buildah() { command buildah --root "$PWD/store" --runroot /run/store --storage-driver vfs "$@"; }
 offline=(--signature-policy policy.json --pull=never)
 buildah build "${offline[@]}" -f base -t localhost/base .
