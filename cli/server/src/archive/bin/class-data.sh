@@ -91,7 +91,7 @@ exec_with_class_data() {
     name=$1
     shift
     divide_jars
-    java_key=$("$java" -Xinternalversion </dev/null 2>&1 | cksum) || java_key=0
+    java_key=$("$java" -Xinternalversion </dev/null 2>/dev/null | cksum) || java_key=0
     archive=$class_data/$jars_key-${java_key%% *}.jsa
     owner=$(stat -c %u "${class_data%/*}" 2>/dev/null || stat -f %u "${class_data%/*}") || owner=0
     if [ "$name" = client ] && [ "${KINGCOBRA_CLASS_DATA:-}" != off ] && [ "$(id -u)" = "$owner" ]; then
@@ -100,13 +100,13 @@ exec_with_class_data() {
     fi
     # A server never waits for a new archive. It keeps its native libraries: an archive still fits a class path with more jars at its end.
     case $name in
-        replica | gateway) options=$server_options other_jars=$other_jars$native_jars ;;
-        *) options=$short_options ;;
+        replica | gateway) options=$server_options other_jars=$other_jars$native_jars logging='' ;;
+        *) options=$short_options logging="-Xlog:disable -Xlog:all=warning:stderr" ;;
     esac
     if [ "${KINGCOBRA_CLASS_DATA:-}" != off ] && is_protected "$class_data" && is_protected "$archive"; then
-        # Java does without an archive that is damaged or does not fit. Its warning must not reach standard output.
+        # Java does without an archive that is damaged or does not fit. Its warning must not reach a short command's output.
         exec "$java" $options "-XX:SharedArchiveFile=$archive" -XX:+VerifySharedSpaces \
-            -Xlog:disable -Xlog:all=warning:stderr "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "$@"
+            $logging "-Xbootclasspath/a:$boot_jars" -cp "$other_jars" "$@"
     fi
     exec "$java" $options -cp "$other_jars${boot_jars:+:$boot_jars}" "$@"
 }

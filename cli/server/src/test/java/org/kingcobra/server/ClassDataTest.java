@@ -37,7 +37,7 @@ class ClassDataTest {
                 esac
             done
             case "$*" in
-                -Xinternalversion) cat version ;;
+                -Xinternalversion) echo "Picked up ${JAVA_TOOL_OPTIONS:-}" >&2; cat version ;;
                 *-Xshare:dump*) echo >>dumps; echo "archive" $(wc -l <dumps) >"$archive"; . ./during-dump ;;
                 *-Xshare:on*) grep -q archive "$archive" ;;
                 *SharedArchiveFile*) cat "$archive" ;;
@@ -111,6 +111,7 @@ class ClassDataTest {
         assertEquals("archive 1", run("client"));
         Path jar = home.resolve("lib/a.jar");
         Files.copy(Files.move(jar, home.resolve("layer")), jar, StandardCopyOption.COPY_ATTRIBUTES);
+        environment.put("JAVA_TOOL_OPTIONS", "-Xmx1g");
         assertEquals("archive 1", run("replica"));
     }
 

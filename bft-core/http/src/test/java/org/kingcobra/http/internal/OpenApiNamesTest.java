@@ -13,13 +13,13 @@ import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.schema.RecordCodec;
 
 class OpenApiNamesTest {
-    record Shipped(Status status, Problem problem) {
+    record Shipped(Shipped.Status status, Problem problem) {
         record Status(String place) {}
 
         record Problem(String damage) {}
     }
 
-    record Billed(List<Status> statuses) {
+    record Billed(List<Billed.Status> statuses) {
         enum Status {
             OPEN
         }

@@ -147,7 +147,7 @@ class TracingIT {
     @Test
     void aCallIsTheChildOfAPlainOpenTelemetrySpan() throws InterruptedException {
         Span parent = otel.spanBuilder("checkout").startSpan();
-        io.opentelemetry.context.Context.current()
+        var unused = io.opentelemetry.context.Context.current()
                 .with(parent)
                 .wrapSupplier(() -> client.call(PUT))
                 .get();

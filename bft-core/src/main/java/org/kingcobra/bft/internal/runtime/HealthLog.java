@@ -76,7 +76,8 @@ final class HealthLog {
             case STOPPED, STARTING, READY -> "";
             case STUCK -> ": its thread has been blocked for a minute. Take a thread dump, and restart it";
             case BUSY -> ": its thread has been blocked for five seconds. Look for a slow handler or a full heap";
-            case SLOW_DISK -> ": a disk is slow or hangs. Check the disks of its data and its history";
+            case SLOW_DISK ->
+                ": a disk is slow or hangs. Check the disks of its data and its history, and that it gets CPU time";
             case DISK_FULL ->
                 ": it does not vote. Free space on the disk of its data or its history, and it continues by itself";
             case OTHER_HISTORY -> ": too many voters are in another history. Run 'kingcobra status'";
