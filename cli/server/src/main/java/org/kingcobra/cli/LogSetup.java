@@ -33,7 +33,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /** Starts the log, unless the operator has chosen another provider. The setting is a level, or a file of Logback. */
-    static void start(String setting) throws UsageException {
+    public static void start(String setting) throws UsageException {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext loggers) {
             apply(loggers, setting);
         }

@@ -12,6 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.cli.ExitCode;
+import org.kingcobra.cli.LogSetup;
+import org.kingcobra.cli.UsageException;
 
 /** Runs a throwaway replica and the common short commands, so that {@code class-data.sh} learns which classes they load. */
 final class Rehearsal {
@@ -20,7 +22,8 @@ final class Rehearsal {
     private Rehearsal() {}
 
     /** The only argument is a new folder for the group. */
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws IOException, InterruptedException, UsageException {
+        LogSetup.start("info");
         String host;
         String monitor;
         try (ServerSocket first = freePort();

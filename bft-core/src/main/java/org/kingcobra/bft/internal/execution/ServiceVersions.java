@@ -93,6 +93,9 @@ final class ServiceVersions {
     /** The latest announcement of each member. */
     private final ReplicatedMap<ClientId, List<ServiceRange>> announcements;
 
+    /** This cache is no replicated state. A replica asks after each batch, and a list compares with itself much faster than with a copy. */
+    private List<List<ServiceRange>> lastEqualPair = List.of();
+
     private boolean hasNewAnnouncement;
 
     ServiceVersions(StateSpace space, Configurations configurations) {
@@ -114,7 +117,16 @@ final class ServiceVersions {
     }
 
     boolean hasAnnounced(ClientId replica, List<ServiceRange> services) {
-        return services.equals(announcements.view().get(replica));
+        List<ServiceRange> announced = announcements.view().get(replica);
+        if (announced == null) {
+            return false;
+        }
+        List<List<ServiceRange>> pair = List.of(services, announced);
+        boolean isEqual = pair.equals(lastEqualPair) || services.equals(announced);
+        if (isEqual) {
+            lastEqualPair = pair;
+        }
+        return isEqual;
     }
 
     /** On a replica's announcement: it replaces that replica's last one, even if it names older versions. */

@@ -86,6 +86,10 @@ final class LogFiles {
             long highest = 0;
             int offset = 0;
             while (offset <= bytes.size() - Frame.HEADER_BYTES) {
+                if (bytes.byteAt(offset) == 0) {
+                    offset++; // No frame begins with a zero, and the file grows in blocks of zeros.
+                    continue;
+                }
                 Optional<Frame> frame = Frame.at(bytes, offset, Frame.OPENING);
                 highest = Math.max(
                         highest,

@@ -205,8 +205,11 @@ final class ConstraintReader {
     /** Reflection silently omits an annotation whose class is missing, but the class file still names it. Returns whether it names any. */
     private static boolean checkAnnotationsLoad(Class<?> type) {
         try (InputStream file = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-            Matcher named = DESCRIPTOR.matcher(
-                    file == null ? "" : new String(file.readAllBytes(), StandardCharsets.ISO_8859_1));
+            String text = file == null ? "" : new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
+            if (!text.contains("/validat")) {
+                return false; // This search is much faster than the pattern, and a start reads hundreds of classes.
+            }
+            Matcher named = DESCRIPTOR.matcher(text);
             while (named.find()) {
                 Class.forName(named.group(1).replace('/', '.'), /* initialize= */ false, type.getClassLoader());
             }

@@ -31,7 +31,7 @@ final class LedgerRows {
 
     /** The row of the next hop. */
     PaymentRow next(CoinMove move) {
-        Optional<Payment> upcoming = payments.hasNext() ? Optional.of(payments.peek()) : Optional.empty();
+        Optional<Payment> upcoming = payments.hasNext() ? Optional.ofNullable(payments.peek()) : Optional.empty();
         Optional<Payment> own = upcoming.filter(payment -> payment.firstHop() <= move.hop());
         if (own.isPresent() && move.hop() == own.get().firstHop() + own.get().coins() - 1) {
             payments.next();
