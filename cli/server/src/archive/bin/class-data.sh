@@ -13,11 +13,11 @@ esac
 # Compiling a method costs more than interpreting it a few hundred times.
 short_options="$short_options -XX:Tier3InvocationThreshold=1500 -XX:Tier3MinInvocationThreshold=500"
 short_options="$short_options -XX:Tier3CompileThreshold=5000 -XX:Tier3BackEdgeThreshold=20000"
-# Code that a server runs only while it starts is not worth compiling. Higher thresholds for tier 4 would slow its first minute.
-server_options="-Dio.netty.jfr.enabled=false
-    -XX:Tier3InvocationThreshold=1000 -XX:Tier3MinInvocationThreshold=500 -XX:Tier3CompileThreshold=5000"
+# A server keeps the default thresholds, because higher ones slow its first minute under load.
+server_options=-Dio.netty.jfr.enabled=false
 # The lines of a class list that go into the archive: all classes, and the lambdas of the packages that have most.
-archived='^([^@]|@lambda-form-invoker|@lambda-proxy (java|jdk|sun|com/google|org/snakeyaml|ch/qos|io/micrometer|org/kingcobra)/)'
+# After a change, run ArchiveIT: Java 17 cannot archive every list.
+archived='^([^@]|@lambda-form-invoker|@lambda-proxy (java|jdk|sun|com/google|org/snakeyaml|ch/qos|io/micrometer|org/kingcobra/(bft|mac|court|request|fusion))/)'
 
 # Java archives no class of a signed jar on the class path, so Bouncy Castle goes to the boot class path.
 # The optional native libraries take longer to unpack than they save in a short command.
