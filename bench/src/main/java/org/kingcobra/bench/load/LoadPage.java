@@ -1,6 +1,7 @@
 package org.kingcobra.bench.load;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Multimaps;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
 import java.util.function.ToDoubleFunction;
 import org.kingcobra.bench.load.LoadReport.Interval;
 import org.kingcobra.bench.load.LoadReport.Percentiles;
@@ -126,15 +126,18 @@ final class LoadPage {
             List<Interval> shown = Lists.partition(intervals, merged).stream()
                     .map(part -> Collections.max(part, byLatency))
                     .toList();
-            Map<Integer, Interval> peaks = new TreeMap<>();
+            // The peaks of two steps can be neighbours, so each label stands in the middle of its step.
+            List<Interval> labelled = new ArrayList<>();
             if (curves.isEmpty() && steps.size() > 1) {
-                shown.forEach(each -> peaks.merge(each.step(), each, BinaryOperator.maxBy(byLatency)));
+                Multimaps.asMap(Multimaps.index(shown, Interval::step))
+                        .values()
+                        .forEach(step -> labelled.add(step.get(step.size() / 2)));
             }
             List<Point> points = new ArrayList<>();
             for (Interval each : shown) {
                 String rate = LoadReport.number(steps.get(each.step() - 1).offeredPerSecond()) + "/s";
                 points.add(new Point(
-                        each.endSeconds(), line.millis(each.latencyMillis()), peaks.containsValue(each) ? rate : ""));
+                        each.endSeconds(), line.millis(each.latencyMillis()), labelled.contains(each) ? rate : ""));
             }
             curves.add(new Curve(line.name(), line.color(), false, points));
         }
