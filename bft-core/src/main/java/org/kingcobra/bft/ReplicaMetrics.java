@@ -170,7 +170,7 @@ public interface ReplicaMetrics {
         SYNC
     }
 
-    /** What has caused a piece of work in a service. */
+    /** The cause of a piece of work in a service. */
     enum RequestKind {
         COMMAND,
         QUERY,

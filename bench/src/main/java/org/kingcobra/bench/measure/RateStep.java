@@ -32,7 +32,7 @@ public record RateStep(
      */
     public record Generator(Histogram lag, double cpuShare, boolean lacksSlots) {}
 
-    /** What kept the throughput below the offered rate. */
+    /** The limit that kept the throughput below the offered rate. */
     public enum Bottleneck {
         NONE,
         GROUP,

@@ -536,7 +536,7 @@ final class TypedService implements Dispatcher {
         while (lapsed.isPresent() && hasBudget.getAsBoolean()) {
             K key = lapsed.get();
             Ordered cause = reading.as(map.owner(key).orElseThrow());
-            Reply reply = context.attempt(cause, "(expiry)", () -> "the lapse of " + key, own -> {
+            Reply reply = context.attempt(cause, "(expiry)", () -> "the expiry of " + key, own -> {
                 work().spend(REQUEST_STEPS);
                 map.lapse(key, new Invocation(this, cause, own));
                 return Reply.DONE;

@@ -40,7 +40,7 @@ public record ServiceWarning(
         }
     }
 
-    /** Who can cause a warning. Anybody can create keys, channels and types, so this decides how much attention it gets. */
+    /** The kind of client that can cause a warning. Anybody can create keys, channels and types, so this decides how much attention it gets. */
     public enum Owner {
         /** The operator has named the key, or the authority has enrolled it. */
         NAMED,

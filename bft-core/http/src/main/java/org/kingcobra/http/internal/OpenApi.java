@@ -359,8 +359,8 @@ public final class OpenApi {
     }
 
     /** Generators make a class for each {@code anyOf}, so all fields share one component. */
-    private Map<String, Object> either(String name, Object usual, Object other) {
-        schemas.put(name, ImmutableMap.of("anyOf", List.of(usual, other)));
+    private Map<String, Object> either(String name, Object normal, Object other) {
+        schemas.put(name, ImmutableMap.of("anyOf", List.of(normal, other)));
         return reference(name);
     }
 

@@ -24,7 +24,7 @@ import org.kingcobra.http.internal.GatewayHealth;
 
 /** Serves {@code /livez}, {@code /readyz} and {@code /metrics} for a gateway. It is ready while the group answers its reads. */
 public final class GatewayMonitor implements AutoCloseable {
-    /** A readiness probe may wait for the group, and a scrape must not wait behind it. */
+    /** A readiness probe may wait for the group, and a scrape must not wait for that probe. */
     private static final int THREADS = 4;
 
     private final PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
