@@ -44,7 +44,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**
- * The forgeries of the hostile party. It writes the formats with code of its own, and mends their checksums. Some forgeries use
+ * The forgeries of the hostile party. It writes the formats with code of its own, and repairs their checksums. Some forgeries use
  * a quorum's signatures of another statement, which the party could have collected.
  */
 final class Forger {
@@ -102,18 +102,29 @@ final class Forger {
                 .toList());
     }
 
-    /** A certificate that nearly proves the statement. */
+    /**
+     * A certificate that nearly proves the statement. An audit accepts a checkpoint with a retired signer if more than f current
+     * voters have signed too, because one of those is correct. That forgery would exceed the fault bound, so it is left out.
+     */
     private Certificate flawed(SignedKind kind, long sequence, Digest digest) {
         return switch (random.below(6)) {
             case 0 -> byQuorum(kind, sequence, Digest.of(digest.bytes()));
             case 1 -> byQuorum(kind, sequence + 1, digest);
-            default -> invalid(kind, sequence, digest);
+            default -> {
+                Flaw flaw = random.pick(Flaw.class);
+                boolean exceedsFaultBound = kind == SignedKind.CHECKPOINT && flaw == Flaw.RETIRED_SIGNER;
+                yield withFlaw(exceedsFaultBound ? Flaw.TOO_FEW_SIGNERS : flaw, kind, sequence, digest);
+            }
         };
     }
 
     private Certificate invalid(SignedKind kind, long sequence, Digest digest) {
+        return withFlaw(random.pick(Flaw.class), kind, sequence, digest);
+    }
+
+    private Certificate withFlaw(Flaw flaw, SignedKind kind, long sequence, Digest digest) {
         Certificate valid = byQuorum(kind, sequence, digest);
-        return switch (random.pick(Flaw.class)) {
+        return switch (flaw) {
             case TOO_FEW_SIGNERS ->
                 signed(
                         membership(),
