@@ -166,7 +166,12 @@ public final class YcsbCommand implements Callable<Integer> {
         }
         Path file = config;
         if (file != null) {
-            var unused = GroupFileOptions.checked(() -> GroupConfig.load(file));
+            GroupConfig loaded = GroupFileOptions.checked(() -> GroupConfig.load(file));
+            GroupConfig group = keys == null ? loaded : loaded.withKeyFolder(keys);
+            String name = identity;
+            if (name != null) {
+                var unused = GroupFileOptions.checked(() -> group.identity(name));
+            }
         }
     }
 

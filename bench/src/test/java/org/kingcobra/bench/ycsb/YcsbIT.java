@@ -153,6 +153,11 @@ class YcsbIT {
     }
 
     @Test
+    void aMissingKeyIsAUsageError() {
+        assertTrue(bench(ExitCode.USAGE, "--config=" + config(), "--as=nobody").contains("nobody"));
+    }
+
+    @Test
     void aPropertyThatWouldHaveNoEffectIsRejected() {
         assertTrue(bench(ExitCode.USAGE, "-p", "target=100").contains("no -p target"));
     }
