@@ -148,7 +148,7 @@ public final class HistoryUpkeep implements AutoCloseable {
             }
             probeDisk();
             compactUpTo(progress.checkpoint());
-            hasMore = hole.isPresent() && fetch(hole.get());
+            hasMore = hole.isPresent() && HoleFilling.hasSpace(folder.usage()) && fetch(hole.get());
         }
     }
 
@@ -232,7 +232,10 @@ public final class HistoryUpkeep implements AutoCloseable {
         }
         expiredUpTo = 0;
         host.lacks(hole.map(found -> found.end().sequence() - found.after()).orElse(0L));
-        if (hole.isPresent()) {
+        if (hole.isPresent() && !HoleFilling.hasSpace(folder.usage())) {
+            warn("lacks " + hole.get()
+                    + " in its history, and has no space to fetch them. Enlarge the disk, or set --history-max-size");
+        } else if (hole.isPresent()) {
             warn(
                     "lacks " + hole.get()
                             + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder and restart it. See docs/how-to/audit-the-history.md");

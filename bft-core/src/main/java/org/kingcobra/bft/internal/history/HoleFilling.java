@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.wire.HistoryRequestProto;
+import org.kingcobra.bft.model.Usage;
 
 /**
  * Decides which peer is asked for missing batches, and which responses count. A hole is filled from its end, whose chain head the
@@ -23,6 +24,8 @@ final class HoleFilling {
 
     /** Each response becomes a file for ever. So a peer that sends less than this, and leaves the hole open, must pause too. */
     private static final int LITTLE_BYTES = 64 << 10;
+
+    private static final long RESERVE_BYTES_MAX = 256 << 20;
 
     private final Map<Integer, Long> pausedUntilMicros = new TreeMap<>();
     private final Supplier<Membership> signers;
@@ -44,6 +47,11 @@ final class HoleFilling {
                         .thenComparingInt(peer -> peer));
         next.ifPresent(peer -> lastAsked = peer);
         return next;
+    }
+
+    /** A full disk stops the replica's votes. So old batches leave a reserve for new ones. A disk of unknown size has space. */
+    static boolean hasSpace(Usage disk) {
+        return disk.capacityBytes() - disk.bytes() >= Math.min(disk.capacityBytes() / 10, RESERVE_BYTES_MAX);
     }
 
     static HistoryRequestProto request(BatchRangeIndex.Hole hole) {

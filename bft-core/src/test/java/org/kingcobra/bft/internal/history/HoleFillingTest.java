@@ -1,6 +1,8 @@
 package org.kingcobra.bft.internal.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -10,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.model.Usage;
 
 class HoleFillingTest {
     private static final BatchRange TRUE = MadeHistory.batches("bank C");
@@ -19,6 +22,14 @@ class HoleFillingTest {
 
     private final HoleFilling filling =
             new HoleFilling(() -> Membership.first(MadeHistory.TODAY.chain(), Ed25519.fastest()));
+
+    @Test
+    void oldBatchesLeaveSpaceForNewOnes() {
+        assertFalse(HoleFilling.hasSpace(new Usage(91 << 20, 100 << 20)));
+        assertTrue(HoleFilling.hasSpace(new Usage(90 << 20, 100 << 20)));
+        assertTrue(HoleFilling.hasSpace(new Usage(99L << 30, 100L << 30)));
+        assertTrue(HoleFilling.hasSpace(new Usage(0, 0)));
+    }
 
     @Test
     void onlyBatchesThatLeadToTheOwnChainHeadCount() {
