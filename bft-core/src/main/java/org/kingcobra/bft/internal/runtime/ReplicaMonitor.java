@@ -512,6 +512,8 @@ public final class ReplicaMonitor implements ReplicaMetrics {
             health = pendingSyncMicros() >= HUNG_SYNC_MICROS ? Health.SLOW_DISK : Health.DISK_FULL;
             logHealth();
             return;
+        } else if (node.isReplaying()) {
+            return; // It is still starting, and its state is that of an old checkpoint.
         }
         set(Level.PENDING_ENVELOPES, order.pendingEnvelopes());
         isDiskSlow = order.hasSlowDisk(replicaId) && order.syncTimes().ownMicros(node.awakeMicros()) > SLOW_SYNC_MICROS;
