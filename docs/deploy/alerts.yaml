@@ -188,7 +188,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The history of {{ $labels.instance }} lacks {{ $value }} batches, and no peer supplies them. Its log says what to do."
+          summary: "The history of {{ $labels.instance }} lacks {{ $value }} batches, and cannot fetch them. Its log says what to do."
       - alert: KingCobraStoreFillsUp
         expr: quantile by (job, store) (0.5, kingcobra_stored_bytes{store!~"(history )?file system"} / kingcobra_capacity_bytes) > 0.4
         for: 5m
@@ -207,6 +207,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The disk of {{ $labels.instance }} is 85 % full. Enlarge it."
+      # The rules on the chart's backups need kube-state-metrics. The pod RELEASE-0 identifies the CronJob RELEASE-backup.
+      - record: cronjob:kingcobra_backup:present
+        expr: group by (namespace, cronjob) (label_replace(up{job=~"kingcobra.*", instance=~".+-0"}, "cronjob", "$1-backup", "instance", "(.+)-0"))
+      - alert: KingCobraBackupFailed
+        expr: >-
+          kube_cronjob_status_last_schedule_time and on (namespace, cronjob) cronjob:kingcobra_backup:present
+          unless kube_cronjob_status_last_successful_time >= kube_cronjob_status_last_schedule_time
+          unless kube_cronjob_status_active > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last job of {{ $labels.namespace }}/{{ $labels.cronjob }} has taken no backup. Read its log and its events."
+      - alert: KingCobraBackupMissed
+        expr: time() - kube_cronjob_next_schedule_time > 3600 and on (namespace, cronjob) cronjob:kingcobra_backup:present
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A job of {{ $labels.namespace }}/{{ $labels.cronjob }} is over an hour late. Run kubectl describe cronjob."
       # The rules on parties also work if you scrape only your own replica. They compare each party with the median party.
       # While all p parties are active, a flood of queries gets 1/p of the thread.
       - record: job_party:kingcobra_thread_seconds:rate2m

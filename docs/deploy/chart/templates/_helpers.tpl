@@ -137,5 +137,5 @@ command: [sh, -c, "trap 'exit 0' TERM; touch /tmp/idle; sleep infinity & wait"]
 {{/* The bytes of a size such as 80Gi. */}}
 {{- define "kingcobra.bytes" -}}
 {{- $units := dict "M" 1000000 "G" 1000000000 "T" 1000000000000 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
-{{ mul (regexFind "^[0-9]+" .) (get $units (regexFind "[A-Z]i?$" .)) }}
+{{ mulf (regexFind "^[0-9.]+" . | default 0) (get $units (regexFind "[A-Z]i?$" .) | default 0) | int64 }}
 {{- end }}

@@ -12,7 +12,7 @@
 {{- range $part, $values := pick . "replica" "gateway" "backup" "admin" }}
 {{- $request := dig "resources" "requests" "memory" "" . | toString }}
 {{- $limit := dig "resources" "limits" "memory" "" . | toString }}
-{{- if and (regexMatch "^([0-9]+[MGT]i? ){2}$" (printf "%s %s " $request $limit)) (gt (include "kingcobra.bytes" $request | int64) (include "kingcobra.bytes" $limit | int64)) }}
+{{- if and (regexMatch "^([0-9.]+[MGT]i? ){2}$" (printf "%s %s " $request $limit)) (gt (include "kingcobra.bytes" $request | int64) (include "kingcobra.bytes" $limit | int64)) }}
 {{- fail (printf "%s.resources requests %s of memory, above its limit of %s: set both" $part $request $limit) }}
 {{- end }}
 {{- end }}
@@ -21,6 +21,16 @@
 {{- end }}
 {{- if and .backup.enabled (not .replica.enabled) }}
 {{- fail "backup.enabled needs a replica's key: move it to a release with a replica" }}
+{{- end }}
+{{- $users := dict }}
+{{- range $part, $values := pick . "replica" "history" "backup" }}
+{{- if and .enabled $.Values.replica.enabled }}
+{{- $claim := include "kingcobra.claim" (list $ $part) }}
+{{- with get $users $claim }}
+{{- fail (printf "%s and %s share the claim %s: give each its own persistence.existingClaim" . $part $claim) }}
+{{- end }}
+{{- $_ = set $users $claim $part }}
+{{- end }}
 {{- end }}
 {{- with .history }}
 {{- if and (or .maxAge .maxSize) (not .enabled) }}

@@ -209,6 +209,11 @@ class ChartTest {
     }
 
     @Test
+    void aVolumeMayHaveAFractionalSize() throws IOException, InterruptedException {
+        assertTrue(render("history.persistence.size=1.5Ti,history.maxSize=1Ti").contains("1.5Ti"));
+    }
+
+    @Test
     void theChartHasTheSameAlertsAsAPlainPrometheus() throws IOException {
         assertEquals(
                 documents(DeploymentTest.text("alerts.yaml")).toList(),
@@ -244,6 +249,9 @@ class ChartTest {
             image.repository=registry:5000/image:1.0      | move that to image.tag
             replica.service.type=LoadBalancer             | add an ipBlock
             application.volume.configMap.name=jar         | add application.classes
+            history.persistence.existingClaim=a           | share the claim
+            history.persistence.size=0.5Ti,history.maxSize=512Gi | below history.persistence.size
+            history.persistence.size=0.0Ti                | size
             backup.keep=0                                 | keep
             backup.schedule=3 25 * * *                    | schedule
             gateway.enabled=true,gateway.existingSecret=a | gateway.tlsSecret is missing

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.ReplicaMetrics.Health;
@@ -220,6 +221,27 @@ class AlertRulesTest {
         add("kingcobra_history_missing_batches", own, missing);
 
         assertFiring(".+", alerts);
+    }
+
+    /** The columns hold the times of the last start, the last success and the next start, and the number of running jobs. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            r0-backup | -90 | -60  | 9000  | 0 | ''
+            r0-backup | -90 | -900 | 9000  | 1 | ''
+            r0-backup | -90 | -900 | 9000  | 0 | BackupFailed
+            r0-backup | -90 | _    | 9000  | 0 | BackupFailed
+            r0-backup | _   | _    | -9000 | 0 | BackupMissed
+            db-backup | -90 | _    | -9000 | 0 | ''
+            """)
+    void anAlertNamesABackupThatFailsOrDoesNotStart(ArgumentsAccessor row) throws Exception {
+        add("up", "job=\"kingcobra\",namespace=\"shop\",instance=\"r0-0\"", "1x10");
+        String labels = "namespace=\"shop\",cronjob=\"" + row.getString(0) + "\"";
+        add("kube_cronjob_status_last_schedule_time", labels, row.getString(1) + "x10");
+        add("kube_cronjob_status_last_successful_time", labels, row.getString(2) + "x10");
+        add("kube_cronjob_next_schedule_time", labels, row.getString(3) + "x10");
+        add("kube_cronjob_status_active", labels, row.getString(4) + "x10");
+
+        assertFiring("warning", row.getString(5));
     }
 
     private void addByParty(String name, String replica, String increases, String exponent) {

@@ -189,7 +189,8 @@ class RunningGroupIT {
         queries.addAll(new ObjectMapper()
                 .readTree(DOCS.resolve("deploy/dashboard.json").toFile())
                 .findValuesAsText("expr"));
-        queries.removeIf(query -> query.matches(".*kingcobra_(gateway|client)_.*")); // No replica serves these.
+        queries.removeIf(query -> query.matches(
+                "(?s).*(kingcobra_gateway|kingcobra_client|kube_cronjob)_.*")); // No replica serves these.
         assertTrue(queries.size() > 30);
         Set<String> recorded = found("record: (\\S+)", Files.readString(DOCS.resolve("deploy/alerts.yaml")));
         recorded.forEach(name -> queries.replaceAll(
