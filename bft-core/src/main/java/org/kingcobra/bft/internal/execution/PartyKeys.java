@@ -110,7 +110,9 @@ final class PartyKeys implements Accounts {
 
     /** The party that pays for a key or an account. It also pays for its replicas, and for the timers and leases of revoked keys. */
     Optional<String> payerOf(ClientId key) {
-        if (partyCount() == 0 || key.isKeyless()) {
+        if (partyCount() == 0) {
+            return Optional.empty();
+        } else if (key.isKeyless()) {
             return newest().parties().values().stream()
                     .filter(party -> accountOf(party).equals(key))
                     .findFirst();

@@ -187,9 +187,11 @@ public final class RequestPool {
 
     /** An envelope that is proposed after others may not get executed. So its slot still has a turn. */
     private Optional<Map.Entry<Integer, Request>> slotAfter(int peer) {
-        return slots.tailMap(peer, false).entrySet().stream()
-                .filter(slot -> !isProposedFirst(slot.getValue().digest()))
-                .findFirst();
+        Map.Entry<Integer, Request> slot = slots.higherEntry(peer);
+        while (slot != null && isProposedFirst(slot.getValue().digest())) {
+            slot = slots.higherEntry(slot.getKey());
+        }
+        return Optional.ofNullable(slot);
     }
 
     private boolean isProposedFirst(Digest envelope) {
