@@ -10,12 +10,14 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.cli.ExitCode;
 import org.kingcobra.cli.LogSetup;
 import org.kingcobra.cli.UsageException;
 
-/** Runs a throwaway replica and the common short commands, so that {@code class-data.sh} learns which classes they load. */
+/** Runs two throwaway replicas, a restart and the common short commands, so that {@code class-data.sh} learns which classes they load. */
 final class Rehearsal {
     private static final String WAIT_SECONDS = "120";
 
@@ -24,31 +26,46 @@ final class Rehearsal {
     /** The only argument is a new folder for the group. */
     public static void main(String[] arguments) throws IOException, InterruptedException, UsageException {
         LogSetup.start("info");
-        String host;
-        String monitor;
+        List<String> addresses;
         try (ServerSocket first = freePort();
-                ServerSocket second = freePort()) {
-            host = "127.0.0.1:" + first.getLocalPort();
-            monitor = "127.0.0.1:" + second.getLocalPort();
+                ServerSocket second = freePort();
+                ServerSocket third = freePort()) {
+            addresses = Stream.of(first, second, third)
+                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
+                    .toList();
         }
-        run("init", "--dir", arguments[0], "--replicas", "1", "--hosts", host);
+        String monitor = addresses.get(2);
+        run("init", "--dir", arguments[0], "--replicas", "2", "--hosts", addresses.get(0) + "," + addresses.get(1));
         String config = "--config=" + Path.of(arguments[0], GroupConfig.FILE_NAME);
-        Thread replica = new Thread(
-                () -> statusOf("replica", config, "--id=0", "--listen", host, "--monitor", monitor),
-                "kingcobra-rehearsal");
-        replica.start();
+        String[] peerCommand = {"replica", config, "--id=1", "--listen", addresses.get(1)};
+        Thread replica = start("replica", config, "--id=0", "--listen", addresses.get(0), "--monitor", monitor);
+        Thread peer = start(peerCommand);
         try {
             run("status", config, "--wait", WAIT_SECONDS);
             run("client", config, "--timeout", WAIT_SECONDS, "--as=alice", "call", "mac.Reap", "{}");
+            stop(peer);
+            peer = start(peerCommand);
+            run("status", config, "--wait", WAIT_SECONDS);
             URI.create("http://" + monitor + "/metrics")
                     .toURL()
                     .openConnection(Proxy.NO_PROXY)
                     .getInputStream()
                     .close();
         } finally {
-            replica.interrupt();
-            replica.join();
+            stop(peer);
+            stop(replica);
         }
+    }
+
+    private static Thread start(String... arguments) {
+        Thread command = new Thread(() -> statusOf(arguments), "kingcobra-rehearsal");
+        command.start();
+        return command;
+    }
+
+    private static void stop(Thread command) throws InterruptedException {
+        command.interrupt();
+        command.join();
     }
 
     private static ServerSocket freePort() throws IOException {
