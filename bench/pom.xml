@@ -10,7 +10,7 @@
     </parent>
     <artifactId>bench</artifactId>
     <name>KingCobra :: bench</name>
-    <description>Benchmarks, the simulation of all services, planted bugs, and the launcher of all commands.</description>
+    <description>Benchmarks: throughput and latency of a group, YCSB, and comparisons with other systems.</description>
 
     <properties>
         <module.name>org.kingcobra.bench</module.name>
@@ -21,10 +21,6 @@
         <maven.source.skip>true</maven.source.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <gpg.skip>true</gpg.skip>
-        <!-- The build runs no other module in parallel with this one. -->
-        <forkCount>2</forkCount>
-        <!-- The tutorials take longest, so they must not begin last. -->
-        <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
         <protobuf.version>${protobuf.server.version}</protobuf.version>
         <test.support.commands>${maven.multiModuleProjectDirectory}/cli/test-support/java</test.support.commands>
     </properties>
@@ -35,33 +31,8 @@
             <artifactId>cli-tools</artifactId>
         </dependency>
         <dependency>
-            <groupId>com.tngtech.archunit</groupId>
-            <artifactId>archunit</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
             <groupId>org.awaitility</groupId>
             <artifactId>awaitility</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.fabric8</groupId>
-            <artifactId>kubernetes-model-apps</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.fabric8</groupId>
-            <artifactId>kubernetes-model-batch</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.fabric8</groupId>
-            <artifactId>kubernetes-model-networking</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.fabric8</groupId>
-            <artifactId>kubernetes-model-policy</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -81,49 +52,9 @@
             <groupId>org.kingcobra</groupId>
             <artifactId>bft-bftsmart</artifactId>
         </dependency>
-        <dependency>
-            <groupId>jakarta.validation</groupId>
-            <artifactId>jakarta.validation-api</artifactId>
-        </dependency>
     </dependencies>
 
     <build>
-        <resources>
-            <resource>
-                <directory>src/main/resources</directory>
-            </resource>
-            <!-- The launcher patches and compiles these sources at run time, to plant bugs. -->
-            <resource>
-                <directory>../bft-core/src/main/java</directory>
-                <targetPath>planted/sources</targetPath>
-                <includes>
-                    <include>org/kingcobra/bft/**/*.java</include>
-                </includes>
-            </resource>
-            <resource>
-                <directory>../mac-state/src/main/java</directory>
-                <targetPath>planted/sources</targetPath>
-                <includes>
-                    <include>org/kingcobra/mac/**/*.java</include>
-                </includes>
-            </resource>
-            <resource>
-                <directory>../arbiter-voting/src/main/java</directory>
-                <targetPath>planted/sources</targetPath>
-                <includes>
-                    <include>org/kingcobra/court/*.java</include>
-                    <include>org/kingcobra/request/*.java</include>
-                </includes>
-            </resource>
-            <resource>
-                <directory>../brooks-iyengar/src/main/java</directory>
-                <targetPath>planted/sources</targetPath>
-                <includes>
-                    <include>org/kingcobra/fusion/*.java</include>
-                    <include>org/kingcobra/fusion/service/*.java</include>
-                </includes>
-            </resource>
-        </resources>
         <plugins>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -140,88 +71,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <!-- The report covers the tests of all modules that reach the protocol: CONTRIBUTING.md -->
-            <id>coverage</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.jacoco</groupId>
-                        <artifactId>jacoco-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>of-all-modules</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>report-aggregate</goal>
-                                </goals>
-                                <configuration>
-                                    <includes>
-                                        <include>org/kingcobra/bft/internal/order/*</include>
-                                        <include>org/kingcobra/bft/internal/message/*</include>
-                                        <include>org/kingcobra/bft/internal/transfer/*</include>
-                                    </includes>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <id>quick</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-dependency-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <!-- the launcher runs with this module's runtime class path -->
-                                <id>launcher-class-path</id>
-                                <phase>package</phase>
-                                <goals>
-                                    <goal>build-classpath</goal>
-                                </goals>
-                                <configuration>
-                                    <includeScope>runtime</includeScope>
-                                    <outputFile>${project.build.directory}/dependencies.classpath</outputFile>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <!-- coverage-guided fuzzing of our decoders: CONTRIBUTING.md -->
-            <id>fuzz</id>
-            <properties>
-                <kingcobra.fuzz.seconds>600</kingcobra.fuzz.seconds>
-            </properties>
-            <dependencies>
-                <dependency>
-                    <groupId>com.code-intelligence</groupId>
-                    <artifactId>jazzer</artifactId>
-                    <version>0.30.0</version>
-                    <scope>test</scope>
-                </dependency>
-            </dependencies>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-surefire-plugin</artifactId>
-                        <configuration>
-                            <systemPropertyVariables>
-                                <kingcobra.fuzz.seconds>${kingcobra.fuzz.seconds}</kingcobra.fuzz.seconds>
-                            </systemPropertyVariables>
-                        </configuration>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -26,6 +26,6 @@ jobs:
           name: test-reports
           path: |
             target/nightly/
-            bench/target/fuzz/
+            cli/launcher/target/fuzz/
             **/surefire-reports/
             **/failsafe-reports/

@@ -15,7 +15,7 @@
 
     <properties>
         <module.name>org.kingcobra.spring</module.name>
-        <!-- The starter is compiled and tested with the older line. bench/platforms runs its tests on both. -->
+        <!-- The starter is compiled and tested with the older line. cli/launcher/platforms runs its tests on both. -->
         <spring-boot.version>3.5.16</spring-boot.version>
         <spring-boot-4.version>4.0.0</spring-boot-4.version>
         <jackson-3.version>3.0.2</jackson-3.version>

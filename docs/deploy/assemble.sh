@@ -5,8 +5,8 @@ set -euo pipefail
 
 target=${1:?expected a folder that does not exist yet}
 home=$(cd "$(dirname "$0")/../.." && pwd)
-built=$home/bench/target/quick
+built=$home/cli/launcher/target/quick
 "$home/kingcobra" version
 IFS=: read -ra jars <<<"$(cat "$built/dependencies.classpath")"
 mkdir "$target"
-cp "$built"/bench-*.jar "${jars[@]}" "$target"
+cp "$built"/cli-launcher-*.jar "${jars[@]}" "$target"

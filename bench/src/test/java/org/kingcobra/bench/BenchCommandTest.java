@@ -13,14 +13,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.launcher.Launcher;
+import org.kingcobra.cli.TestedCommands;
 
 class BenchCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     private int run(String... arguments) {
-        return Launcher.COMMANDS.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
+        return TestedCommands.ALL.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
     }
 
     @Test

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kingcobra.cli.CommandRun;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.launcher.Launcher;
+import org.kingcobra.cli.TestedCommands;
 
 /** Runs the parts in the command's own JVM with the shortest windows. Nothing else is printed, and no thread is left. */
 class BenchTableIT {
@@ -45,7 +45,7 @@ class BenchTableIT {
         PrintStream systemOut = System.out;
         System.setOut(new PrintStream(noise, true, StandardCharsets.UTF_8));
         try {
-            int status = Launcher.COMMANDS.run(
+            int status = TestedCommands.ALL.run(
                     new PrintWriter(out, true),
                     new PrintWriter(err, true),
                     "bench",

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.launcher.Launcher;
+import org.kingcobra.cli.TestedCommands;
 
 /** The parts that start JVMs, with the shortest windows. */
 class ComparisonIT {
@@ -27,7 +27,7 @@ class ComparisonIT {
                 .toArray(String[]::new);
         assertEquals(
                 status,
-                Launcher.COMMANDS.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments),
+                TestedCommands.ALL.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments),
                 err::toString);
         assertTrue(ProcessHandle.current().children().count() <= children);
     }

@@ -1,10 +1,15 @@
 package org.kingcobra.cli;
 
-import org.kingcobra.launcher.Launcher;
+import org.kingcobra.bench.BenchCommand;
+import org.kingcobra.tools.Tools;
 
 /** The commands that {@link CommandRun} knows in this module. */
-final class TestedCommands {
-    static final CommandRunner ALL = Launcher.COMMANDS;
+public final class TestedCommands {
+    public static final CommandRunner ALL = Tools.COMMANDS.with(CommandGroup.of("Measure", BenchCommand.class));
 
     private TestedCommands() {}
+
+    public static void main(String[] arguments) {
+        ALL.runAndExit(arguments);
+    }
 }

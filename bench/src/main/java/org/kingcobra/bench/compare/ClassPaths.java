@@ -61,7 +61,9 @@ public final class ClassPaths {
     }
 
     private static String ofCheckout(Path checkout) throws IOException {
-        Path built = checkout.resolve("bench/target/quick");
+        // Older checkouts have the launcher in bench.
+        Path launcher = checkout.resolve(Files.exists(checkout.resolve("cli/launcher")) ? "cli/launcher" : "bench");
+        Path built = launcher.resolve("target/quick");
         return built.resolve("classes")
                 + File.pathSeparator
                 + Files.readString(built.resolve("dependencies.classpath")).strip();

@@ -38,7 +38,7 @@ class HostsIT {
         Path launcher = Files.writeString(folder.resolve("kingcobra"), """
                 #!/bin/sh
                 exec "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC $KINGCOBRA_JAVA_OPTIONS \
-                    org.kingcobra.launcher.Launcher "$@"
+                    org.kingcobra.cli.TestedCommands "$@"
                 """);
         assertTrue(launcher.toFile().setExecutable(true));
         ProcessBuilder script = new ProcessBuilder(Splitter.on(' ').splitToList("./hosts.sh " + arguments));

@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.launcher.Launcher;
+import org.kingcobra.cli.TestedCommands;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Payment;
 import org.kingcobra.shop.Inventory;
@@ -75,7 +75,7 @@ class LoadRunIT {
                 .toArray(String[]::new);
         assertEquals(
                 status,
-                Launcher.COMMANDS.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments),
+                TestedCommands.ALL.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments),
                 () -> err + "\n" + out);
         assertTrue((status == ExitCode.OK ? out : err).toString().contains(expected), () -> err + "\n" + out);
     }
@@ -121,7 +121,7 @@ class LoadRunIT {
                 LoopbackGroup.in(folder).start(Services.mount(Inventory::new)).awaitReady()) {
             Process process = ChildJvm.quick()
                     .command(
-                            Launcher.class,
+                            TestedCommands.class,
                             "bench",
                             "--config=" + group.config.keyFolder().resolve(GroupConfig.FILE_NAME),
                             "--operation=shop.Restocking",

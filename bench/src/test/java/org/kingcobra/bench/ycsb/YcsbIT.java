@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.cli.ExitCode;
-import org.kingcobra.launcher.Launcher;
+import org.kingcobra.cli.TestedCommands;
 import org.kingcobra.testing.ChildJvm;
 import org.kingcobra.testing.LoopbackGroup;
 import site.ycsb.ByteIterator;
@@ -134,7 +134,7 @@ class YcsbIT {
                                 "dataintegrity=true"),
                         Stream.of(options))
                 .toArray(String[]::new);
-        assertEquals(status, Launcher.COMMANDS.run(out, out, arguments), text::toString);
+        assertEquals(status, TestedCommands.ALL.run(out, out, arguments), text::toString);
         return text.toString();
     }
 

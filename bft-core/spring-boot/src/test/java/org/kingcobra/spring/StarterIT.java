@@ -79,7 +79,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Whole applications on real sockets. bench/platforms runs this class on Spring Boot 3.5 and 4, so it uses what both have. */
+/** Whole applications on real sockets. cli/launcher/platforms runs this class on Spring Boot 3.5 and 4, so it uses what both have. */
 @Timeout(600)
 class StarterIT {
     private static final Duration LONGEST = Duration.ofMinutes(2);

@@ -1,0 +1,68 @@
+package org.kingcobra.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import javax.xml.xpath.XPathConstants;
+import javax.xml.xpath.XPathExpressionException;
+import javax.xml.xpath.XPathFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.w3c.dom.NodeList;
+import org.xml.sax.InputSource;
+
+/** The BOM has no parent, so it repeats facts of the root POM. This test keeps the two in step. */
+class BomTest {
+    private static final Path ROOT = Path.of("../..");
+    private static final Path BOM = ROOT.resolve("bft-core/bom");
+
+    /** The texts of the elements at a path such as {@code modules/module}, in the POM of a folder. */
+    private static List<String> texts(Path folder, String path) throws XPathExpressionException {
+        String anyNamespace = "/*/" + path.replaceAll("[^/]+", "*[local-name()='$0']");
+        InputSource pom = new InputSource(folder.resolve("pom.xml").toUri().toString());
+        NodeList nodes =
+                (NodeList) XPathFactory.newInstance().newXPath().evaluate(anyNamespace, pom, XPathConstants.NODESET);
+        return IntStream.range(0, nodes.getLength())
+                .mapToObj(i -> nodes.item(i).getTextContent().strip().replaceAll("\\s+", " "))
+                .toList();
+    }
+
+    @Test
+    void theBomListsExactlyThePublishedJars() throws XPathExpressionException {
+        List<String> published = new ArrayList<>();
+        for (String name : texts(ROOT, "modules/module")) {
+            Path module = ROOT.resolve(name);
+            if (texts(module, "packaging").isEmpty()
+                    && texts(module, "properties/maven.deploy.skip").isEmpty()) {
+                published.addAll(texts(module, "artifactId"));
+            }
+        }
+        String managed = "dependencyManagement/dependencies/dependency/";
+        assertEquals(new TreeSet<>(published), new TreeSet<>(texts(BOM, managed + "artifactId")));
+        assertEquals(Set.of("${project.version}"), Set.copyOf(texts(BOM, managed + "version")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"groupId", "version", "licenses", "url", "scm", "developers"})
+    void theBomRepeatsTheRootPom(String element) throws XPathExpressionException {
+        assertEquals(texts(ROOT, element), texts(BOM, element));
+    }
+
+    @Test
+    void theExampleProjectImportsThisVersion() throws XPathExpressionException, IOException {
+        Path example = ROOT.resolve("docs/examples/project");
+        List<String> version = texts(BOM, "version");
+        assertEquals(version, texts(example, "dependencyManagement/dependencies/dependency/version"));
+        assertTrue(Files.readString(example.resolve("build.gradle.kts"))
+                .contains(":kingcobra-bom:" + version.get(0) + '"'));
+    }
+}

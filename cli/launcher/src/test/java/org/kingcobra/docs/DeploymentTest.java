@@ -1,0 +1,118 @@
+package org.kingcobra.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.type.LogicalType;
+import com.google.common.base.Splitter;
+import com.google.common.collect.Streams;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.launcher.Launcher;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import picocli.CommandLine;
+
+/** The files in docs/deploy, as far as they can be checked without a cluster. */
+@Tag("full")
+class DeploymentTest {
+    private static final Path FOLDER = Path.of("../../docs/deploy");
+
+    /** The model keeps unknown fields in a map, unless it is told otherwise. */
+    private static final ObjectMapper STRICT = JsonMapper.builder()
+            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+            .withCoercionConfig(
+                    LogicalType.Textual,
+                    text -> text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                            .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+            .annotationIntrospector(new JacksonAnnotationIntrospector() {
+                @Override
+                public Boolean hasAnySetter(Annotated member) {
+                    return false;
+                }
+            })
+            .build();
+
+    static String text(String file) throws IOException {
+        return Files.readString(FOLDER.resolve(file));
+    }
+
+    /** The documents of this kind. It throws if one has an unknown field, or a value of the wrong type. */
+    static <T extends HasMetadata> List<T> parse(String yaml, Class<T> type) {
+        return documents(yaml)
+                .filter(document ->
+                        HasMetadata.getKind(type).equals(document.path("kind").asText()))
+                .map(document -> {
+                    assertEquals(
+                            HasMetadata.getApiVersion(type),
+                            document.path("apiVersion").asText());
+                    return STRICT.convertValue(document, type);
+                })
+                .toList();
+    }
+
+    static Stream<JsonNode> documents(String yaml) {
+        return Streams.stream(new Load(LoadSettings.builder().build()).loadAllFromString(yaml))
+                .map(STRICT::valueToTree);
+    }
+
+    static void assertParses(Stream<String> arguments) {
+        CommandLine line = Launcher.COMMANDS.parser();
+        assertTrue(line.parseArgs(arguments.toArray(String[]::new)).hasSubcommand());
+    }
+
+    private static Stream<String> arguments(Container container) {
+        return container.getArgs().stream()
+                .map(word -> word.replace("$(" + container.getEnv().get(0).getName() + ")", "3"));
+    }
+
+    @Test
+    void eachPodOfTheJobRunsItsOwnPart() throws IOException {
+        var job = parse(text("simulation.yaml"), Job.class).get(0).getSpec();
+        Container simulation = job.getTemplate().getSpec().getContainers().get(0);
+        assertEquals("Indexed", job.getCompletionMode());
+        assertTrue(arguments(simulation).anyMatch("--index=3"::equals));
+        assertParses(arguments(simulation));
+    }
+
+    @Test
+    void unknownFieldsAndWrongTypesAreRefused() throws IOException {
+        String job = text("simulation.yaml");
+        for (String wrong : List.of(
+                job.replace("fieldPath", "fieldpath"),
+                job.replace("\"True\"", "true"),
+                job.replace(": 20", ": '20'"))) {
+            assertThrows(IllegalArgumentException.class, () -> parse(wrong, Job.class));
+        }
+    }
+
+    @Test
+    void unitAndImageStartTheRealCommand() throws IOException {
+        String unit = text("kingcobra@.service").replace("\\\n", "").replace("%i", "2");
+        Matcher command =
+                Pattern.compile("ExecStart=/opt/kingcobra/bin/kingcobra +(.*)").matcher(unit);
+        assertTrue(command.find());
+        assertParses(Splitter.on(' ').splitToStream(command.group(1)));
+        assertTrue(text("Containerfile").contains("ENTRYPOINT [\"/opt/kingcobra/bin/kingcobra\"]"));
+        assertTrue(text("simulation.Containerfile").contains('"' + Launcher.class.getName() + '"'));
+    }
+}

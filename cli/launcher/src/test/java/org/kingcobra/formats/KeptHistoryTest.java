@@ -1,0 +1,64 @@
+package org.kingcobra.formats;
+
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kingcobra.bft.GroupConfig;
+import org.kingcobra.bft.internal.execution.BatchExecutor;
+import org.kingcobra.bft.internal.execution.Execution;
+import org.kingcobra.bft.internal.history.CertifiedHistory;
+import org.kingcobra.bft.internal.history.HistoryReplay;
+import org.kingcobra.bft.model.Digest;
+
+/**
+ * Replicas of two releases run side by side, and an auditor replays old batches with a new one. So each build must execute
+ * a kept history with the same answers, writes, states and steps of work.
+ */
+class KeptHistoryTest {
+    static final Path KEPT = Path.of("src", "test", "resources", "formats", "history");
+
+    @Test
+    void thisBuildReproducesTheKeptHistory(@TempDir Path temporary) throws Exception {
+        boolean renews = Boolean.getBoolean("kingcobra.renew.history");
+        if (renews) {
+            HistorySample.record(temporary, KEPT);
+        }
+        GroupConfig group = GroupConfig.load(KEPT.resolve(GroupConfig.FILE_NAME));
+        List<Execution> batches = new ArrayList<>();
+        HistoryReplay.Listener listener = new HistoryReplay.Listener() {
+            @Override
+            public void executed(Execution batch, List<HistoryReplay.Call> calls, long agreedTimeMicros) {
+                batches.add(batch);
+            }
+        };
+
+        CertifiedHistory history = CertifiedHistory.prove(List.of(KEPT), group, 1, HistoryReplay.TO_THE_END, listener);
+        BatchExecutor end = HistoryReplay.run(history, Optional.empty(), HistorySample.mounts(group, 2), listener)
+                .executor();
+
+        List<String> lines = new ArrayList<>(Lists.transform(
+                batches,
+                batch -> batch.sequence() + " " + batch.steps() + " "
+                        + batch.checksums().values()));
+        end.stateRoots().forEach((service, root) -> lines.add(service + " " + root));
+        if (renews) {
+            Files.write(KEPT.resolve("steps.txt"), lines);
+        }
+        assertIterableEquals(Files.readAllLines(KEPT.resolve("steps.txt")), lines, "Follow CONTRIBUTING.md");
+        assertTrue(batches.stream().anyMatch(batch -> !batch.waitingOn().isEmpty()), "No batch is full.");
+        String name = "kept history "
+                + Digest.of(ByteString.copyFromUtf8(lines.toString())).abbreviated();
+        assertTrue(
+                Files.readString(Path.of("../..", "CHANGELOG.md")).contains(name),
+                "Say in CHANGELOG.md why there is a " + name);
+    }
+}

@@ -1,0 +1,418 @@
+package org.kingcobra.structure;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noCodeUnits;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMembers;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.Sets;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaCall;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.lang.ArchCondition;
+import java.io.IOException;
+import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.Timer;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.apiguardian.api.API;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The structure of all modules: which code is pure, which package may use which, and which types are public. Packages are
+ * written without {@code org.kingcobra}, and two dots include their subpackages.
+ */
+@Tag("full")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ArchitectureTest {
+    private static final String ROOT = "org.kingcobra.";
+    private static final Path PUBLIC_TYPES = Path.of("../../docs/reference/public-types.txt");
+
+    private static final String SERVICES = "mac.. request.. court.. fusion..";
+    private static final String LIBRARIES = "bft.. http.. sim.. advice.. " + SERVICES;
+
+    /** The code of bft-core that must give equal effects for equal input, on every replica. */
+    private static final String REPLICATED_CORE = "bft bft.model bft.state bft.schema bft.service bft.time "
+            + "bft.idempotency bft.verify bft.membership bft.internal.execution bft.internal.message bft.internal.order "
+            + "bft.internal.pool bft.internal.transfer bft.internal.log bft.internal.store";
+
+    /** The code without threads, clocks, chance, files or sockets. */
+    private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
+                    + " bft.crypto bft.internal.client bft.internal.replica sim.. advice.. demo.. workload.. planted.. "
+                    + "picture.. " + SERVICES)
+            .and(not(in(
+                    "sim.junit.. sim.live.. bft.internal.wire mac.wire request.internal request.typed court.client")))
+            .or(called("ChainPoint BatchRange BatchRangeIndex HoleFilling SignedHead"));
+
+    /** The files under the pure log, and the thread that writes them. */
+    private static final String REAL_FILES =
+            "FileStorage FileDescriptors ReplicaFolder TileFolder ReadOnlyStorage SetAsideFolder FileReaders";
+
+    /** The packages that each package of bft-core may use beside {@code model}, {@code text} and {@code util}, by the last part of their names. */
+    private static final String CORE_LAYERS = """
+            util:
+            text:
+            wire:
+            model:
+            crypto:
+            state: wire
+            membership: crypto state wire
+            schema: state
+            signer: crypto
+            bft: crypto membership schema signer state
+            admin: bft crypto membership schema state
+            store: schema state
+            typed: bft schema state store text
+            determinism: bft state typed
+            service: bft determinism schema state store typed
+            time: bft schema service state
+            idempotency: bft schema service state store
+            events: bft schema typed
+            logging:
+            message: crypto membership wire
+            pool: message
+            order: crypto membership message pool
+            transfer: membership message order state wire
+            log: bft message order state wire
+            execution: bft crypto membership message order pool schema state store typed wire
+            client: bft crypto execution membership message typed wire
+            testing: bft crypto execution history idempotency membership message schema service state verify wire
+            replica: bft crypto execution log membership message order pool state transfer wire
+            backup: bft crypto execution log membership message state transfer wire
+            verify: backup bft crypto execution idempotency log membership message schema wire
+            history: backup bft crypto execution membership message order state transfer verify wire
+            net: bft crypto wire
+            runtime: backup bft client crypto execution history log logging membership message net order pool replica state transfer verify wire
+            observe: bft idempotency runtime schema
+            metrics: bft idempotency observe schema typed
+            embedded: bft client crypto determinism execution membership net replica runtime state wire
+            remote: backup bft client crypto determinism embedded execution history idempotency log membership message net order replica runtime signer state wire
+            bftsmart: bft client crypto embedded execution membership replica runtime
+            """;
+
+    private final JavaClasses all = new ClassFileImporter()
+            .withImportOption(location -> !location.contains("/test-classes/"))
+            .importPackages("org.kingcobra");
+
+    private static DescribedPredicate<JavaClass> in(String packages) {
+        return resideInAnyPackage(words(packages).map(ROOT::concat).toArray(String[]::new));
+    }
+
+    private static Stream<String> words(String text) {
+        return Splitter.on(' ').omitEmptyStrings().splitToStream(text);
+    }
+
+    /** Top-level classes with these simple names, and the classes that they contain. */
+    private static DescribedPredicate<JavaClass> called(String names) {
+        return named(ROOT + ".*\\.(" + names.replace(' ', '|') + ")(\\$.*)?");
+    }
+
+    private static DescribedPredicate<JavaClass> named(String pattern) {
+        return describe("are named " + pattern, type -> type.getName().matches(pattern));
+    }
+
+    private static DescribedPredicate<JavaCall<?>> method(String pattern) {
+        return describe(
+                "is named " + pattern,
+                call -> (call.getTargetOwner().getName() + "." + call.getName()).matches(pattern));
+    }
+
+    private void forbid(DescribedPredicate<JavaClass> users, DescribedPredicate<JavaClass> used) {
+        noClasses().that(users).should().dependOnClassesThat(used).check(all);
+    }
+
+    private void forbidCalls(DescribedPredicate<JavaClass> callers, String pattern) {
+        noClasses().that(callers).should().callMethodWhere(method(pattern)).check(all);
+    }
+
+    @Test
+    void pureCodeHasNoThreadAndNoClock() {
+        // GroupOptions names the default clock, and ConsortiumWorkload passes an interrupt on.
+        DescribedPredicate<JavaClass> pure = PURE.and(not(called(REAL_FILES + " GroupOptions ConsortiumWorkload")));
+        forbid(
+                pure,
+                describe(
+                        "are threads, executors or clocks",
+                        type -> Stream.of(Thread.class, ThreadLocal.class, Timer.class, Executor.class, Clock.class)
+                                .anyMatch(type::isAssignableTo)));
+        forbid(pure, named("java\\.util\\.concurrent\\.Executors|java\\.lang\\.Process.*"));
+        forbid(
+                pure.and(not(in("bft.."))),
+                named("java\\.util\\.(Date|Calendar|concurrent\\.locks\\..*)|java\\.time\\.(Local|Zoned).*"));
+        forbidCalls(
+                pure,
+                "java\\.lang\\.System\\.(currentTimeMillis|nanoTime)|java\\.time\\.\\w+\\.now|.*Future\\.supplyAsync");
+    }
+
+    @Test
+    void pureCodeDrawsNothingAtRandom() {
+        // These two draw keys, nonces and salts.
+        DescribedPredicate<JavaClass> pure = PURE.and(not(called("Identities KeyFiles")));
+        forbid(pure, describe("are random generators", type -> type.isAssignableTo(RandomGenerator.class)));
+        forbidCalls(pure, "java\\.lang\\.Math\\.random|java\\.util\\.UUID\\.randomUUID");
+    }
+
+    @Test
+    void pureCodeOpensNoFileAndNoSocket() {
+        String foldersOfUsers = "KeyFiles Backups ClientFolder FolderLock GroupOptions GroupConfig ReplicaOptions "
+                + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PublicNote PartyCard Consent Consortium Succession";
+        String simulatedParties =
+                "ConsortiumWorkload ConsortiumLife PartyGroup PartyMachine HistoryChecks BackupChecks Recoveries ErasureChecks";
+        DescribedPredicate<JavaClass> pure =
+                PURE.and(not(called(String.join(" ", REAL_FILES, foldersOfUsers, simulatedParties))));
+        forbid(pure, resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net.."));
+        forbid(
+                pure.and(in("bft.. " + SERVICES)),
+                named("java\\.io\\.(File|.*Stream|.*Reader|.*Writer|RandomAccessFile|Console)"));
+    }
+
+    @Test
+    void replicatedCodeIteratesInNoOrderOfHashes() {
+        forbid(
+                in(REPLICATED_CORE + " " + SERVICES).and(PURE),
+                named("java\\.util\\.(concurrent\\.)?(|Identity|Weak|Concurrent)Hash(Map|Set)"));
+        forbidCalls( // Each JVM salts the order of these.
+                in(REPLICATED_CORE),
+                "java\\.util\\.(Set|Map)\\.(of|copyOf|ofEntries)|.*\\.Collectors\\.(.*Set|.*Map|grouping.*)");
+    }
+
+    @Test
+    void noFloatingPointNumberDecides() {
+        noMembers()
+                .that()
+                .areDeclaredInClassesThat(in("fusion request court court.internal.."))
+                .should(ArchCondition.from(describe(
+                        "name a floating-point type",
+                        (JavaMember member) -> member.getAllInvolvedRawTypes().stream()
+                                .map(JavaClass::getBaseComponentType)
+                                .anyMatch(named("double|float|java\\.lang\\.(Double|Float)")))))
+                .check(all);
+        noFields()
+                .that()
+                .areDeclaredInClassesThat(in("fusion.."))
+                .should()
+                .haveRawType(named("double|float"))
+                .check(all);
+    }
+
+    /** The adapter of BFT-SMaRt extends classes that are serializable. */
+    @Test
+    void nothingUsesJavaSerialization() {
+        classes()
+                .that(in("bft.. " + SERVICES).and(not(in("bft.internal.wire mac.wire bft.internal.bftsmart"))))
+                .and()
+                .areNotEnums()
+                .and()
+                .areNotAssignableTo(Throwable.class)
+                .should()
+                .notBeAssignableTo(Serializable.class)
+                .check(all);
+        noClasses()
+                .that(in("bft.internal.bftsmart"))
+                .should(ArchCondition.from(describe(
+                        "declare Serializable",
+                        (JavaClass type) -> type.getRawInterfaces().stream()
+                                .anyMatch(declared -> declared.isEquivalentTo(Serializable.class)))))
+                .check(all);
+    }
+
+    @Test
+    void packagesFormNoCycle() {
+        slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(all);
+    }
+
+    @Test
+    void eachPackageOfTheCoreUsesOnlyThoseBelowIt() {
+        Map<String, String> layers =
+                Splitter.on('\n').omitEmptyStrings().withKeyValueSeparator(':').split(CORE_LAYERS);
+        Set<String> forbidden = new TreeSet<>();
+        for (JavaClass type : all.that(in("bft.."))) {
+            String from = lastPart(type);
+            String allowed = layers.containsKey(from) ? "model util text " + from + layers.get(from) : "";
+            type.getDirectDependenciesFromSelf().stream()
+                    .map(dependency -> dependency.getTargetClass().getBaseComponentType())
+                    .filter(in("bft.."))
+                    .filter(used -> words(allowed).noneMatch(lastPart(used)::equals))
+                    .forEach(used -> forbidden.add(from + " uses " + lastPart(used)));
+        }
+        assertEquals(Set.of(), forbidden);
+    }
+
+    private static String lastPart(JavaClass type) {
+        return type.getPackageName().replaceFirst(".*\\.", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            mac.. request.. court.. fusion.. | bft.internal..
+            request                          | court.. advice.. fusion.. request.typed request.internal
+            mac.ledger                       | mac mac.wire
+            bench.measure                    | bft.. sim.. mac.. cli.. bench.compare bench.peer bench.ledger
+            bench.*..                        | bench
+            """)
+    void packagesDoNotUseThoseAboveThem(String users, String used) {
+        forbid(in(users), in(used));
+    }
+
+    /** Optional libraries stay optional, and heavy ones stay in one place. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            bftsmart..                          | bft.internal.bftsmart bench.peer
+            org.kingcobra.bft.internal.bftsmart | bft.internal.bftsmart bench.peer
+            io.netty..                          | bft.internal.net bft.internal.bftsmart http.. cli.. bench..
+            site.ycsb..                         | bench.ycsb bench.compare
+            io.micrometer..                     | bft.metrics http.. cli.. bench.compare
+            com.hivemq..                        | cli.mqtt
+            ch.qos.logback..                    | cli
+            ..parquet..                         | cli.table
+            org.apache.hadoop..                 | cli.table
+            net.jqwik..                         | sim.jqwik
+            org.junit..                         | sim.junit sim.jqwik
+            org.opentest4j..                    | sim.junit sim.jqwik
+            """)
+    void aLibraryIsUsedOnlyInItsOwnPackages(String library, String users) {
+        forbid(not(in(users)), resideInAnyPackage(library));
+    }
+
+    /** So advice cannot punish anybody, fusion runs anywhere, and a measurement knows nothing of its subject. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            advice        | java.lang.. java.math java.util java.util.function java.util.stream com.google.common.base
+            fusion        | java.lang.. java.math java.util java.util.function java.util.stream
+            bench.measure | java.. com.sun.management org.HdrHistogram com.google.common..
+            """)
+    void somePackagesUseNoOtherOfOurs(String name, String allowed) {
+        DescribedPredicate<JavaClass> usable = resideInAnyPackage(
+                words(allowed + " org.jspecify.. " + ROOT + name).toArray(String[]::new));
+        forbid(
+                in(name),
+                not(usable)
+                        .and(describe(
+                                "are no primitives",
+                                type -> !type.getBaseComponentType().isPrimitive())));
+    }
+
+    @Test
+    void theCourtWaitsForNothing() {
+        forbid(
+                in("court court.internal.."),
+                describe("are futures", type -> type.isAssignableTo(CompletionStage.class)));
+    }
+
+    /** These can return a wrong optimum. ExpressionsBasedModel reaches the integer solver through an integer variable. */
+    @Test
+    void nothingUsesCommonsMathOrTheIntegerSolver() {
+        forbid(
+                in("*.."),
+                resideInAnyPackage(
+                        "org.apache.commons.math*..", "org.hipparchus..", "org.ojalgo.optimisation.integer.."));
+        forbidCalls(in("*.."), "org\\.ojalgo\\.optimisation\\..*\\.(integer|binary|setInteger)");
+    }
+
+    /**
+     * Several algorithms of JGraphT 1.5.3 give wrong answers without an error (findings/jgrapht-*.sh). Compare an algorithm
+     * with brute force before you add it here. Dinic's is right on directed graphs.
+     */
+    @Test
+    void onlyCheckedAlgorithmsOfJGraphTAreUsed() {
+        forbid(
+                in("*.."),
+                named("org\\.jgrapht\\.alg\\.(?!interfaces\\.|("
+                        + "connectivity\\.(ConnectivityInspector|KosarajuStrongConnectivityInspector)"
+                        + "|flow\\.DinicMFImpl|matching\\.MaximumWeightBipartiteMatching)$).*"));
+    }
+
+    @Test
+    void oneSimpleNameIsOneClass() {
+        Map<String, List<String>> packages = writtenTypes()
+                .collect(groupingBy(
+                        JavaClass::getSimpleName, TreeMap::new, mapping(JavaClass::getPackageName, toList())));
+        packages.values().removeIf(found -> found.size() == 1);
+        assertEquals(Map.of(), packages);
+    }
+
+    private Stream<JavaClass> writtenTypes() {
+        return all.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .filter(not(named(".*(\\.wire\\..*|jmh_generated.*|package-info)")));
+    }
+
+    @Test
+    void theApiOfTheCoreNamesNoInternalType() {
+        noCodeUnits()
+                .that()
+                .arePublic()
+                .and()
+                .areDeclaredInClassesThat()
+                .arePublic()
+                .and()
+                .areDeclaredInClassesThat(
+                        in(
+                                "bft bft.schema bft.service bft.testing bft.time bft.idempotency bft.verify bft.membership bft.admin"))
+                .should(ArchCondition.from(describe(
+                        "name an internal type",
+                        (JavaMember unit) ->
+                                unit.getAllInvolvedRawTypes().stream().anyMatch(resideInAnyPackage("..internal..")))))
+                .check(all);
+    }
+
+    /** So each addition to the API is seen in review. */
+    @Test
+    void thePublicTypesAreThoseOfTheList() throws IOException {
+        List<String> types = writtenTypes()
+                .filter(in(LIBRARIES).and(not(resideInAnyPackage("..internal.."))))
+                .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                .map(type -> type.getName() + " " + stabilityOf(type))
+                .sorted()
+                .toList();
+        if (Boolean.getBoolean("kingcobra.renew")) {
+            Files.write(PUBLIC_TYPES, types);
+        }
+        assertEquals(
+                Set.of(),
+                Sets.symmetricDifference(new TreeSet<>(types), new TreeSet<>(Files.readAllLines(PUBLIC_TYPES))),
+                "The public types differ from " + PUBLIC_TYPES + ". If that is intended, change the list.");
+    }
+
+    private static String stabilityOf(JavaClass type) {
+        return type.tryGetAnnotationOfType(API.class)
+                        .filter(api -> api.status() == API.Status.STABLE)
+                        .isPresent()
+                ? "stable"
+                : "may-change";
+    }
+
+    /** In Guava's edition for Android, which gRPC brings, the result of these methods is no supplier of the JDK. */
+    @Test
+    void librariesTakeGuavasSuppliersOnlyThroughLazy() {
+        forbid(in(LIBRARIES).and(not(called("Lazy"))), named("com\\.google\\.common\\.base\\.Suppliers"));
+    }
+}
