@@ -10,7 +10,7 @@ import org.kingcobra.bft.Conviction;
 import org.kingcobra.bft.FaultRecord;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.Cbor;
+import org.kingcobra.bft.internal.receipt.Cbor;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Decoded;

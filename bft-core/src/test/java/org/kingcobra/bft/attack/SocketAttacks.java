@@ -15,7 +15,7 @@ import java.util.Random;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.contract.Chronicle;
-import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.execution.EnvelopeSigner;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.MessageCodec;

@@ -62,6 +62,7 @@ class ArchitectureTest {
     /** The code of bft-core that must give equal effects for equal input, on every replica. */
     private static final String REPLICATED_CORE = "bft bft.model bft.state bft.schema bft.service bft.time "
             + "bft.idempotency bft.verify bft.membership bft.internal.execution bft.internal.message bft.internal.order "
+            + "bft.internal.governance bft.internal.session bft.internal.envelope bft.internal.receipt "
             + "bft.internal.pool bft.internal.transfer bft.internal.log bft.internal.store";
 
     /** The code without threads, clocks, chance, files or sockets. */
@@ -102,20 +103,24 @@ class ArchitectureTest {
             order: crypto membership message pool
             transfer: membership message order state wire
             log: bft message order state wire
-            execution: bft crypto membership message order pool schema state store typed wire
-            client: bft crypto execution membership message typed wire
-            testing: bft crypto execution history idempotency membership message schema service state verify wire
-            replica: bft crypto execution log membership message order pool state transfer wire
-            backup: bft crypto execution log membership message state transfer wire
-            verify: backup bft crypto execution idempotency log membership message schema wire
-            history: backup bft crypto execution membership message order state transfer verify wire
+            receipt: wire
+            envelope: bft crypto membership state wire
+            session: bft envelope membership state wire
+            governance: bft crypto envelope membership message schema session state store typed wire
+            execution: bft crypto envelope governance membership message order pool receipt schema session state store typed wire
+            client: bft crypto envelope execution membership message receipt session typed wire
+            testing: bft crypto envelope execution history idempotency membership message receipt schema service state verify wire
+            replica: bft crypto envelope execution governance log membership message order pool session state transfer wire
+            backup: bft crypto envelope execution log membership message state transfer wire
+            verify: backup bft crypto envelope execution idempotency log membership message receipt schema wire
+            history: backup bft crypto envelope execution membership message order receipt state transfer verify wire
             net: bft crypto wire
-            runtime: backup bft client crypto execution history log logging membership message net order pool replica state transfer verify wire
+            runtime: backup bft client crypto envelope execution history log logging membership message net order pool replica state transfer verify wire
             observe: bft idempotency runtime schema
             metrics: bft idempotency observe schema typed
             embedded: bft client crypto determinism execution membership net replica runtime state wire
-            remote: backup bft client crypto determinism embedded execution history idempotency log membership message net order replica runtime signer state wire
-            bftsmart: bft client crypto embedded execution membership replica runtime
+            remote: backup bft client crypto determinism embedded envelope execution history idempotency log membership message net order replica runtime signer state wire
+            bftsmart: bft client crypto embedded envelope execution membership replica runtime
             """;
 
     private final JavaClasses all = new ClassFileImporter()

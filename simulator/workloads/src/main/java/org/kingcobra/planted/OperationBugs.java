@@ -26,12 +26,12 @@ final class OperationBugs {
                 bug(
                         "erasure-skips-the-maps",
                         "an erasure rewrites no pages, so removed entries stay in the old runs of a map",
-                        new Edit(INTERNAL + "execution.Erasure", "maps.forEach(RunMap::markStale);", "")),
+                        new Edit(INTERNAL + "governance.Erasure", "maps.forEach(RunMap::markStale);", "")),
                 bug(
                                 "endorsement-not-verified",
                                 "any bytes from a voter pass for its signature of the next configuration",
                                 new Edit(
-                                        INTERNAL + "execution.Configurations",
+                                        INTERNAL + "governance.Configurations",
                                         "signatures.verify(command.client(), statement, signature)",
                                         "!signature.isEmpty()"))
                         .inReconfiguration(),

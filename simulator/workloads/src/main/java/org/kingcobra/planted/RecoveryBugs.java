@@ -107,14 +107,14 @@ final class RecoveryBugs {
                         "membership-begins-at-once",
                         "a membership decides from the next sequence on, for which others may have voted already",
                         new Edit(
-                                "org.kingcobra.bft.internal.execution.Memberships",
+                                "org.kingcobra.bft.internal.governance.Memberships",
                                 "Math.addExact(sequence, rules.window())",
                                 "Math.addExact(sequence, 1)")),
                 bug(
                         "membership-begins-one-early",
                         "a membership decides one sequence before all replicas can know of it",
                         new Edit(
-                                "org.kingcobra.bft.internal.execution.Memberships",
+                                "org.kingcobra.bft.internal.governance.Memberships",
                                 "Math.addExact(sequence, rules.window())",
                                 "Math.addExact(sequence, Math.max(1, rules.window() - 1))")));
     }

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Bugs in the execution of batches and in the services. */
 final class ServiceBugs {
-    private static final String HOST = "org.kingcobra.bft.internal.execution.";
+    private static final String INTERNAL = "org.kingcobra.bft.internal.";
     private static final String REQUEST = "org.kingcobra.request.";
     private static final String COURT = "org.kingcobra.court.";
 
@@ -18,7 +18,7 @@ final class ServiceBugs {
                         "forged-command-executed",
                         "an envelope's signature is required, but not verified",
                         in(
-                                "EnvelopeCheck",
+                                "envelope.EnvelopeCheck",
                                 "return signatures.verify(form.envelope().client(), signed, form.signed().getSignature());",
                                 "return !form.signed().getSignature().isEmpty();")),
                 bug(
@@ -31,11 +31,11 @@ final class ServiceBugs {
                 bug(
                         "command-executed-again",
                         "the execution of an operation is not recorded",
-                        in("EnvelopeExecution", "run.ifPresent(window::remember);", "")),
+                        in("session.EnvelopeExecution", "run.ifPresent(window::remember);", "")),
                 bug(
                         "floor-not-kept",
                         "a client's lower floor replaces a higher one",
-                        in("ClientWindow", "if (newFloor > floor) {", "if (newFloor != floor) {")),
+                        in("session.ClientWindow", "if (newFloor > floor) {", "if (newFloor != floor) {")),
                 bug(
                         "order-of-arrival-in-state",
                         "a state's digest follows the order in which entries came",
@@ -48,11 +48,11 @@ final class ServiceBugs {
                 bug(
                         "snapshot-forgets-a-count",
                         "a restored replica counts envelopes from zero",
-                        in("ClientTable", "opened = Math.max(opened, restored.lastActive());", "")),
+                        in("session.ClientTable", "opened = Math.max(opened, restored.lastActive());", "")),
                 bug(
                         "forgotten-client-acts-again",
                         "the operations of a client that was evicted from the client table can be executed again",
-                        in("ClientTable", "anybody.raiseFloor(drop(idle));", "drop(idle);")));
+                        in("session.ClientTable", "anybody.raiseFloor(drop(idle));", "drop(idle);")));
     }
 
     static List<PlantedBug> instancesAndTime() {
@@ -61,21 +61,21 @@ final class ServiceBugs {
                         "forgotten-instance-acts-again",
                         "an instance that another instance of its key has evicted can execute its operations again",
                         in(
-                                "ClientTable",
+                                "session.ClientTable",
                                 "return drop(Collections.min(windowsOf(key), IDLE_FIRST));",
                                 "return 0 * drop(Collections.min(windowsOf(key), IDLE_FIRST));")),
                 bug(
                         "instances-share-a-window",
                         "all instances of a key have one floor and one set of numbers",
                         in(
-                                "BatchExecution",
+                                "execution.BatchExecution",
                                 "windows.open(envelope.sender(), party);",
                                 "windows.open(org.kingcobra.bft.model.ClientInstance.sole(envelope.client()), party);")),
                 bug(
                         "validity-of-now",
                         "a batch is validated against the current state, not against that of one window earlier",
                         in(
-                                "BatchValidation",
+                                "execution.BatchValidation",
                                 "&& !executor.get().wasSpentFor(sequence, valid))",
                                 "&& !executor.get().isSpent(valid))")),
                 bug(
@@ -100,7 +100,7 @@ final class ServiceBugs {
                         "true-reply-convicts",
                         "a reply's root and chain head are compared in the wrong order",
                         in(
-                                "BatchFingerprints",
+                                "execution.BatchFingerprints",
                                 "!= fingerprint(chainHead, root);",
                                 "!= fingerprint(root, chainHead);")),
                 bug(
@@ -117,43 +117,49 @@ final class ServiceBugs {
                 bug(
                         "equal-commands-join",
                         "a governed command without an id counts for any equal proposal, so a late one approves the next",
-                        in("Approvals", "!command.hasRequest() || !command.getId().isEmpty()", "true")),
+                        in("governance.Approvals", "!command.hasRequest() || !command.getId().isEmpty()", "true")),
                 bug(
                         "spare-approval-stays",
                         "a command uses up its own approvals only, so a spare one can later undo it",
-                        in("Approvals", "!command.hasRequest() && isChange(other)", "false")),
+                        in("governance.Approvals", "!command.hasRequest() && isChange(other)", "false")),
                 bug(
                         "turn-for-each-key",
                         "each key of a party has its own turn in the queues",
-                        in("PartyKeys", "partyOf(key).map(this::accountOf).orElse(key)", "key")),
+                        in("governance.PartyKeys", "partyOf(key).map(this::accountOf).orElse(key)", "key")),
                 bug(
                         "suspended-party-keeps-its-own-key",
                         "a suspended party still calls services with its own key",
-                        in("BatchExecution", "CoreCommands.survivesSuspension(operation)", "isPermitted")),
+                        in("execution.BatchExecution", "CoreCommands.survivesSuspension(operation)", "isPermitted")),
                 bug(
                         "party-edits-anothers-client",
                         "a party alone may permit the clients of other parties",
-                        in("PartyKeys", "known.filter(permit -> permit.party().equals(party))", "known")),
+                        in("governance.PartyKeys", "known.filter(permit -> permit.party().equals(party))", "known")),
                 bug(
                         "reply-of-another-history-convicts",
                         "a reply is judged without a look at its history",
-                        in("Convictions", "!named.equals(historyId.bytes())", "named.isEmpty()")),
+                        in("execution.Convictions", "!named.equals(historyId.bytes())", "named.isEmpty()")),
                 bug(
                         "convicted-standby-takes-over",
                         "a convicted standby may replace a voter",
                         in(
-                                "Sanctions",
+                                "governance.Sanctions",
                                 "holder.isStandby() && !sanctioned().contains(holder.key())",
                                 "holder.isStandby()")),
                 bug(
                         "standby-of-another-party-takes-over",
                         "a standby may replace the convicted voter of another party, and so gives its own a second vote",
-                        in("Sanctions", "partyOf(voter).equals(partyOf(newest().replicaIdOf(member)))", "true"),
+                        in(
+                                "governance.Sanctions",
+                                "partyOf(voter).equals(partyOf(newest().replicaIdOf(member)))",
+                                "true"),
                         new Edit("org.kingcobra.bft.membership.Configuration", "voting.add(party)", "true")),
                 bug(
                         "old-announcement-returns",
                         "a leader can bring back an announcement that its replica has replaced",
-                        in("CoreCommands", "return isLatest && announcedThisBatch", "return announcedThisBatch")));
+                        in(
+                                "execution.CoreCommands",
+                                "return isLatest && announcedThisBatch",
+                                "return announcedThisBatch")));
     }
 
     static List<PlantedBug> services() {
@@ -331,6 +337,6 @@ final class ServiceBugs {
     }
 
     private static Edit in(String type, String shipped, String planted) {
-        return new Edit(HOST + type, shipped, planted);
+        return new Edit(INTERNAL + type, shipped, planted);
     }
 }

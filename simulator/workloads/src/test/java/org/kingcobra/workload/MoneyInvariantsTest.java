@@ -13,7 +13,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
-import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.receipt.MerkleTree;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.testing.ServiceHarness;

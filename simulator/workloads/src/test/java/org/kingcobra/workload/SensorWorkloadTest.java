@@ -14,7 +14,7 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.Execution.Answer;
-import org.kingcobra.bft.internal.execution.MerkleTree;
+import org.kingcobra.bft.internal.receipt.MerkleTree;
 import org.kingcobra.bft.internal.wire.Leaf;
 import org.kingcobra.bft.internal.wire.PublishedEvent;
 import org.kingcobra.bft.model.ClientId;

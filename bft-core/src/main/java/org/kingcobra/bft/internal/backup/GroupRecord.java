@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.GroupConfig;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.crypto.Ed25519;
-import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.wire.GroupRecordProto;
 import org.kingcobra.bft.internal.wire.RulesProto;
 import org.kingcobra.bft.internal.wire.ServiceRecordProto;

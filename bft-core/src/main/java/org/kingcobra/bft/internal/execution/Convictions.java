@@ -15,6 +15,7 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.ReplicaFault.Kind;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.crypto.SignatureCheck;
+import org.kingcobra.bft.internal.governance.Configurations;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.MessageCodec;
 import org.kingcobra.bft.internal.text.CoreReason;

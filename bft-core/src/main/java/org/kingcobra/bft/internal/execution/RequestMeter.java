@@ -10,6 +10,7 @@ import org.kingcobra.bft.ReplicaMetrics.RequestKind;
 import org.kingcobra.bft.ReplicaMetrics.RequestRecorder;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestOutcome;
+import org.kingcobra.bft.internal.session.EnvelopeExecution;
 
 /**
  * Reports the outcome and the duration of each request that one replica executes. It is no replicated state, and is not thread-safe.

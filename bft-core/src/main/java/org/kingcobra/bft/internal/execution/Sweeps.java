@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.governance.PartyKeys;
 import org.kingcobra.bft.internal.text.CoreReason;
 import org.kingcobra.bft.internal.typed.Dispatcher;
 import org.kingcobra.bft.internal.wire.FreeStorageProto;

@@ -18,7 +18,7 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.Notice;
-import org.kingcobra.bft.internal.execution.EnvelopeCheck;
+import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.net.Connection;
 import org.kingcobra.bft.internal.replica.PendingReads;
 import org.kingcobra.bft.internal.runtime.GroupAccess;

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.runtime;
 
 import java.util.Optional;
-import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 
 /**
  * Compares a replica's heap with the one for which the group's rules were made. With that heap, the rules refuse a command before

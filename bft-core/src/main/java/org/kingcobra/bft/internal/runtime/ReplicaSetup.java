@@ -13,7 +13,7 @@ import org.kingcobra.bft.ReplicaOptions;
 import org.kingcobra.bft.crypto.Ed25519;
 import org.kingcobra.bft.crypto.SignatureCheck;
 import org.kingcobra.bft.internal.backup.GroupRecord;
-import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.internal.runtime.ReplicaHandle.Self;

@@ -24,6 +24,8 @@ import org.kingcobra.bft.RefusedException;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.internal.pool.RequestPool;
 import org.kingcobra.bft.internal.wire.AnnouncementProto;

@@ -19,6 +19,7 @@ import net.jqwik.api.constraints.Size;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.crypto.Ed25519;
+import org.kingcobra.bft.internal.envelope.EnvelopeCheck;
 import org.kingcobra.bft.internal.wire.Attestation;
 import org.kingcobra.bft.internal.wire.SignedEnvelope;
 import org.kingcobra.bft.internal.wire.SignedReply;

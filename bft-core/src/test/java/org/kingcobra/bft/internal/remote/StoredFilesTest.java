@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kingcobra.bft.GroupOptions;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.internal.backup.GroupRecord;
-import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.internal.runtime.GroupFolder;
 import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
 import org.kingcobra.bft.model.Digest;

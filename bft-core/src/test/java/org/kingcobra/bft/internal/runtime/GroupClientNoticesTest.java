@@ -21,10 +21,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.client.Replies;
 import org.kingcobra.bft.internal.execution.CoreCommands;
-import org.kingcobra.bft.internal.execution.ReadResults;
 import org.kingcobra.bft.internal.message.ReadMark;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
+import org.kingcobra.bft.internal.session.ReadResults;
 import org.kingcobra.bft.internal.wire.SignedReply;
 import org.kingcobra.bft.model.Identity;
 

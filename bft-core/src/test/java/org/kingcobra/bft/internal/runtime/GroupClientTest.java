@@ -26,7 +26,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.bft.internal.client.Replies;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.runtime.HeapShares.MemoryBudget;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;

@@ -19,8 +19,8 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.Envelope;
-import org.kingcobra.bft.internal.execution.ExecutionLimits;
+import org.kingcobra.bft.internal.envelope.Envelope;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 

@@ -18,8 +18,11 @@ public final class ServiceExceptions implements Check {
     private static final String ID = "I17";
     private static final int FRAMES_MAX = 12;
     /** The packages of the code that calls services and tests. Their frames end a stack. */
-    private static final List<String> CALLERS =
-            List.of("org.kingcobra.bft.internal.execution.", "org.kingcobra.sim.service.");
+    private static final List<String> CALLERS = List.of(
+            "org.kingcobra.bft.internal.execution.",
+            "org.kingcobra.bft.internal.governance.",
+            "org.kingcobra.bft.internal.session.",
+            "org.kingcobra.sim.service.");
 
     private final Predicate<Throwable> isExpected;
     private final Violations findings;

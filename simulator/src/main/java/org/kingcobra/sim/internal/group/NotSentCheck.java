@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Set;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 
 /**
  * I6 for withdrawn calls: a command that was reported as not sent never runs. A faulty replica can have any signed envelope executed,

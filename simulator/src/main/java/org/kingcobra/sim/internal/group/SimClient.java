@@ -21,7 +21,7 @@ import org.kingcobra.bft.internal.client.ClientEffect;
 import org.kingcobra.bft.internal.client.EnvelopeAnswer;
 import org.kingcobra.bft.internal.client.Notice;
 import org.kingcobra.bft.internal.client.ReplyCollector;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.execution.SignedReplies.Verified;
 import org.kingcobra.bft.internal.transfer.TransferMessage;

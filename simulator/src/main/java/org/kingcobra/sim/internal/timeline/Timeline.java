@@ -14,7 +14,7 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.ReplicaFault;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.message.Evidence;
 import org.kingcobra.bft.internal.message.Message;

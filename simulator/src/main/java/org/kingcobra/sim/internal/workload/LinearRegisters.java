@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.sim.check.Check;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent;

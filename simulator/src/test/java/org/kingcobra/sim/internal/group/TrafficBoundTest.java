@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;

@@ -14,7 +14,7 @@ import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.Permit;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;

@@ -8,7 +8,7 @@ import java.util.Set;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.client.RelayedEnvelope;
 import org.kingcobra.bft.internal.client.ReplicaKeys;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.execution.Execution;
 import org.kingcobra.bft.internal.execution.SignedReplies;
 import org.kingcobra.bft.internal.replica.RelayOffers;

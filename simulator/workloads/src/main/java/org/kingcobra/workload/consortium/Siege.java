@@ -18,7 +18,7 @@ import org.kingcobra.bft.PartyUsage;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.idempotency.IdempotencyService.ExecuteOnce;
-import org.kingcobra.bft.internal.execution.Envelope;
+import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.ReadResponse;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;

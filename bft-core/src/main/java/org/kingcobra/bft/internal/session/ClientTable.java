@@ -1,0 +1,563 @@
+package org.kingcobra.bft.internal.session;
+
+import com.google.common.collect.ImmutableSet;
+import com.google.protobuf.ByteString;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+import org.kingcobra.bft.CoreStatus;
+import org.kingcobra.bft.Reply;
+import org.kingcobra.bft.internal.envelope.Envelope;
+import org.kingcobra.bft.internal.envelope.ExecutionLimits;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.ClientInstance;
+import org.kingcobra.bft.model.Limits;
+import org.kingcobra.bft.state.Codec;
+import org.kingcobra.bft.state.EntryPages;
+import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.bft.state.Page;
+import org.kingcobra.bft.state.ReplicatedCollection;
+
+/**
+ * The window of each client instance, for exactly-once execution. It is not journaled: a refused operation stays
+ * executed.
+ *
+ * <ul>
+ *   <li>A key has a limited number of windows. Its next instance evicts the key's instance that was idle for longest.
+ *       That raises the key's watermark, which binds no other key.
+ *   <li>When the table is full, a new instance evicts the one that was idle for longest. That raises the watermark of
+ *       all keys.
+ *   <li>Numbers below a watermark have expired for instances without a window, so nothing is executed twice.
+ *   <li>The memory of one key is limited, and so is that of all keys. While results take more than half of it, the
+ *       instance that was idle for longest loses its results. Otherwise a window without results is reduced to its
+ *       floor.
+ *   <li>Where the table or its memory is full, only the party that has the most of it loses anything. All keys without a party
+ *       count as one.
+ * </ul>
+ */
+public final class ClientTable implements ReplicatedCollection {
+    /** Stands for all clients without a window. Their operations below its floor have expired. */
+    private static final ClientInstance ANYBODY =
+            ClientInstance.sole(new ClientId(ByteString.copyFrom(new byte[ClientId.BYTES])));
+
+    private static final Comparator<ClientWindow> IDLE_FIRST = Comparator.comparingLong(ClientWindow::lastActive);
+
+    /** The key of a window in the pages: its instance, and the sequence of its eviction, or 0 if it is in the table. */
+    private record WindowKey(ClientInstance owner, long sequence) implements Comparable<WindowKey> {
+        @Override
+        public int compareTo(WindowKey other) {
+            int byOwner = owner.compareTo(other.owner);
+            return byOwner != 0 ? byOwner : Long.compare(sequence, other.sequence);
+        }
+    }
+
+    private final ExecutionLimits rules;
+    private final Set<ClientId> replicas;
+    private Predicate<ClientId> isMember = client -> false;
+
+    private final Map<ClientInstance, ClientWindow> windows = new LinkedHashMap<>();
+
+    /** The same windows by key. The order of a list is not part of the state. */
+    private final Map<ClientId, List<ClientWindow>> byKey = new LinkedHashMap<>();
+
+    private ClientWindow anybody = new ClientWindow(ANYBODY, 1, 0, 0);
+
+    /** The windows that were evicted in the last W sequences, for {@link #wasSpentAfter}. */
+    private final TreeMap<WindowKey, ClientWindow> evicted = new TreeMap<>();
+
+    /** The windows of one party. */
+    private static final class Holding {
+        /** The least recently used window comes first. Those of the founding replicas are left out. */
+        final Set<ClientWindow> windows = new LinkedHashSet<>();
+
+        /** The windows that hold results, by when they were last used. */
+        final TreeMap<Long, ClientWindow> withResults = new TreeMap<>();
+
+        /** The windows without results, likewise. */
+        final TreeMap<Long, ClientWindow> withoutResults = new TreeMap<>();
+
+        long bytes;
+        long resultBytes;
+    }
+
+    private final TreeMap<String, Holding> byParty = new TreeMap<>();
+
+    /** The windows that have a history. The one whose history ends first comes first. */
+    private final LinkedHashMap<ClientInstance, ClientWindow> changing = new LinkedHashMap<>();
+
+    private final EntryPages<WindowKey, ClientWindow> pages;
+    private long bytes;
+
+    private long opened;
+    private long sequence;
+
+    /**
+     * @param replicas the keys that are never evicted
+     * @param rules the limits of memory, and the number of sequences that {@link #wasSpentAfter} can look back
+     */
+    public ClientTable(List<ClientId> replicas, ExecutionLimits rules) {
+        this.rules = rules;
+        this.replicas = ImmutableSet.copyOf(replicas);
+        this.pages = new EntryPages<>(new Contents(), rules.pageBytes());
+        changed(ANYBODY);
+        for (ClientId replica : replicas) {
+            add(new ClientWindow(ClientInstance.sole(replica), 1, 0, 0));
+            changed(ClientInstance.sole(replica));
+        }
+    }
+
+    /**
+     * Replicas that joined after the genesis use the capacity for clients. They are not evicted while they are members.
+     */
+    public void neverEvict(Predicate<ClientId> members) {
+        isMember = members;
+    }
+
+    /** Before the first batch: no client may use a number up to this one. */
+    public void expireUpTo(long number) {
+        changing(anybody);
+        anybody = new ClientWindow(ANYBODY, number + 1, 0, 0);
+    }
+
+    /** Attributes all further changes to this batch. */
+    public void beginBatch(long batch) {
+        sequence = batch;
+        long upTo = batch - rules.window();
+        if (!anybody.history().isEmpty()) {
+            changing(anybody);
+        }
+        anybody.changesAt(batch, rules.window());
+        if (!evicted.isEmpty()) {
+            List<WindowKey> past = evicted.keySet().stream()
+                    .filter(key -> key.sequence() <= upTo)
+                    .toList();
+            past.forEach(evicted::remove);
+            past.forEach(pages::changed);
+        }
+        forgetHistories(upTo);
+    }
+
+    /** Must be called before a window changes. */
+    private void changing(ClientWindow window) {
+        window.changing();
+        changed(window.owner());
+    }
+
+    private void changed(ClientInstance owner) {
+        pages.changed(new WindowKey(owner, 0));
+    }
+
+    /**
+     * Drops the histories that nobody can ask for any more. That includes clients that never return, so they leave no
+     * residue.
+     */
+    private void forgetHistories(long upTo) {
+        Iterator<ClientWindow> oldest = changing.values().iterator();
+        boolean isOver = true;
+        while (isOver && oldest.hasNext()) {
+            ClientWindow next = oldest.next();
+            isOver = next.history().newest() <= upTo;
+            if (isOver) {
+                oldest.remove();
+                changing(next);
+                next.history().forgetBefore(upTo);
+            }
+        }
+    }
+
+    private void keepHistory(ClientWindow changedNow) {
+        if (changedNow.history().newest() == sequence && !changedNow.history().isEmpty()) {
+            changing.remove(changedNow.owner());
+            changing.put(changedNow.owner(), changedNow);
+        }
+    }
+
+    /** The instance's window, to be changed and then {@link #close closed}. */
+    public ClientWindow open(ClientInstance owner, String party) {
+        ClientWindow found = windows.get(owner);
+        if (found == null) {
+            long floor = watermark(owner.client()); // Its own earlier numbers are below.
+            found = new ClientWindow(owner, party, floor, sequence, evictFor(owner.client()));
+            add(found);
+        } else {
+            Set<ClientWindow> byUse = holdingOf(found).windows;
+            if (byUse.remove(found)) {
+                byUse.add(found);
+            }
+        }
+        changing(found);
+        opened++;
+        leave(found);
+        found.usedAt(opened, sequence, rules.window());
+        return found;
+    }
+
+    private Holding holdingOf(ClientWindow window) {
+        return byParty.computeIfAbsent(window.party(), unused -> new Holding());
+    }
+
+    private void add(ClientWindow window) {
+        if (!replicas.contains(window.owner().client())) {
+            holdingOf(window).windows.add(window);
+        }
+        windows.put(window.owner(), window);
+        byKey.computeIfAbsent(window.owner().client(), unused -> new ArrayList<>(1))
+                .add(window);
+    }
+
+    private List<ClientWindow> windowsOf(ClientId key) {
+        return byKey.getOrDefault(key, List.of());
+    }
+
+    /**
+     * Evicts a window if the key or the table is at its limit. Returns the watermark that the new window inherits, or
+     * 0.
+     */
+    private long evictFor(ClientId key) {
+        if (windowsOf(key).size() >= rules.instancesMax()) {
+            return drop(Collections.min(windowsOf(key), IDLE_FIRST));
+        }
+        if (windows.size() >= rules.clientsMax() + replicas.size()) {
+            byParty.values().stream()
+                    .sorted(Comparator.comparingInt(holding -> -holding.windows.size()))
+                    .flatMap(
+                            holding -> holding.windows.stream()
+                                    .filter(window -> !isReplica(window.owner().client()))
+                                    .findFirst()
+                                    .stream())
+                    .findFirst()
+                    .ifPresent(this::dropForAnybody);
+        }
+        return 0;
+    }
+
+    private void dropForAnybody(ClientWindow idle) {
+        changing(anybody);
+        anybody.raiseFloor(drop(idle));
+    }
+
+    /** Returns the watermark that must stand in for the window from now on. */
+    private long drop(ClientWindow idle) {
+        windows.remove(idle.owner());
+        holdingOf(idle).windows.remove(idle);
+        List<ClientWindow> ofKey = windowsOf(idle.owner().client());
+        ofKey.remove(idle);
+        if (ofKey.isEmpty()) {
+            byKey.remove(idle.owner().client());
+        }
+        changing.remove(idle.owner());
+        changing(idle);
+        leave(idle);
+        if (idle.openedAt() < sequence) {
+            idle.forgetEverything(sequence, rules.window());
+            WindowKey key = new WindowKey(idle.owner(), sequence);
+            evicted.put(key, idle);
+            pages.changed(key);
+        }
+        return idle.watermarkWhenDropped();
+    }
+
+    public void close(ClientWindow changedWindow) {
+        enter(changedWindow);
+        keepHistory(changedWindow);
+        List<ClientWindow> ofKey = windowsOf(changedWindow.owner().client());
+        while (sum(ofKey, ClientWindow::bytes) > Limits.REMEMBERED_BYTES_PER_KEY) {
+            freeMemoryOf(ofKey);
+        }
+        while (bytes > rules.rememberedBytesMax()) {
+            freeMemory();
+        }
+    }
+
+    /**
+     * Frees memory, preferably of results. A client without its result can still learn whether the operation took
+     * effect, but one whose floor was raised loses numbers. Results keep half of the memory, or idle clients would
+     * leave none for them.
+     */
+    private void freeMemory() {
+        Holding largest = Collections.max(byParty.values(), Comparator.comparingLong(holding -> holding.bytes));
+        boolean dropsResults = largest.withoutResults.isEmpty()
+                || largest.resultBytes > Math.min(largest.bytes, rules.rememberedBytesMax()) / 2;
+        shrink((dropsResults ? largest.withResults : largest.withoutResults)
+                .firstEntry()
+                .getValue());
+    }
+
+    /** The same rule within the windows of one key. */
+    private void freeMemoryOf(List<ClientWindow> ofKey) {
+        boolean dropsResults = sum(ofKey, ClientWindow::resultBytes) > Limits.REMEMBERED_BYTES_PER_KEY / 2
+                || ofKey.stream().noneMatch(window -> window.bytes() > 0 && window.resultBytes() == 0);
+        shrink(ofKey.stream()
+                .filter(window -> window.bytes() > 0 && (window.resultBytes() > 0) == dropsResults)
+                .min(IDLE_FIRST)
+                .orElseThrow());
+    }
+
+    private static long sum(List<ClientWindow> some, ToLongFunction<ClientWindow> bytesOf) {
+        long sum = 0;
+        for (ClientWindow window : some) {
+            sum += bytesOf.applyAsLong(window);
+        }
+        return sum;
+    }
+
+    /** A window loses its results. A window without results loses everything but a floor. */
+    private void shrink(ClientWindow idle) {
+        leave(idle);
+        changing(idle);
+        if (idle.resultBytes() > 0) {
+            idle.forgetResults();
+        } else {
+            idle.forgetEverything(sequence, rules.window());
+        }
+        enter(idle);
+        keepHistory(idle);
+    }
+
+    /** For an erasure: all windows lose the results of this batch and the earlier ones. */
+    public void forgetResultsUpTo(long batch) {
+        for (ClientWindow window : windows.values()) {
+            if (window.resultBytes() > 0) {
+                leave(window);
+                changing(window);
+                window.forgetResultsUpTo(batch);
+                enter(window);
+            }
+        }
+    }
+
+    private void enter(ClientWindow closed) {
+        bytes += closed.bytes();
+        Holding holding = holdingOf(closed);
+        holding.bytes += closed.bytes();
+        holding.resultBytes += closed.resultBytes();
+        if (closed.bytes() > 0) {
+            (closed.resultBytes() > 0 ? holding.withResults : holding.withoutResults).put(closed.lastActive(), closed);
+        }
+    }
+
+    private void leave(ClientWindow changing) {
+        bytes -= changing.bytes();
+        Holding holding = holdingOf(changing);
+        holding.bytes -= changing.bytes();
+        holding.resultBytes -= changing.resultBytes();
+        holding.withResults.remove(changing.lastActive());
+        holding.withoutResults.remove(changing.lastActive());
+    }
+
+    /** Numbers below this have expired for the key's instances without a window. */
+    private long watermark(ClientId key) {
+        long watermark = anybody.floor();
+        for (ClientWindow window : windowsOf(key)) {
+            watermark = Math.max(watermark, window.keyWatermark());
+        }
+        return watermark;
+    }
+
+    /** The instance's window, or an empty one at its key's watermark. It must not be changed. */
+    private ClientWindow window(ClientInstance owner) {
+        ClientWindow own = windows.get(owner);
+        return own != null ? own : new ClientWindow(owner, watermark(owner.client()), sequence, 0);
+    }
+
+    /** Whether every operation of the envelope was executed or has expired. */
+    public boolean isSpent(Envelope envelope) {
+        return window(envelope.sender()).isSpent(envelope.firstOperation(), envelope.end());
+    }
+
+    public boolean isSpent(ClientInstance sender, long operation) {
+        return window(sender).isSpent(operation, operation + 1);
+    }
+
+    /** Whether the envelope is spent and its instance has no window. */
+    public boolean hasExpiredWithoutWindow(Envelope envelope) {
+        return !windows.containsKey(envelope.sender()) && isSpent(envelope);
+    }
+
+    /** As {@link #isSpent}, after an earlier batch, at most a window ago. */
+    public boolean wasSpentAfter(long batch, Envelope envelope) {
+        ClientWindow now = windows.get(envelope.sender());
+        if (now != null && now.openedAt() <= batch) {
+            return now.wasSpentAfter(batch, envelope.firstOperation(), envelope.end());
+        }
+        long watermark = anybody.history().floorAfter(batch, anybody.floor());
+        for (ClientWindow then : windowsAfter(batch, envelope.client())) {
+            if (then.owner().equals(envelope.sender())) {
+                return then.wasSpentAfter(batch, envelope.firstOperation(), envelope.end());
+            }
+            watermark = Math.max(watermark, then.keyWatermark());
+        }
+        return envelope.end() <= watermark;
+    }
+
+    /** The windows that a key had after a batch. */
+    private List<ClientWindow> windowsAfter(long batch, ClientId key) {
+        List<ClientWindow> then = new ArrayList<>(windowsOf(key));
+        evicted.subMap(
+                        new WindowKey(new ClientInstance(key, Long.MIN_VALUE), 0),
+                        new WindowKey(new ClientInstance(key, Long.MAX_VALUE), Long.MAX_VALUE))
+                .forEach((eviction, window) -> {
+                    if (eviction.sequence() > batch) {
+                        then.add(window);
+                    }
+                });
+        then.removeIf(window -> window.openedAt() > batch);
+        return then;
+    }
+
+    /** Whether every operation of the envelope has expired. */
+    public boolean hasExpired(Envelope envelope) {
+        return envelope.end() <= floor(envelope.sender());
+    }
+
+    /**
+     * The remembered results of consecutive operations; changes nothing. From the first one that was not executed or
+     * does not fit into an answer, all are AHEAD.
+     */
+    public List<Reply> recall(ClientInstance owner, long first, int count) {
+        ClientWindow window = window(owner);
+        List<Reply> replies = new ArrayList<>(count);
+        long answerBytes = 0;
+        for (long number = first; number < first + count && answerBytes < Limits.ENVELOPE_RESULT_BYTES_MAX; number++) {
+            Optional<ExecutedRun> run = window.find(number);
+            if (number >= window.floor() && run.isEmpty()) {
+                break;
+            }
+            Reply reply = number < window.floor()
+                    ? Reply.refused(CoreStatus.EXPIRED)
+                    : run.orElseThrow().reply(number);
+            answerBytes += reply.result().size();
+            replies.add(reply);
+        }
+        replies.addAll(Collections.nCopies(count - replies.size(), EnvelopeExecution.PUT_OFF));
+        return replies;
+    }
+
+    /** The lowest operation number of an instance above all that were executed or have expired. */
+    public long firstFree(ClientInstance owner) {
+        return window(owner).firstFree();
+    }
+
+    /** As {@link #firstFree}, for all instances of a key, and for a new one. */
+    public long firstFreeOfKey(ClientId key) {
+        long free = watermark(key);
+        for (ClientWindow window : windowsOf(key)) {
+            free = Math.max(free, window.firstFree());
+        }
+        return free;
+    }
+
+    /** The lowest operation number of an instance that has not expired. */
+    public long floor(ClientInstance owner) {
+        return window(owner).floor();
+    }
+
+    private boolean isReplica(ClientId client) {
+        return replicas.contains(client) || isMember.test(client);
+    }
+
+    /** The memory that all windows take. */
+    long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public List<Page> pages() {
+        return pages.all();
+    }
+
+    /** The windows, as the pages read them. */
+    private final class Contents implements EntryPages.Entries<WindowKey, ClientWindow> {
+        @Override
+        public ByteString encodeKey(WindowKey window) {
+            ByteString key = window.owner().client().key().concat(Codec.LONG.encode(window.sequence()));
+            return window.owner().id() == 0
+                    ? key
+                    : key.concat(Codec.LONG.encode(window.owner().id()));
+        }
+
+        @Override
+        public @Nullable ClientWindow get(WindowKey key) {
+            if (key.sequence() > 0) {
+                return evicted.get(key);
+            }
+            return key.owner().equals(ANYBODY) ? anybody : windows.get(key.owner());
+        }
+
+        @Override
+        public EntryPages.EncodedEntry encode(WindowKey key, ClientWindow window) {
+            return new EntryPages.EncodedEntry(ByteString.EMPTY, WindowCodec.encode(window, key.sequence()));
+        }
+
+        @Override
+        public boolean canChange() {
+            return true;
+        }
+
+        @Override
+        public void placed(ClientWindow window, Page page) {
+            window.placedIn(page);
+        }
+    }
+
+    @Override
+    public void restore(List<Page> given) throws MalformedStateException {
+        windows.clear();
+        byKey.clear();
+        evicted.clear();
+        byParty.clear();
+        changing.clear();
+        pages.clear();
+        bytes = 0;
+
+        opened = 0;
+        List<ClientWindow> placed = new ArrayList<>();
+        for (WindowCodec.Stored stored : decode(given)) {
+            if (stored.forgottenAt() > 0) {
+                evicted.put(new WindowKey(stored.window().owner(), stored.forgottenAt()), stored.window());
+            } else if (stored.window().owner().equals(ANYBODY)) {
+                anybody = stored.window();
+            } else {
+                placed.add(stored.window());
+            }
+        }
+        placed.sort(IDLE_FIRST);
+        for (ClientWindow restored : placed) {
+            if (windows.containsKey(restored.owner())) {
+                throw new MalformedStateException("expected each instance once, got " + restored.owner() + " twice");
+            }
+            add(restored);
+            enter(restored);
+            opened = Math.max(opened, restored.lastActive());
+        }
+        // This comes last, because the pages drop changed keys that have no entry.
+        changed(ANYBODY);
+        windows.keySet().forEach(this::changed);
+        evicted.keySet().forEach(pages::changed);
+        windows.values().stream()
+                .filter(restored -> !restored.history().isEmpty())
+                .sorted(Comparator.comparingLong(restored -> restored.history().newest()))
+                .forEach(restored -> changing.put(restored.owner(), restored));
+    }
+
+    private static List<WindowCodec.Stored> decode(List<Page> pages) throws MalformedStateException {
+        List<WindowCodec.Stored> windows = new ArrayList<>();
+        for (Page page : pages) {
+            for (EntryPages.EncodedEntry entry : EntryPages.decode(page)) {
+                windows.add(WindowCodec.decode(entry.value()));
+            }
+        }
+        return windows;
+    }
+}

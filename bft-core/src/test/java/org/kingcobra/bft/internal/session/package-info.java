@@ -1,0 +1,4 @@
+@NullMarked
+package org.kingcobra.bft.internal.session;
+
+import org.jspecify.annotations.NullMarked;
