@@ -1,0 +1,117 @@
+"""Adapts the repository's Markdown files to MkDocs 1.4 or later.
+
+The pages are also read in the repository, so they link to sources, folders and READMEs outside docs/.
+MkDocs accepts only links within one folder. This hook therefore copies everything that README.md reaches by links into a
+staging folder, and rewrites the links. A linked Java file or folder becomes a page that the search ignores.
+"""
+import logging
+import os
+import re
+import shutil
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+DOCS = ROOT / "docs"
+STAGE = ROOT / "target/site-pages"
+GENERATED = ROOT / "target/site-generated"  # docs/site/build puts the Javadoc and Mermaid here.
+MERMAID_ONLINE = "https://unpkg.com/mermaid@11.6.0/dist/mermaid.min.js"
+
+CODE_OR_LINK = re.compile(r"^ *```.*?^ *```|`[^`\n]*`|(?<=\]\()(?![a-z]+:)(?P<path>[^)#\s]+)", re.M | re.S)
+SERVED_UNCHANGED = {".png", ".svg", ".html", ".css", ".js", ".csv", ".json"}
+UNSEARCHED = "---\nsearch:\n  exclude: true\n---\n"
+log = logging.getLogger("mkdocs.hooks")
+
+
+def staged_path(source):
+    """Returns the place of a file or folder within the site. MkDocs would skip a name that begins with a dot."""
+    if source.name == "README.md" and source.parent in (ROOT, DOCS):
+        return Path("index.md" if source.parent == ROOT else "contents.md")
+    path = source.relative_to(DOCS) if DOCS in source.parents else "repository" / source.relative_to(ROOT)
+    path = Path(*(part.lstrip(".") for part in path.parts))
+    if source.is_dir():
+        return path / "index.md"
+    return path if source.suffix in SERVED_UNCHANGED | {".md"} else path.with_name(path.name + ".md")
+
+
+def markdown_of(source):
+    title = f"{UNSEARCHED}# {source.name}\n\nIn the repository: `{source.relative_to(ROOT).as_posix()}`\n\n"
+    if source.is_dir():
+        return title + "".join(f"- `{child.name}`\n" for child in sorted(source.iterdir()) if child.name != "target")
+    text = source.read_text(encoding="utf-8")
+    if source.suffix != ".md":
+        return f"{title}````{source.suffix[1:]}\n{text}\n````\n"
+    return UNSEARCHED + text if source in (DOCS / "README.md", ROOT / "CHANGELOG.md") else text
+
+
+def stage(source, pending):
+    """Writes one file to the staging folder, and appends the targets of its links to pending."""
+    staged = STAGE / staged_path(source)
+
+    def relink(match):
+        if not match["path"]:
+            return match[0]
+        target = (source.parent / match["path"]).resolve()
+        if not target.exists():
+            log.warning("%s links to %s, which does not exist", source.relative_to(ROOT), match["path"])
+            return match[0]
+        if (target / "README.md").exists():
+            target /= "README.md"
+        pending.append(target)
+        return Path(os.path.relpath(STAGE / staged_path(target), staged.parent)).as_posix()
+
+    staged.parent.mkdir(parents=True, exist_ok=True)
+    if source.suffix in SERVED_UNCHANGED:
+        shutil.copyfile(source, staged)
+    else:
+        text = markdown_of(source)
+        staged.write_text(CODE_OR_LINK.sub(relink, text) if source.suffix == ".md" else text, encoding="utf-8")
+
+
+def navigation():
+    """Makes a tab of each section of docs/README.md, and a page of each list item that begins with a link."""
+    tabs = [{"Home": ["index.md", {"All pages": "contents.md"}]}]
+    tab = pages = []
+    for line in (STAGE / "contents.md").read_text(encoding="utf-8").splitlines():
+        if line.startswith("## "):
+            tab = pages = []
+            tabs.append({line[3:]: tab})
+        elif line.startswith("### "):
+            pages = []
+            tab.append({line[4:]: pages})
+        elif item := re.match(r"(?:-|\d+\.) \[(.*?)]\((.*?)\)", line):
+            pages.append({item[1].replace("`", ""): item[2]})
+    return tabs + ([{"Javadoc": "javadoc/index.html"}] if (STAGE / "javadoc").exists() else [])
+
+
+def on_config(config):
+    shutil.rmtree(STAGE, ignore_errors=True)
+    if GENERATED.exists():
+        shutil.copytree(GENERATED, STAGE)
+    pending, done = [ROOT / "README.md", DOCS / "site/style.css", DOCS / "site/diagrams.js"], set()
+    while pending:
+        source = pending.pop()
+        if source not in done:
+            done.add(source)
+            stage(source, pending)
+    config["docs_dir"] = str(STAGE)
+    config["nav"] = navigation()
+    # Older versions would reject these options in mkdocs.yml.
+    if "validation" in config:
+        config["validation"]["links"]["anchors"] = logging.WARNING
+        config["validation"]["nav"]["omitted_files"] = logging.DEBUG
+    return config
+
+
+def on_serve(server, **_):
+    """Each build rewrites the staging folder, which must not trigger the next build."""
+    server.unwatch(str(STAGE))
+    return server
+
+
+def on_page_content(html, page, **_):
+    """Mermaid is large, so only pages with a diagram load it."""
+    if 'class="diagram"' not in html:
+        return html
+    top = "../" * page.url.count("/")
+    mermaid = top + "mermaid.min.js" if (STAGE / "mermaid.min.js").exists() else MERMAID_ONLINE
+    return html + "".join(f'<script defer src="{url}"></script>' for url in (mermaid, top + "site/diagrams.js"))
