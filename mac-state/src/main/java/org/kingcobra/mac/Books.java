@@ -9,7 +9,7 @@ import org.kingcobra.mac.internal.ledger.Participants;
 
 /**
  * Double-entry bookkeeping: separate calls write the balances and the totals. After every command, {@link #balance()}
- * checks in constant time that both still agree (invariant I5).
+ * checks in constant time that both still agree (invariant {@code money-is-conserved}).
  */
 final class Books {
     private final Participants participants;

@@ -29,7 +29,7 @@ import org.kingcobra.mac.LedgerEvents.DoubleSpendAttempted;
 
 /**
  * A payer that promises a coin in a slip and gives it to somebody else is convicted, with evidence that verifies
- * offline (invariant I11). Nobody else is convicted (invariant I10).
+ * offline (invariant {@code faults-are-reported}). Nobody else is convicted (invariant {@code no-false-accusation}).
  */
 class DoubleSpendTest {
     private static final long DEADLINE_MICROS = 1_000_000;

@@ -2,6 +2,7 @@ package org.kingcobra.sim;
 
 import java.util.List;
 import org.kingcobra.bft.Durability;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Observer;
 import org.kingcobra.sim.fault.FaultPlan;
 import org.kingcobra.sim.internal.group.FaultFreeRuns;
@@ -186,11 +187,11 @@ public final class Simulation {
      * @param runs the most runs that the search may take
      */
     public static Scenario shrink(SimReport failing, int runs) {
-        String invariant = failing.violations().get(0).invariant();
+        InvariantId invariant = failing.violations().get(0).invariant();
         return Shrinker.shrink(
                 failing.scenario(),
-                scenario -> run(scenario).violations().stream()
-                        .anyMatch(violation -> violation.invariant().equals(invariant)),
+                scenario ->
+                        run(scenario).violations().stream().anyMatch(violation -> violation.invariant() == invariant),
                 runs);
     }
 }

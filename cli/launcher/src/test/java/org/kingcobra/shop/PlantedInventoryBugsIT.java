@@ -48,7 +48,8 @@ class PlantedInventoryBugsIT {
         plant(FIELD, FIELD + " private long lastId;");
         plant("call.nextId()", "++lastId");
 
-        assertReport("I6 .*\\nReserve\\[sku=.* is answered with Hold\\[id=\\d+, .* alone with Hold\\[id=\\d+, ");
+        assertReport(
+                "correct-replies: .*\\nReserve\\[sku=.* is answered with Hold\\[id=\\d+, .* alone with Hold\\[id=\\d+, ");
     }
 
     /** The timer of a confirmed hold is not cancelled, and then finds no hold. */
@@ -57,7 +58,7 @@ class PlantedInventoryBugsIT {
         plant("call.cancel(hold.timer());", "");
 
         assertReport(
-                "I17 .*\\n.* threw java.util.NoSuchElementException: No value present in the timer Deadline\\[hold=\\d+]",
+                "service-never-throws: .*\\n.* threw java.util.NoSuchElementException: No value present in the timer Deadline\\[hold=\\d+]",
                 "at planted.Inventory.lambda.*\\(Inventory.java:\\d+\\)");
     }
 
@@ -66,7 +67,9 @@ class PlantedInventoryBugsIT {
     void aLostDeadline() throws Exception {
         plant(DEADLINE, "stockOf(reserve.sku()).held() > 0 ? new TimerId(0, 0) : " + DEADLINE);
 
-        assertReport("I21 .*\\n.*when all timers were due: expected: <0>", "inventory holds\\[\\d+] = Hold\\[id=");
+        assertReport(
+                "test-invariant: .*\\n.*when all timers were due: expected: <0>",
+                "inventory holds\\[\\d+] = Hold\\[id=");
     }
 
     @Test
@@ -75,7 +78,7 @@ class PlantedInventoryBugsIT {
         plant(DEADLINE, "call.at(java.time.Instant.now().plus(reserve.time()), new Deadline(id));");
 
         assertReport(
-                "I6 .*\\nReserve\\[sku=.* is answered with Hold\\[",
+                "correct-replies: .*\\nReserve\\[sku=.* is answered with Hold\\[",
                 "only the replica has:\\s+inventory holds.*\\s+inventory timer at .*: Deadline\\[");
     }
 
@@ -88,7 +91,7 @@ class PlantedInventoryBugsIT {
                 "Refusal.OUT_OF_STOCK, \"one of \" + new java.util.HashSet<>(java.util.List.of(Refusal.values())));");
 
         assertReport(
-                "I6 .*\\nReserve\\[sku=.* is answered with refused as OUT_OF_STOCK \\(one of .* alone with refused");
+                "correct-replies: .*\\nReserve\\[sku=.* is answered with refused as OUT_OF_STOCK \\(one of .* alone with refused");
     }
 
     @Test
@@ -100,7 +103,7 @@ class PlantedInventoryBugsIT {
                 "service.query(StockOf.class,",
                 "service.command(Discard.class, (discard, call) -> change(discard.sku(), 0, 0)); service.query(StockOf.class,");
 
-        assertReport("I23 .*\\n.*adds Discard \\(declare it after service.since\\(2\\)\\)");
+        assertReport("release-is-compatible: .*\\n.*adds Discard \\(declare it after service.since\\(2\\)\\)");
     }
 
     private void exemptFromTheCheck() {

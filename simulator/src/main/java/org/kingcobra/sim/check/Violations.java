@@ -11,7 +11,7 @@ public final class Violations {
     public static final int EACH_MAX = 3;
 
     private final List<Violation> violations = new ArrayList<>();
-    private final TreeMap<String, Integer> counts = new TreeMap<>();
+    private final TreeMap<InvariantId, Integer> counts = new TreeMap<>();
 
     /** Counts a violation, and keeps it unless its invariant has {@link #EACH_MAX} already. */
     public void add(Violation violation) {
@@ -20,8 +20,8 @@ public final class Violations {
         }
     }
 
-    /** Whether an invariant, such as {@code I17}, was violated. */
-    public boolean has(String invariant) {
+    /** Whether an invariant was violated. */
+    public boolean has(InvariantId invariant) {
         return counts.containsKey(invariant);
     }
 

@@ -1,6 +1,7 @@
 package org.kingcobra.sim.service;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
 
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -81,7 +82,7 @@ final class OracleAndReplica {
         } else if (hasNewRelease && actual.steps() != expected.get().steps()) {
             compareStates();
             oracle.fail(
-                    "I1",
+                    AGREEMENT,
                     "the replica counts " + actual.steps() + " steps of work instead of "
                             + expected.get().steps(),
                     List.of(
@@ -90,7 +91,7 @@ final class OracleAndReplica {
         } else if (!actual.checksums().equals(expected.get().checksums())) {
             compareStates();
             oracle.fail(
-                    "I1",
+                    AGREEMENT,
                     "the replica makes other writes, or makes them in another order, for "
                             + String.join(
                                     " and ",
@@ -135,7 +136,9 @@ final class OracleAndReplica {
             replica = next;
         } catch (MalformedStateException e) {
             oracle.fail(
-                    "I1", "the services cannot restore their own state: " + e.getMessage(), ServiceExceptions.stack(e));
+                    AGREEMENT,
+                    "the services cannot restore their own state: " + e.getMessage(),
+                    ServiceExceptions.stack(e));
         }
     }
 

@@ -1,6 +1,7 @@
 package org.kingcobra.sim.service;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -125,6 +126,6 @@ final class OracleCheck implements Check {
         }
         String what = oracle.wrongRead(event.reader(), query, event.reply(), requireNonNull(newest));
         oracle.fail(new Violation(
-                "I6", 0, event.node(), oracle.executor().sequence(), what, List.of(ServiceOracle.ADVICE)));
+                CORRECT_REPLIES, 0, event.node(), oracle.executor().sequence(), what, List.of(ServiceOracle.ADVICE)));
     }
 }

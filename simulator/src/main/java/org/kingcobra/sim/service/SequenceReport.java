@@ -43,7 +43,8 @@ final class SequenceReport {
     /** The lines of a violation. The first one continues a sentence whose subject is the sequence. */
     static List<String> describe(Violation violation) {
         List<String> lines = new ArrayList<>();
-        lines.add("violates " + violation.label() + ": " + violation.statement());
+        lines.add("violates " + violation.invariant() + ": "
+                + violation.invariant().statement());
         lines.add(violation.what());
         lines.addAll(violation.details());
         return lines;

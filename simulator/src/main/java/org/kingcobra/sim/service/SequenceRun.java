@@ -2,6 +2,7 @@ package org.kingcobra.sim.service;
 
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.TEST_INVARIANT;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
@@ -172,7 +173,7 @@ final class SequenceRun {
         example.accept(harness);
         oracle.nextSetUp()
                 .ifPresent(missing -> oracle.fail(
-                        "I21",
+                        TEST_INVARIANT,
                         "the example lacks the set-up " + test.text().operation(missing)
                                 + ": send it first, as \"operator\"",
                         List.of()));

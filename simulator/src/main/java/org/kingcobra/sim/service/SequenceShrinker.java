@@ -1,5 +1,8 @@
 package org.kingcobra.sim.service;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
 import java.util.ArrayList;
@@ -56,7 +59,7 @@ final class SequenceShrinker {
 
     /** The invariant, with the stack of the check or exception. A wrong answer and a wrong state count as one symptom. */
     static String symptomOf(Violation violation) {
-        return violation.invariant().replace("I6", "I1")
+        return (violation.invariant() == CORRECT_REPLIES ? AGREEMENT : violation.invariant()).name()
                 + violation.details().stream()
                         .takeWhile(line -> line.startsWith("    at "))
                         .toList();

@@ -1,5 +1,8 @@
 package org.kingcobra.sim.workload;
 
+import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
+import static org.kingcobra.sim.check.InvariantId.TEST_INVARIANT;
+
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +18,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent.Executed;
@@ -94,11 +98,11 @@ public record StateMachineWorkload(
     }
 
     /**
-     * Checks the reference instance of a user's state machine. I17: a refusal changes nothing. I21: the test's own
-     * invariant holds.
+     * Checks the reference instance of a user's state machine. The invariant {@code service-never-throws}: a refusal
+     * changes nothing. The invariant {@code test-invariant}: the test's own invariant holds.
      */
     static final class MachineRules implements Model {
-        private record Broken(String invariant, String what) {}
+        private record Broken(InvariantId invariant, String what) {}
 
         private final Watched watched;
         private final Model plain;
@@ -121,7 +125,7 @@ public record StateMachineWorkload(
                     reply.isPresent() && !reply.get().effective() && !thrown.containsKey(command.operation());
             if (isRefusal && !before.equals(state)) {
                 broken.add(new Broken(
-                        "I17",
+                        SERVICE_NEVER_THROWS,
                         command.operation() + " was refused and has changed the state: "
                                 + Bytes.firstDifference(before, state)));
             }
@@ -133,7 +137,7 @@ public record StateMachineWorkload(
             try {
                 watched.invariant().accept(command, reply);
             } catch (AssertionError wrong) {
-                broken.add(new Broken("I21", "after " + command.operation() + ": " + wrong.getMessage()));
+                broken.add(new Broken(TEST_INVARIANT, "after " + command.operation() + ": " + wrong.getMessage()));
             }
         }
 

@@ -56,7 +56,7 @@ public interface Workload {
         return Optional.empty();
     }
 
-    /** Whether a service may throw this. Any other exception violates I17. */
+    /** Whether a service may throw this. Any other exception violates {@code service-never-throws}. */
     default boolean expects(Throwable thrown) {
         return false;
     }

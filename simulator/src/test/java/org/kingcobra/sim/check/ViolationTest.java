@@ -1,20 +1,13 @@
 package org.kingcobra.sim.check;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ViolationTest {
-    private static String describe(int invariant) {
-        return new Violation("I" + invariant, 0, Violation.NOWHERE, 0, "a breach", List.of()).toString();
-    }
-
     @Test
-    void everyInvariantCanBeReportedAndNoOther() {
-        IntStream.rangeClosed(0, Violation.LAST_INVARIANT).forEach(each -> assertDoesNotThrow(() -> describe(each)));
-        assertThrows(IllegalArgumentException.class, () -> describe(Violation.LAST_INVARIANT + 1));
+    void aReportBeginsWithTheNameOfTheInvariant() {
+        Violation violation = new Violation(InvariantId.EXACTLY_ONCE, 7, Violation.NOWHERE, 0, "a breach");
+        assertEquals("exactly-once at 7 us: a breach", violation.toString());
     }
 }

@@ -202,7 +202,7 @@ class PartiesSimTest {
 
         assertHas(
                 failure(sim),
-                "violates I21",
+                "violates test-invariant",
                 "after Assign[licence=1, to=b] of client 0 (party a)",
                 "the authority: Grant[holder=a] -> Licence[id=1, holder=a]");
     }
@@ -212,7 +212,7 @@ class PartiesSimTest {
         Sim sim = calm(2, 1);
         checked(sim, AnyParty::new, draw -> new Mine());
 
-        assertHas(failure(sim), "violates I21", "after Mine[] of client 1 (party b)");
+        assertHas(failure(sim), "violates test-invariant", "after Mine[] of client 1 (party b)");
     }
 
     @Test
@@ -359,14 +359,19 @@ class PartiesSimTest {
                                 AssertionError.class,
                                 new SimRuns(sim, processes, new Settings(1, 0, "", ""), new ReportPage("page"), 0)::run)
                         .getMessage()),
-                "violates I",
+                "violates ",
                 "faults: a replica restarts from a snapshot",
                 "new PartiesSimTest.Assign(licence1.id(), \"b\")");
         String report = String.valueOf(
                 assertThrows(AssertionError.class, under.apply("crash,1,250000+restart,1,260000,KILLED")::run)
                         .getMessage());
 
-        assertHas(report, "violates I6", "replica 1", "is answered with refused as NOT_YOURS", "has static fields");
+        assertHas(
+                report,
+                "violates correct-replies",
+                "replica 1",
+                "is answered with refused as NOT_YOURS",
+                "has static fields");
         assertFalse(report.contains("passes in fresh classes"), report);
     }
 

@@ -157,7 +157,7 @@ class ServiceSimTest {
 
         assertHas(
                 report,
-                "violates I21",
+                "violates test-invariant",
                 "after Rent[time=PT8760H] of client 0 (party a): too many",
                 "ServiceSimTest.java:");
         assertHas(report, "the operator: Grant[to=client 0, coins=7] -> 7");
@@ -215,7 +215,7 @@ class ServiceSimTest {
 
         assertHas(
                 failure(sim),
-                "violates I17",
+                "violates service-never-throws",
                 "lockers threw java.lang.ArithmeticException: no refund in the timer Lapsed[locker=1]",
                 "    at org.kingcobra.sim.junit.ServiceSimTest.lambda$");
         run(sim.expectingException(ArithmeticException.class));
@@ -234,7 +234,7 @@ class ServiceSimTest {
 
         assertHas(
                 failure(sim),
-                "violates I6",
+                "violates correct-replies",
                 "the read Visits[] of client 0 (party a) is answered with 0, but by the service alone with ");
     }
 
@@ -285,7 +285,7 @@ class ServiceSimTest {
 
         String report = failure(sim);
 
-        assertHas(report, "violates I23", "adds Count (declare it after service.since(2))");
+        assertHas(report, "violates release-is-compatible", "adds Count (declare it after service.since(2))");
         assertFalse(report.contains("library bug"), report);
     }
 

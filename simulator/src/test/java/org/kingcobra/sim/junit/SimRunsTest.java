@@ -131,10 +131,10 @@ class SimRunsTest {
     @Test
     void aServiceThatReadsTheClockIsCaughtAtTheFirstCommandThatDiffers() {
         String message = failure(ClockReader::new);
-        assertTrue(message.contains(" violates I"), message);
+        assertTrue(message.contains(" violates "), message);
         assertTrue(message.contains("is the first to differ"), message);
         assertTrue(message.contains("neither replica is to blame"), message);
-        assertFalse(message.contains("I10"), message);
+        assertFalse(message.contains("no-false-accusation"), message);
     }
 
     @Test
@@ -142,13 +142,13 @@ class SimRunsTest {
     void aServiceThatAnswersInTheOrderOfAHashTableIsCaught() {
         String message = failure(HashOrder::new);
         assertTrue(message.contains("is the first to differ"), message);
-        assertFalse(message.contains("I10"), message);
+        assertFalse(message.contains("no-false-accusation"), message);
     }
 
     @Test
     void aServiceThatForgetsInItsSnapshotIsCaught() {
         String message = failure(Forgetful::new, 60);
-        assertTrue(message.contains(" violates I"), message);
+        assertTrue(message.contains(" violates "), message);
         assertTrue(message.contains("or its snapshot is not all of it"), message);
     }
 
@@ -196,7 +196,7 @@ class SimRunsTest {
         AssertionError again = assertThrows(
                 AssertionError.class,
                 () -> new SimRuns(broken, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run());
-        assertTrue(String.valueOf(again.getMessage()).startsWith("the schedule that was replayed violates I"));
+        assertTrue(String.valueOf(again.getMessage()).startsWith("the schedule that was replayed violates "));
         Sim mended = new Sim().stateMachine(Counting::new, SimRunsTest::add);
         new SimRuns(mended, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run();
     }
@@ -323,7 +323,7 @@ class SimRunsTest {
                 .noFaults();
         String message = String.valueOf(
                 assertThrows(AssertionError.class, () -> runs(sim, 1).run()).getMessage());
-        assertTrue(message.contains("violates I21 test-invariant: the test's own invariants hold"), message);
+        assertTrue(message.contains("violates test-invariant: the test's own invariants hold"), message);
         assertTrue(message.contains("5 or more"), message);
     }
 

@@ -84,7 +84,9 @@ class AgreementScenariosTest {
             }
         }
         cluster.runUntil(1_000_000);
-        assertTrue(cluster.violations().stream().anyMatch(violation -> violation.startsWith("I1")), cluster.toString());
+        assertTrue(
+                cluster.violations().stream().anyMatch(violation -> violation.startsWith("agreement ")),
+                cluster.toString());
     }
 
     private static Message proposal(TestCluster cluster, Slot slot, ByteString envelope) {

@@ -14,7 +14,9 @@ import org.kingcobra.sim.report.Mark;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.testing.ShareOfTries;
 
-/** Outages of 3 s, where the age limit of agreed time is 0.5 s. The invariant I16 judges each command. */
+/**
+ * Outages of 3 s, where the age limit of agreed time is 0.5 s. The invariant {@code agreed-time} judges each command.
+ */
 @Tag("scaled")
 class FreshTimeScenariosTest {
     private static final String GROUP =

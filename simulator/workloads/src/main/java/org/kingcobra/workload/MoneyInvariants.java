@@ -1,5 +1,8 @@
 package org.kingcobra.workload;
 
+import static org.kingcobra.sim.check.InvariantId.MONEY_IS_CONSERVED;
+import static org.kingcobra.sim.check.InvariantId.NO_DOUBLE_SPEND;
+
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.NamedRequest;
@@ -10,6 +13,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.Supply;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.ReplicaState;
@@ -18,8 +22,9 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * Checks two invariants after every batch. I4: each coin is with the receiver of its last spend. I5: each minted coin
- * is held or retired, and balances and statements follow from the payments.
+ * Checks two invariants after every batch. The invariant {@code no-double-spend}: each coin is with the receiver of its
+ * last spend. The invariant {@code money-is-conserved}: each minted coin is held or retired, and balances and
+ * statements follow from the payments.
  */
 final class MoneyInvariants implements Check {
     private final CoinModel model;
@@ -56,7 +61,7 @@ final class MoneyInvariants implements Check {
                             model,
                             NamedRequest.answer(count, hops).orThrow().hops())
                     .filter(difference -> findings.list().isEmpty()) // A misplaced coin makes the balances differ too.
-                    .ifPresent(difference -> add("I5", event, difference));
+                    .ifPresent(difference -> add(MONEY_IS_CONSERVED, event, difference));
         }
     }
 
@@ -74,7 +79,7 @@ final class MoneyInvariants implements Check {
                 && supply.reaped() == model.reaped();
         if (!kept) {
             add(
-                    "I5",
+                    MONEY_IS_CONSERVED,
                     event,
                     "minted " + model.minted() + ", retired " + model.retired() + " and reaped " + model.reaped()
                             + " by the ordered commands, but the ledger reports " + supply);
@@ -87,7 +92,10 @@ final class MoneyInvariants implements Check {
             Optional<ClientId> owner = ledger.owner(coin);
             Optional<ClientId> expected = model.coin(coin).owner();
             if (!owner.equals(expected)) {
-                add("I4", event, coin + " should be with " + words(expected) + ", and is with " + words(owner));
+                add(
+                        NO_DOUBLE_SPEND,
+                        event,
+                        coin + " should be with " + words(expected) + ", and is with " + words(owner));
                 return;
             }
         }
@@ -102,7 +110,7 @@ final class MoneyInvariants implements Check {
                     .orElse(List.of());
             if (!audit.isEmpty()) {
                 findings.add(new Violation(
-                        "I5",
+                        MONEY_IS_CONSERVED,
                         event.atMicros(),
                         standing.replicaId(),
                         standing.executor().get().sequence(),
@@ -116,7 +124,7 @@ final class MoneyInvariants implements Check {
         return somebody.map(ClientId::toString).orElse("nobody");
     }
 
-    private void add(String invariant, Executed event, String what) {
+    private void add(InvariantId invariant, Executed event, String what) {
         findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

@@ -1,5 +1,8 @@
 package org.kingcobra.workload;
 
+import static org.kingcobra.sim.check.InvariantId.FUSION_IS_SOUND;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,14 +17,17 @@ import org.kingcobra.fusion.service.FusionConfig;
 import org.kingcobra.fusion.service.FusionService;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * Checks I12 and I10. I12: a fused interval lies within the hull of the honest readings, and contains the true value if
- * no sensor was missing (docs/explanation/fusion.md). I10: no honest sensor is convicted, and a held value is evidence once.
+ * Checks {@code fusion-is-sound} and {@code no-false-accusation}. The invariant {@code fusion-is-sound}: a fused
+ * interval lies within the hull of the honest readings, and contains the true value if no sensor was missing
+ * (docs/explanation/fusion.md). The invariant {@code no-false-accusation}: no honest sensor is convicted, and a held
+ * value is evidence once.
  */
 final class SensorInvariants implements Check {
     private final FusionConfig config;
@@ -72,7 +78,7 @@ final class SensorInvariants implements Check {
                     .compared();
             if (compared != held.comparisons(i)) {
                 add(
-                        "I10",
+                        NO_FALSE_ACCUSATION,
                         event,
                         sensors.get(i).name() + " was compared " + compared + " times, but there was new evidence for "
                                 + held.comparisons(i));
@@ -96,12 +102,12 @@ final class SensorInvariants implements Check {
         }
         Interval hull = hull(round.round());
         if (!hull.contains(fused.bounds())) {
-            add("I12", event, round + " lies beyond " + hull + ", the hull of the honest readings");
+            add(FUSION_IS_SOUND, event, round + " lies beyond " + hull + ", the hull of the honest readings");
         }
         boolean isComplete = fused.present() == config.rules().sensors().size();
         long truth = Measurand.truth(round.round());
         if (isComplete && !fused.bounds().contains(truth)) {
-            add("I12", event, round + " leaves out the truth, " + truth);
+            add(FUSION_IS_SOUND, event, round + " leaves out the truth, " + truth);
         }
     }
 
@@ -119,12 +125,12 @@ final class SensorInvariants implements Check {
         for (Sensor sensor : config.rules().sensors().subList(0, honest)) {
             Counts counts = service.record(config.channel(), sensor.id()).counts();
             if (counts.equivocations() + counts.alarms() > 0) {
-                add("I10", event, sensor.name() + " is convicted, and was honest: " + counts);
+                add(NO_FALSE_ACCUSATION, event, sensor.name() + " is convicted, and was honest: " + counts);
             }
         }
     }
 
-    private void add(String invariant, Executed event, String what) {
+    private void add(InvariantId invariant, Executed event, String what) {
         findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

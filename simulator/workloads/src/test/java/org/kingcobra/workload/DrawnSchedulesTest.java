@@ -3,6 +3,8 @@ package org.kingcobra.workload;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -265,7 +267,7 @@ class DrawnSchedulesTest {
         assertEquals(List.of(), kept.violations());
         SimReport beyond = Simulation.run(Scenario.parse(within.replace("within", "beyond")));
         assertEquals(2, beyond.faults().get(FaultKind.BYZANTINE));
-        assertEquals("I9", beyond.violations().get(0).invariant(), "three of four are gone");
+        assertEquals(LIVENESS, beyond.violations().get(0).invariant(), "three of four are gone");
     }
 
     /** Tests the checks: with one faulty replica too many, a violation appears within a few schedules. */
@@ -291,8 +293,7 @@ class DrawnSchedulesTest {
             assertEquals(List.of(), within.violations(), () -> within.scenario().toString());
             assertTrue(within.marks().count(Mark.LEADER_CHANGED) > 0, "leaders who tell two batches are left");
             SimReport beyond = Simulation.run(collusion(replicas, f + 1).withSeed(seed));
-            boolean isDivided = beyond.violations().stream()
-                    .anyMatch(violation -> violation.invariant().equals("I1"));
+            boolean isDivided = beyond.violations().stream().anyMatch(violation -> violation.invariant() == AGREEMENT);
             divided += isDivided ? 1 : 0;
         }
         Scenario divides = collusion(replicas, f + 1);

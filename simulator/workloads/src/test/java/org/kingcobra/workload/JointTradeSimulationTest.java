@@ -91,7 +91,10 @@ class JointTradeSimulationTest {
                 .mustReach(Mark.RESTARTED_FROM_DISK);
     }
 
-    /** After its pause, replica 1 takes a peer for far. I19 must judge that by the replica's clock, which leaves out the pause. */
+    /**
+     * After its pause, replica 1 takes a peer for far. The invariant {@code no-needless-leader-change} must judge that
+     * by the replica's clock, which leaves out the pause.
+     */
     @SimTest(
             replay = "v2:4:1981040396424647131:trading:1.2.1.400.16.250000.125000.1250000+5000.400.0"
                     + "+ping5208+term250000:3.8.8.65217:1500000:within.ASYNC.EMPTY.FORMAT1:"

@@ -1,6 +1,8 @@
 package org.kingcobra.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.sim.check.InvariantId.MONEY_IS_CONSERVED;
+import static org.kingcobra.sim.check.InvariantId.NO_DOUBLE_SPEND;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -28,6 +30,7 @@ import org.kingcobra.mac.LedgerQueries;
 import org.kingcobra.mac.LedgerQueries.TotalSupply;
 import org.kingcobra.mac.Money;
 import org.kingcobra.mac.Spend;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.ReplicaState;
 import org.kingcobra.sim.check.SimEvent.RunEnded;
@@ -81,7 +84,7 @@ class MoneyInvariantsTest {
         return RequestedOperation.of(Retire.of(List.of(new Spend(new CoinId(serial), hop, BOB))));
     }
 
-    private List<String> found() {
+    private List<InvariantId> found() {
         invariants.on(new RunEnded(
                 99, List.of(new ReplicaState(2, Optional.of(harness.unwrap(BatchExecutor.class)), true)), List.of()));
         return findings.list().stream().map(violation -> violation.invariant()).toList();
@@ -106,7 +109,7 @@ class MoneyInvariantsTest {
     void aCoinThatWentToTheWrongReceiverIsFound() {
         order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, spend(1, 0, CAROL), spend(1, 0, BOB));
-        assertEquals(List.of("I4"), found());
+        assertEquals(List.of(NO_DOUBLE_SPEND), found());
     }
 
     @Test
@@ -115,14 +118,14 @@ class MoneyInvariantsTest {
                 MINT,
                 RequestedOperation.of(new Mint(5, 3, ALICE.id())),
                 RequestedOperation.of(new Mint(5, 2, ALICE.id())));
-        assertEquals(List.of("I5"), found());
+        assertEquals(List.of(MONEY_IS_CONSERVED), found());
     }
 
     @Test
     void aCoinThatIsGoneThoughNobodyRetiredItIsFound() {
         order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, retire(1, 0), RequestedOperation.of(new TotalSupply()));
-        assertEquals(List.of("I5", "I4"), found());
+        assertEquals(List.of(MONEY_IS_CONSERVED, NO_DOUBLE_SPEND), found());
     }
 
     @Test
@@ -130,7 +133,7 @@ class MoneyInvariantsTest {
         order(MINT, RequestedOperation.of(new Mint(5, 3, ALICE.id())));
         order(ALICE, retire(1, 0));
         order(ALICE, RequestedOperation.of(new Reap()), RequestedOperation.of(new TotalSupply()));
-        assertEquals(List.of("I5"), found());
+        assertEquals(List.of(MONEY_IS_CONSERVED), found());
     }
 
     @Test
@@ -144,6 +147,6 @@ class MoneyInvariantsTest {
                 ALICE,
                 RequestedOperation.of(new Money.Pay(BOB, 4, "tea")),
                 RequestedOperation.of(new Money.Pay(BOB, 3, "tea")));
-        assertEquals(List.of("I5"), found());
+        assertEquals(List.of(MONEY_IS_CONSERVED), found());
     }
 }

@@ -2,6 +2,8 @@ package org.kingcobra.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.FUSION_IS_SOUND;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -117,8 +119,7 @@ class SensorWorkloadTest {
     void aFaultySensorThatIsAssumedHonestIsFound() {
         measure();
         assertTrue(
-                found(SENSORS.size()).stream()
-                        .anyMatch(violation -> violation.invariant().equals("I10")),
+                found(SENSORS.size()).stream().anyMatch(violation -> violation.invariant() == NO_FALSE_ACCUSATION),
                 "the last two are convicted");
     }
 
@@ -126,7 +127,7 @@ class SensorWorkloadTest {
     void boundsBeyondTheHonestReadingsAreFound() {
         measure();
         assertTrue(
-                found(1).stream().anyMatch(violation -> violation.invariant().equals("I12")),
+                found(1).stream().anyMatch(violation -> violation.invariant() == FUSION_IS_SOUND),
                 "one sensor's reading is narrower than the fused one");
     }
 }

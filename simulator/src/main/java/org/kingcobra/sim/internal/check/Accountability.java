@@ -1,5 +1,9 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.FAULTS_ARE_REPORTED;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.protobuf.ByteString;
@@ -37,7 +41,10 @@ import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 final class Accountability {
     private Accountability() {}
 
-    /** I10: no honest replica is accused, even an amnesiac one, and all evidence convinces an outsider. */
+    /**
+     * Checks {@code no-false-accusation}: no honest replica is accused, even an amnesiac one, and all evidence
+     * convinces an outsider.
+     */
     static final class Accuracy implements Check {
         private final SignedEnvelopes asked;
         private final RunContext context;
@@ -84,7 +91,10 @@ final class Accountability {
                     && asked.find(forged.batch().envelopes().get(index)).isPresent();
         }
 
-        /** A nondeterministic service makes honest replicas contradict each other. I1 reports that. */
+        /**
+         * A nondeterministic service makes honest replicas contradict each other. The invariant {@code agreement}
+         * reports that.
+         */
         private void onBlamed(Blamed event) {
             ReplicaFault fault = event.fault();
             boolean isWithinBound = IntStream.range(0, context.replicas())
@@ -95,9 +105,9 @@ final class Accountability {
                     fault.kind() == ReplicaFault.Kind.DISPUTED || fault.kind() == ReplicaFault.Kind.FALSE_READ;
             if ((fault.isProof() || (isOutvoted && isWithinBound))
                     && context.isAccountable(fault.replica())
-                    && !findings.has("I1")) {
+                    && !findings.has(AGREEMENT)) {
                 findings.add(new Violation(
-                        "I10",
+                        NO_FALSE_ACCUSATION,
                         event.atMicros(),
                         event.node(),
                         0,
@@ -110,7 +120,7 @@ final class Accountability {
         private void onSuspected(Suspected event) {
             if (context.isAccountable(event.suspect())) {
                 findings.add(new Violation(
-                        "I10",
+                        NO_FALSE_ACCUSATION,
                         event.atMicros(),
                         event.replicaId(),
                         0,
@@ -121,7 +131,7 @@ final class Accountability {
 
         private void add(long atMicros, int replicaId, Evidence evidence, String what) {
             findings.add(new Violation(
-                    "I10",
+                    NO_FALSE_ACCUSATION,
                     atMicros,
                     replicaId,
                     0,
@@ -130,8 +140,9 @@ final class Accountability {
     }
 
     /**
-     * I11: a replica signs a result that contradicts the one that f+1 replicas have signed. The client must blame it
-     * once it has accepted a reply. A replica is exempt if it has sent as many different replies as a client keeps.
+     * Checks {@code faults-are-reported}: a replica signs a result that contradicts the one that f+1 replicas have
+     * signed. The client must blame it once it has accepted a reply. A replica is exempt if it has sent as many
+     * different replies as a client keeps.
      */
     static final class Blame implements Check {
         private record Question(int node, OperationId first) {}
@@ -251,7 +262,8 @@ final class Accountability {
                         + question.first().number() + " that f+1 replicas contradict, from replica " + faulty
                         + ", and does not blame it";
                 owed.putIfAbsent(
-                        new Owed(question, faulty), new Violation("I11", atMicros, question.node(), sequence, what));
+                        new Owed(question, faulty),
+                        new Violation(FAULTS_ARE_REPORTED, atMicros, question.node(), sequence, what));
             }
         }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.AGREED_TIME;
+
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,6 +10,7 @@ import java.util.TreeSet;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.ClockSent;
 import org.kingcobra.sim.check.SimEvent.Executed;
@@ -15,12 +18,12 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I16: agreed time is the (f+1)-th largest of the replicas' latest ordered readings, unless it was already later. This
- * class implements the rule a second time. Agreed time is therefore equal everywhere, never goes back, and is never
- * ahead of all correct clocks.
+ * Checks {@code agreed-time}: agreed time is the (f+1)-th largest of the replicas' latest ordered readings, unless it
+ * was already later. This class implements the rule a second time. Agreed time is therefore equal everywhere, never
+ * goes back, and is never ahead of all correct clocks.
  */
 final class AgreedClock implements Check {
-    private static final String ID = "I16";
+    private static final InvariantId ID = AGREED_TIME;
 
     private record Shown(int replicaId, long agreedMicros) {}
 

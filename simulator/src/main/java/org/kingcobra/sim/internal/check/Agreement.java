@@ -1,5 +1,8 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
+
 import com.google.common.collect.MapDifference;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -16,6 +19,7 @@ import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.CheckpointStable;
 import org.kingcobra.sim.check.SimEvent.Crashed;
@@ -29,9 +33,9 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.check.StateComparison.Bytes;
 
-/** I1: at equal sequences, correct replicas have equal chain heads and equal states. */
+/** Checks {@code agreement}: at equal sequences, correct replicas have equal chain heads and equal states. */
 final class Agreement implements Check {
-    private static final String ID = "I1";
+    private static final InvariantId ID = AGREEMENT;
 
     private final History history;
     private final Violations findings;
@@ -221,8 +225,8 @@ final class Agreement implements Check {
     }
 
     /**
-     * The other half of I1: no correct replica diverges from a quorum. If a nondeterministic service makes one diverge,
-     * it must get the quorum's state before the run ends (I9).
+     * The other half of {@code agreement}: no correct replica diverges from a quorum. If a nondeterministic service
+     * makes one diverge, it must get the quorum's state before the run ends ({@code liveness}).
      */
     static final class Repair implements Check {
         private final RunContext context;
@@ -253,7 +257,7 @@ final class Agreement implements Check {
             int replicaId = event.replicaId();
             divergedAt.put(replicaId, event.sequence());
             findings.add(new Violation(
-                    "I1",
+                    AGREEMENT,
                     event.atMicros(),
                     replicaId,
                     event.sequence(),
@@ -280,7 +284,7 @@ final class Agreement implements Check {
             divergedAt.forEach((replicaId, sequence) -> {
                 if (context.isCorrect(replicaId)) {
                     findings.add(new Violation(
-                            "I9",
+                            LIVENESS,
                             event.atMicros(),
                             replicaId,
                             sequence,

@@ -1,5 +1,10 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+import static org.kingcobra.sim.check.InvariantId.DURABILITY;
+import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
+
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,7 +26,10 @@ import org.kingcobra.sim.check.Violations;
 final class ClientChecks {
     private ClientChecks() {}
 
-    /** I9: once all is healed, every operation of an honest client ends within a bound, which the simulation sets. */
+    /**
+     * Checks {@code liveness}: once all is healed, every operation of an honest client ends within a bound, which the
+     * simulation sets.
+     */
     static final class Liveness implements Check {
         private final Violations findings;
 
@@ -34,7 +42,7 @@ final class ClientChecks {
             if (event instanceof RunEnded ended) {
                 ended.unanswered()
                         .forEach(waiting -> findings.add(new Violation(
-                                "I9",
+                                LIVENESS,
                                 ended.atMicros(),
                                 waiting.node(),
                                 0,
@@ -45,7 +53,8 @@ final class ClientChecks {
     }
 
     /**
-     * I8: in the end each acknowledged operation is in the state of every running correct replica, despite any crashes.
+     * Checks {@code durability}: in the end each acknowledged operation is in the state of every running correct
+     * replica, despite any crashes.
      */
     static final class Permanence implements Check {
         private final Reexecution reexecution;
@@ -83,7 +92,7 @@ final class ClientChecks {
                         standing.executor().map(executor -> executor.sequence()).orElse(Long.MAX_VALUE);
                 if (context.isCorrect(standing.replicaId()) && executed < last) {
                     findings.add(new Violation(
-                            "I8",
+                            DURABILITY,
                             event.atMicros(),
                             standing.replicaId(),
                             last,
@@ -95,8 +104,8 @@ final class ClientChecks {
     }
 
     /**
-     * I7 for ordered operations. The order is total, so it is enough that no operation precedes one that had ended
-     * before it was sent. Apart from sorting, the check takes linear time.
+     * Checks {@code linearizability} for ordered operations. The order is total, so it is enough that no operation
+     * precedes one that had ended before it was sent. Apart from sorting, the check takes linear time.
      */
     static final class RealTimeOrder implements Check {
         private record Ended(int node, OperationId operation, long askedMicros, long endedMicros, long sequence) {}
@@ -166,7 +175,7 @@ final class ClientChecks {
 
         private static Violation violation(Ended operation, Ended earlier) {
             return new Violation(
-                    "I7",
+                    LINEARIZABILITY,
                     operation.endedMicros(),
                     operation.node(),
                     operation.sequence(),
@@ -180,7 +189,8 @@ final class ClientChecks {
     }
 
     /**
-     * The clients' half of I6: an honest client accepts only the result that the operation has in the group's order.
+     * The clients' half of {@code correct-replies}: an honest client accepts only the result that the operation has in
+     * the group's order.
      */
     static final class Replies implements Check {
         private final Reexecution reexecution;
@@ -229,7 +239,7 @@ final class ClientChecks {
 
         private void add(Answered event, int index, long sequence, String what) {
             findings.add(new Violation(
-                    "I6",
+                    CORRECT_REPLIES,
                     event.atMicros(),
                     event.node(),
                     sequence,

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.FAULTS_ARE_REPORTED;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,8 +34,8 @@ import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I11: a replica signs two WRITEs, ACCEPTs or PROPOSEs for one slot, or proposes a forged envelope. Each replica that
- * received them in the slot's regency, and could still use them, must report it.
+ * Checks {@code faults-are-reported}: a replica signs two WRITEs, ACCEPTs or PROPOSEs for one slot, or proposes a
+ * forged envelope. Each replica that received them in the slot's regency, and could still use them, must report it.
  *
  * <p>A replica may forget messages about sequences that it has executed or that lie beyond its window. It may forget
  * everything in a crash. It reports each replica only once, so an earlier report is enough.
@@ -212,7 +214,7 @@ final class Completeness implements Check {
                 .computeIfAbsent(
                         vote.replica(),
                         any -> new Violation(
-                                "I11",
+                                FAULTS_ARE_REPORTED,
                                 atMicros,
                                 replicaId,
                                 vote.slot().sequence(),

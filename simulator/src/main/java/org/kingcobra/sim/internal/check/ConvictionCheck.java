@@ -1,5 +1,8 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_CONVICTION;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,8 +27,9 @@ import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I24: the replicated record convicts no honest replica (docs/explanation/protocol.md, rules 20 and 21). Only convicted voters are skipped
- * as leaders, and at most f. Standbys replace only convicted voters, and at most f.
+ * Checks {@code no-false-conviction}: the replicated record convicts no honest replica (docs/explanation/protocol.md,
+ * rules 20 and 21). Only convicted voters are skipped as leaders, and at most f. Standbys replace only convicted
+ * voters, and at most f.
  */
 final class ConvictionCheck implements Check {
     private final RunContext context;
@@ -90,14 +94,17 @@ final class ConvictionCheck implements Check {
                 .ifPresent(slot -> found.putIfAbsent(
                         "turn",
                         new Violation(
-                                "I24",
+                                NO_FALSE_CONVICTION,
                                 atMicros,
                                 replicaId,
                                 slot.sequence(),
                                 "replica " + replicaId + " leads out of turn while a voter is skipped")));
     }
 
-    /** I1 compares the replicas' states, so each batch is checked at the first replica that executes it. */
+    /**
+     * The invariant {@code agreement} compares the replicas' states, so each batch is checked at the first replica that
+     * executes it.
+     */
     private void onExecuted(Executed event) {
         if (event.sequence() <= checked) {
             return;
@@ -151,12 +158,16 @@ final class ConvictionCheck implements Check {
         found.computeIfAbsent(
                 rule,
                 unused -> new Violation(
-                        "I24", event.atMicros(), event.replicaId(), event.sequence(), rule + ": " + details));
+                        NO_FALSE_CONVICTION,
+                        event.atMicros(),
+                        event.replicaId(),
+                        event.sequence(),
+                        rule + ": " + details));
     }
 
-    /** A service that is not deterministic convicts honest replicas, and I1 reports that cause. */
+    /** A service that is not deterministic convicts honest replicas, and {@code agreement} reports that cause. */
     private void onRunEnded() {
-        if (!findings.has("I1")) {
+        if (!findings.has(AGREEMENT)) {
             found.values().forEach(findings::add);
         }
     }

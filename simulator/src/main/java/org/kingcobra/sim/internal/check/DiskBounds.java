@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,7 +20,8 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.internal.kernel.SimDisk.DiskUse;
 
 /**
- * I13 for disks: a replica deletes the files that it no longer needs, and does not write the others over and over.
+ * Checks {@code bounded-resources} for disks: a replica deletes the files that it no longer needs, and does not write
+ * the others over and over.
  *
  * <p>A stable checkpoint is settled once its snapshot is synced. The next checkpoint finishes the snapshot at the
  * latest. A log needs two snapshots and the records after the older one. A replica votes at most 2K + W sequences, that
@@ -206,7 +209,7 @@ final class DiskBounds implements Check {
 
     private void add(long atMicros, int replicaId, DiskUse use, String what) {
         findings.add(new Violation(
-                "I13",
+                BOUNDED_RESOURCES,
                 atMicros,
                 replicaId,
                 0,

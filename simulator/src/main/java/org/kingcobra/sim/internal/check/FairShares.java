@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.FAIR_SHARES;
+
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,9 +22,10 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I26: with timely links and no faulty replica, each correct client gets its share, whatever the others send. While it has an
- * envelope pending, one of its operations is executed in each round. A round is one batch for each key and for each replica,
- * the W batches that are under way, and a quarter of the leader timeout for a change of the leader.
+ * Checks {@code fair-shares}: with timely links and no faulty replica, each correct client gets its share, whatever the
+ * others send. While it has an envelope pending, one of its operations is executed in each round. A round is one batch
+ * for each key and for each replica, the W batches that are under way, and a quarter of the leader timeout for a change
+ * of the leader.
  */
 public final class FairShares implements Check {
     /** One correct client. */
@@ -121,7 +124,7 @@ public final class FairShares implements Check {
                 && calm.hasTimeFor(batchStepsMax, context.settings(), context.replicas())) {
             client.isExcused = true; // One wait is reported once.
             findings.add(new Violation(
-                    "I26",
+                    FAIR_SHARES,
                     atMicros,
                     client.node,
                     sequence,

@@ -6,8 +6,8 @@ import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 
 /**
- * The start of a run, for as long as its links are timely and no replica is faulty. Only then is speed promised (I25,
- * I26).
+ * The start of a run, for as long as its links are timely and no replica is faulty. Only then is speed promised
+ * ({@code full-terms}, {@code fair-shares}).
  *
  * @param untilMicros its end; 0 if the run has no such period
  * @param linkMicros a delay that a message exceeds only with a negligible chance

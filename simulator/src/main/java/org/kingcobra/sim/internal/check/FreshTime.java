@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.AGREED_TIME;
+
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.List;
@@ -14,8 +16,9 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I16, its second half: a command sees a time that is at most the age limit before the slowest honest clock, as of the
- * moment when its client signed it. The limit is 25 periods, or 4 of the longest leader timeout so far.
+ * Checks {@code agreed-time}, its second half: a command sees a time that is at most the age limit before the slowest
+ * honest clock, as of the moment when its client signed it. The limit is 25 periods, or 4 of the longest leader timeout
+ * so far.
  */
 public final class FreshTime implements Check {
     private final RunContext context;
@@ -78,7 +81,7 @@ public final class FreshTime implements Check {
         long limitMicros = Math.max(25 * clocks.periodMicros(), 4 * timeoutMicros);
         if (ageMicros > limitMicros) {
             findings.add(new Violation(
-                    "I16",
+                    AGREED_TIME,
                     event.atMicros(),
                     event.replicaId(),
                     event.sequence(),

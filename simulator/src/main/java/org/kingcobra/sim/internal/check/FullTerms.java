@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.FULL_TERMS;
+
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -13,7 +15,10 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
-/** I25: with timely links and no faulty replica, no leader is replaced before its term ends, whatever the clients send. */
+/**
+ * Checks {@code full-terms}: with timely links and no faulty replica, no leader is replaced before its term ends,
+ * whatever the clients send.
+ */
 public final class FullTerms implements Check {
     private final RunContext context;
     private final FaultFreePeriod calm;
@@ -72,7 +77,7 @@ public final class FullTerms implements Check {
         if (atMicros - sinceMicros < termsMicros
                 && calm.hasTimeFor(batchStepsMax, context.settings(), context.replicas())) {
             findings.add(new Violation(
-                    "I25",
+                    FULL_TERMS,
                     atMicros,
                     replicaId,
                     0,

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.NO_NEEDLESS_LEADER_CHANGE;
+
 import com.google.protobuf.ByteString;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,10 +33,10 @@ import org.kingcobra.sim.check.Violations;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I19: a correct leader is replaced only when it was late (docs/explanation/protocol.md, section 8). A replica that sends SUSPECT
- * of its own accord has waited a leader timeout by its own clock. It has waited for a received envelope, a sequence on
- * which it voted, the end of a membership, or the start of the regency. It acts of its own accord unless f+1 others, or
- * the leader, have asked before.
+ * Checks {@code no-needless-leader-change}: a correct leader is replaced only when it was late
+ * (docs/explanation/protocol.md, section 8). A replica that sends SUSPECT of its own accord has waited a leader timeout
+ * by its own clock. It has waited for a received envelope, a sequence on which it voted, the end of a membership, or
+ * the start of the regency. It acts of its own accord unless f+1 others, or the leader, have asked before.
  *
  * <p>A closed link or a PING is a reason too. So are a term that has ended, and a regency that is carried into a new
  * membership. So is the turn of a far leader. A STOP of its own accord needs the suspicions of a quorum.
@@ -222,7 +224,7 @@ final class LeaderTimeoutCheck implements Check {
                 || now(replicaId) - waiting.pingedAt < context.settings().leaderTimeoutMicros();
         if (!hasHint && !wasLate(replicaId) && otherSuspicions(replicaId, wanted) <= context.faultyMax(wanted)) {
             findings.add(new Violation(
-                    "I19",
+                    NO_NEEDLESS_LEADER_CHANGE,
                     atMicros,
                     replicaId,
                     0,
@@ -305,7 +307,7 @@ final class LeaderTimeoutCheck implements Check {
         boolean hasReason = otherSuspicions(replicaId, wanted) + 1 >= context.quorum(wanted);
         if (isOwnAccord && context.isCorrect(leader) && !hasReason) {
             findings.add(new Violation(
-                    "I19",
+                    NO_NEEDLESS_LEADER_CHANGE,
                     atMicros,
                     replicaId,
                     0,

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.replica.ResourceUsage;
 import org.kingcobra.sim.check.Check;
@@ -11,8 +13,9 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I13: other nodes cannot make a correct replica keep more than the settings allow. A replica that restarts from the
- * older of its two snapshots also keeps its votes after the newer one, until it has reached that one again.
+ * Checks {@code bounded-resources}: other nodes cannot make a correct replica keep more than the settings allow. A
+ * replica that restarts from the older of its two snapshots also keeps its votes after the newer one, until it has
+ * reached that one again.
  */
 final class MemoryBounds implements Check {
     private final RunContext context;
@@ -59,7 +62,8 @@ final class MemoryBounds implements Check {
 
     private void expect(long atMicros, int replicaId, String what, long kept, long most) {
         if (context.isHonest(replicaId) && kept > most) {
-            findings.add(new Violation("I13", atMicros, replicaId, 0, "it keeps " + kept + " " + what + " of " + most));
+            findings.add(new Violation(
+                    BOUNDED_RESOURCES, atMicros, replicaId, 0, "it keeps " + kept + " " + what + " of " + most));
         }
     }
 }

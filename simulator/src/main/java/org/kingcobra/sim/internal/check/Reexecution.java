@@ -1,5 +1,10 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
+import static org.kingcobra.sim.check.InvariantId.VALIDITY;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
@@ -28,6 +33,7 @@ import org.kingcobra.bft.internal.wire.OperationResult;
 import org.kingcobra.bft.internal.wire.RecallProto;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent;
@@ -41,9 +47,9 @@ import org.kingcobra.sim.internal.check.History.SignedEnvelopes;
 import org.kingcobra.sim.internal.model.CoreModel;
 
 /**
- * I2, I3, I28 and the replicas' half of I6. It executes the group's history again, with the {@link ModelClientTable},
- * the {@link CoreModel} and the workload's {@link Model}, and compares every reply. It stops at the first difference,
- * since all later replies may differ too.
+ * Checks {@code validity}, {@code exactly-once}, {@code core-rules} and the replicas' half of {@code correct-replies}.
+ * It executes the group's history again, with the {@link ModelClientTable}, the {@link CoreModel} and the workload's
+ * {@link Model}, and compares every reply. It stops at the first difference, since all later replies may differ too.
  */
 final class Reexecution implements Check, Order {
     /** The inputs of the re-execution. Envelopes that replicas have signed need no client's request. */
@@ -121,15 +127,15 @@ final class Reexecution implements Check, Order {
         }
     }
 
-    /** A nondeterministic service differs from its model too, but I1 names the cause. */
+    /** A nondeterministic service differs from its model too, but {@code agreement} names the cause. */
     private void onRunEnded() {
-        suspicion.filter(unused -> !findings.has("I1")).ifPresent(findings::add);
+        suspicion.filter(unused -> !findings.has(AGREEMENT)).ifPresent(findings::add);
     }
 
-    private void violation(String invariant, Executed event, String what) {
+    private void violation(InvariantId invariant, Executed event, String what) {
         stopped = true;
         Violation found = new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what);
-        if (invariant.equals("I6") || invariant.equals(CoreModel.INVARIANT)) {
+        if (invariant == CORRECT_REPLIES || invariant == CoreModel.INVARIANT) {
             suspicion = Optional.of(found);
         } else {
             findings.add(found);
@@ -184,13 +190,19 @@ final class Reexecution implements Check, Order {
                 if (stopped) {
                     return;
                 } else if (recalled.isEmpty()) {
-                    violation("I2", event, executed(extra, 0) + ", which its client has not signed");
+                    violation(VALIDITY, event, executed(extra, 0) + ", which its client has not signed");
                 } else if (!extra.equals(recalled.remove())) {
-                    violation("I3", event, "the recall of " + operation(extra, 0) + " has other results than it had");
+                    violation(
+                            EXACTLY_ONCE,
+                            event,
+                            "the recall of " + operation(extra, 0) + " has other results than it had");
                 }
             }
             if (!stopped && !recalled.isEmpty()) {
-                violation("I6", event, "the recall of " + operation(recalled.remove(), 0) + " is not answered");
+                violation(
+                        CORRECT_REPLIES,
+                        event,
+                        "the recall of " + operation(recalled.remove(), 0) + " is not answered");
             }
         }
 
@@ -216,12 +228,14 @@ final class Reexecution implements Check, Order {
                     nextReply < replies.size() ? Optional.of(replies.get(nextReply)) : Optional.empty();
             nextReply++;
             if (reply.isEmpty()) {
-                violation("I6", event, "an envelope of " + envelope.client() + " is ordered and not answered");
+                violation(
+                        CORRECT_REPLIES, event, "an envelope of " + envelope.client() + " is ordered and not answered");
             } else if (!reply.get().getClient().equals(envelope.client().key())
                     || reply.get().getInstance() != envelope.sender().id()
                     || reply.get().getFirstOperation() != envelope.firstOperation()
                     || reply.get().getResultsCount() != envelope.operations().size()) {
-                violation("I2", event, executed(reply.get(), 0) + ", which its client has not signed in this batch");
+                violation(
+                        VALIDITY, event, executed(reply.get(), 0) + ", which its client has not signed in this batch");
             } else {
                 replay(envelope, reply.get());
             }
@@ -317,7 +331,7 @@ final class Reexecution implements Check, Order {
             return expected;
         }
 
-        /** A service may fail at the time that a clock reading brings, which I17 reports. */
+        /** A service may fail at the time that a clock reading brings, which {@code service-never-throws} reports. */
         private void expect(CoreModel.Prediction prediction, Envelope envelope, int index, Reply actual) {
             if (!prediction.matches(actual) && !(actual.effective() && actual.is(CoreStatus.SERVICE_FAILED))) {
                 violation(
@@ -361,12 +375,15 @@ final class Reexecution implements Check, Order {
                     && !expected.is(CoreStatus.AHEAD)
                     && !expected.is(CoreStatus.CONFLICT);
             if (again) {
-                violation("I3", event, executed(reply, index) + " again, with another result");
+                violation(EXACTLY_ONCE, event, executed(reply, index) + " again, with another result");
             } else if (wasTaken) {
-                violation("I3", event, executed(reply, index) + ", which returned " + results(reply, index, expected));
+                violation(
+                        EXACTLY_ONCE,
+                        event,
+                        executed(reply, index) + ", which returned " + results(reply, index, expected));
             } else {
                 violation(
-                        "I6",
+                        CORRECT_REPLIES,
                         event,
                         operation(reply, index) + " is the first to differ: at replica " + event.replicaId()
                                 + " it returned " + results(reply, index, expected));

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
+
 import com.google.common.base.Throwables;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,14 +10,18 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.kingcobra.bft.internal.execution.ServiceFailure;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
-/** I17: no service throws an unexpected exception, in a command, a read, a timer, a listener or a snapshot. */
+/**
+ * Checks {@code service-never-throws}: no service throws an unexpected exception, in a command, a read, a timer, a
+ * listener or a snapshot.
+ */
 public final class ServiceExceptions implements Check {
-    private static final String ID = "I17";
+    private static final InvariantId ID = SERVICE_NEVER_THROWS;
     private static final int FRAMES_MAX = 12;
     /** The packages of the code that calls services and tests. Their frames end a stack. */
     private static final List<String> CALLERS = List.of(

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+
 import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,8 +25,9 @@ import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I10 of all that a replica signs: no two votes or STOPDATAs of an honest replica are evidence, whether or not anybody holds both.
- * It assumes nothing about the other replicas, so it also holds where more than f are faulty.
+ * Checks {@code no-false-accusation} of all that a replica signs: no two votes or STOPDATAs of an honest replica are
+ * evidence, whether or not anybody holds both. It assumes nothing about the other replicas, so it also holds where more
+ * than f are faulty.
  */
 public final class SignedVotes implements Check {
     private record Voter(int replicaId, long membership) {}
@@ -59,8 +62,8 @@ public final class SignedVotes implements Check {
         if (!isAccountable.test(replicaId)) {
             return;
         }
-        Consumer<String> convict = proof ->
-                findings.accept(new Violation("I10", atMicros, replicaId, 0, "it is honest, and has signed " + proof));
+        Consumer<String> convict = proof -> findings.accept(
+                new Violation(NO_FALSE_ACCUSATION, atMicros, replicaId, 0, "it is honest, and has signed " + proof));
         if (message instanceof Message.StopData sent) {
             add(replicaId, sent.data(), convict);
         } else if (message instanceof Message.Sync sync) { // A leader's own STOPDATA leaves only within its SYNC.

@@ -1,5 +1,8 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.DETERMINISM;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
 import java.util.Arrays;
@@ -18,8 +21,9 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
 
 /**
- * I1 with the bytes that differ. It compares the whole states of correct replicas at equal sequences. That takes time
- * in proportion to the state, so only tests of one service use it, and only for some batches.
+ * Checks {@code agreement} with the bytes that differ. It compares the whole states of correct replicas at equal
+ * sequences. That takes time in proportion to the state, so only tests of one service use it, and only for some
+ * batches.
  */
 public final class StateComparison implements Check {
     private record First(int replicaId, StateImage state) {}
@@ -50,7 +54,7 @@ public final class StateComparison implements Check {
         if (first != null && !first.state().equals(state)) {
             between(first.state(), state)
                     .ifPresent(difference -> findings.add(new Violation(
-                            "I1",
+                            AGREEMENT,
                             event.atMicros(),
                             event.replicaId(),
                             event.sequence(),
@@ -104,7 +108,7 @@ public final class StateComparison implements Check {
         }
     }
 
-    /** I14: equal seeds, equal traces. */
+    /** Checks {@code determinism}: equal seeds, equal traces. */
     public static final class Determinism {
         private Determinism() {}
 
@@ -113,7 +117,7 @@ public final class StateComparison implements Check {
             return first.equals(second)
                     ? Optional.empty()
                     : Optional.of(new Violation(
-                            "I14",
+                            DETERMINISM,
                             0,
                             Violation.NOWHERE,
                             0,

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.VOTES_ARE_KEPT;
+
 import com.google.common.collect.Sets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,9 +33,9 @@ import org.kingcobra.sim.internal.kernel.ReplicaSet;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I15: an honest replica never signs a vote that contradicts an earlier one, in any run of its incarnation. The
- * argument for safety (docs/explanation/protocol.md, section 11) rests on this alone. A breach is found when it happens, even if it
- * does no harm in the run.
+ * Checks {@code votes-are-kept}: an honest replica never signs a vote that contradicts an earlier one, in any run of
+ * its incarnation. The argument for safety (docs/explanation/protocol.md, section 11) rests on this alone. A breach is
+ * found when it happens, even if it does no harm in the run.
  */
 final class VoteSafetyCheck implements Check {
     /** A replica signs each of these once for a slot. The contents of a STOPDATA or a checkpoint may change. */
@@ -329,7 +331,7 @@ final class VoteSafetyCheck implements Check {
     private void breaks(long atMicros, Vote vote, long sinceRun, String why) {
         int replicaId = vote.replica();
         if (context.isAccountable(replicaId) || (context.isHonest(replicaId) && sinceRun == run(vote))) {
-            findings.add(new Violation("I15", atMicros, replicaId, 0, breach(vote, why)));
+            findings.add(new Violation(VOTES_ARE_KEPT, atMicros, replicaId, 0, breach(vote, why)));
         }
     }
 
@@ -339,7 +341,7 @@ final class VoteSafetyCheck implements Check {
 
     private void violate(long atMicros, int replicaId, String what) {
         if (context.isAccountable(replicaId)) {
-            findings.add(new Violation("I15", atMicros, replicaId, 0, what));
+            findings.add(new Violation(VOTES_ARE_KEPT, atMicros, replicaId, 0, what));
         }
     }
 

@@ -1,6 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
 import static org.kingcobra.bft.model.Invariants.check;
+import static org.kingcobra.sim.check.InvariantId.VOTERS_ARE_CONSISTENT;
 
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -23,9 +24,9 @@ import org.kingcobra.sim.internal.byzantine.Votes;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I18: all voters decide two things alike, however far they have executed (docs/explanation/protocol.md, sections 2 and 6). A batch
- * has one verdict at a sequence, and a membership that was ordered at s decides from s+W on. An error here seldom does
- * harm in the same run, so the rule itself is checked.
+ * Checks {@code voters-are-consistent}: all voters decide two things alike, however far they have executed
+ * (docs/explanation/protocol.md, sections 2 and 6). A batch has one verdict at a sequence, and a membership that was
+ * ordered at s decides from s+W on. An error here seldom does harm in the same run, so the rule itself is checked.
  */
 final class VoterConsistencyCheck implements Check {
     private static final Set<SignedKind> ABOUT_A_SEQUENCE =
@@ -100,6 +101,6 @@ final class VoterConsistencyCheck implements Check {
     }
 
     private void add(long atMicros, int replicaId, long sequence, String what) {
-        findings.add(new Violation("I18", atMicros, replicaId, sequence, what));
+        findings.add(new Violation(VOTERS_ARE_CONSISTENT, atMicros, replicaId, sequence, what));
     }
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.core;
 
+import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
+
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 
@@ -31,7 +34,7 @@ final class CoreCopies {
     private static final int STARTS_KEPT = 32;
 
     private final CoreGroup group;
-    private final BiConsumer<String, String> violate;
+    private final BiConsumer<InvariantId, String> violate;
     /** The batch of each start, by replica id. */
     private final Map<Integer, List<Long>> starts = new TreeMap<>();
 
@@ -40,7 +43,7 @@ final class CoreCopies {
     private int forker;
 
     /** @param violate takes an invariant and the description of its breach */
-    CoreCopies(CoreGroup group, BiConsumer<String, String> violate) {
+    CoreCopies(CoreGroup group, BiConsumer<InvariantId, String> violate) {
         this.group = group;
         this.violate = violate;
     }
@@ -102,7 +105,7 @@ final class CoreCopies {
             violate.accept(CoreModel.INVARIANT, "a recovered group has another client policy, time or version");
         } else if (!ordered.stream()
                 .allMatch(each -> each.end() - 1 > Limits.operationMax(executor.sequence()) || next.isSpent(each))) {
-            violate.accept("I3", "a recovered group can execute an operation of the old one again");
+            violate.accept(EXACTLY_ONCE, "a recovered group can execute an operation of the old one again");
         }
     }
 

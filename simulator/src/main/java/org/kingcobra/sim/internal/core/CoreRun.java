@@ -1,5 +1,9 @@
 package org.kingcobra.sim.internal.core;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
+import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
+
 import com.google.common.base.Ascii;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -23,6 +27,7 @@ import org.kingcobra.bft.internal.execution.UnfitServicesException;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Invariants.BrokenInvariantError;
 import org.kingcobra.bft.state.MalformedStateException;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.check.Violations;
@@ -111,11 +116,13 @@ final class CoreRun {
             }
             copies.checkRecovery(executor, ordered);
         } catch (MalformedStateException e) {
-            violate("I1", "an executor cannot restore its own state: " + e.getMessage());
+            violate(AGREEMENT, "an executor cannot restore its own state: " + e.getMessage());
         } catch (UnfitServicesException e) {
-            violate("I22", "a version that only one replica has announced is in force: " + e.getMessage());
+            violate(VERSION_SWITCH, "a version that only one replica has announced is in force: " + e.getMessage());
         } catch (RuntimeException | BrokenInvariantError e) {
-            violate("I0", "library bug: " + e + " at " + Iterables.getFirst(List.of(e.getStackTrace()), null));
+            violate(
+                    NO_LIBRARY_BUG,
+                    "library bug: " + e + " at " + Iterables.getFirst(List.of(e.getStackTrace()), null));
         }
         return report();
     }
@@ -151,7 +158,7 @@ final class CoreRun {
             lines.add(new Line(batch.sequence(), id, operation, reply));
             spent.executed(id, reply);
             if (operation.service() == CoreCommands.TAG && SignedProse.isIn(reply)) {
-                violate("I0", "library bug: a reply holds the sentence " + reply.text());
+                violate(NO_LIBRARY_BUG, "library bug: a reply holds the sentence " + reply.text());
             }
             if (reply.isDone()
                     && operation.service() == CoreCommands.TAG
@@ -159,7 +166,7 @@ final class CoreRun {
                 copies.started(deciding.replicaIdOf(id.client()), batch.sequence());
             }
         });
-        execution.failures().forEach(failure -> violate("I0", "library bug: " + failure.thrown()));
+        execution.failures().forEach(failure -> violate(NO_LIBRARY_BUG, "library bug: " + failure.thrown()));
         if (!group.hasScarceMemory()) {
             checks.executed(batch.envelopes(), execution, executor);
         }
@@ -199,13 +206,13 @@ final class CoreRun {
         boolean restarts = random.below(RESTART_EVERY) == 0;
         if (!restarted.apply(batch).chainHead().equals(expected.chainHead())
                 || (restarts && !restarted.stateRoots().equals(executor.stateRoots()))) {
-            violate("I1", "an executor that was restored from its own state has other answers or another state");
+            violate(AGREEMENT, "an executor that was restored from its own state has other answers or another state");
         } else if (restarts) {
             restarted = group.restored(group.genesis, restarted.snapshot());
         }
     }
 
-    private void violate(String invariant, String what) {
+    private void violate(InvariantId invariant, String what) {
         findings.add(new Violation(invariant, executor.sequence(), Violation.NOWHERE, executor.sequence(), what));
     }
 

@@ -1,5 +1,8 @@
 package org.kingcobra.sim.internal.core;
 
+import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
+import static org.kingcobra.sim.check.InvariantId.VOTERS_ARE_CONSISTENT;
+
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
@@ -16,12 +19,13 @@ import org.kingcobra.bft.internal.execution.BatchValidation;
 import org.kingcobra.bft.internal.message.Batch;
 import org.kingcobra.bft.internal.order.Validation;
 import org.kingcobra.bft.model.Limits;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * Watches envelopes become spent. No operation is executed twice (I3). A voter judges an envelope by the state one
- * window before its batch, however far it has executed since (I18).
+ * Watches envelopes become spent. No operation is executed twice ({@code exactly-once}). A voter judges an envelope by
+ * the state one window before its batch, however far it has executed since ({@code voters-are-consistent}).
  */
 final class SpentEnvelopes {
     private static final int WATCHED_MAX = 12;
@@ -37,12 +41,12 @@ final class SpentEnvelopes {
     }
 
     private final CoreGroup group;
-    private final BiConsumer<String, String> violate;
+    private final BiConsumer<InvariantId, String> violate;
     private final Set<OperationId> executed = new TreeSet<>();
     private final ArrayDeque<Watched> watched = new ArrayDeque<>();
 
     /** @param violate takes an invariant and the description of its breach */
-    SpentEnvelopes(CoreGroup group, BiConsumer<String, String> violate) {
+    SpentEnvelopes(CoreGroup group, BiConsumer<InvariantId, String> violate) {
         this.group = group;
         this.violate = violate;
     }
@@ -50,7 +54,8 @@ final class SpentEnvelopes {
     void executed(OperationId operation, Reply reply) {
         if (!reply.is(CoreStatus.CHANGE_PENDING) && !executed.add(operation)) {
             violate.accept(
-                    "I3", "operation " + operation.number() + " of " + operation.client() + " is executed again");
+                    EXACTLY_ONCE,
+                    "operation " + operation.number() + " of " + operation.client() + " is executed again");
         }
     }
 
@@ -73,7 +78,7 @@ final class SpentEnvelopes {
             if (executor.isSpent(envelope)) {
                 each.spentAfter = Math.min(each.spentAfter, sequence);
             } else if (each.spentAfter < sequence || isExecuted(envelope)) {
-                violate.accept("I3", name + " was executed or had expired, and can be ordered again");
+                violate.accept(EXACTLY_ONCE, name + " was executed or had expired, and can be ordered again");
             }
             long judged = sequence + 1 + random.below(group.rules.window());
             boolean isValid = each.spentAfter > judged - group.rules.window()
@@ -82,7 +87,8 @@ final class SpentEnvelopes {
             Validation.Verdict verdict =
                     validation.judge(Batch.of(List.of(envelope.bytes()), List.of(envelope.digest())), judged);
             if (isValid != (verdict == Validation.Verdict.VALID)) {
-                violate.accept("I18", "a batch with " + name + " is " + verdict + " at sequence " + judged);
+                violate.accept(
+                        VOTERS_ARE_CONSISTENT, "a batch with " + name + " is " + verdict + " at sequence " + judged);
             }
         }
     }

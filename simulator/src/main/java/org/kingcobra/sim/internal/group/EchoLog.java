@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The ages of the ECHOs that one replica has received. By them I19 and I25 judge a turn that was passed over. */
+/**
+ * The ages of the ECHOs that one replica has received. By them {@code no-needless-leader-change} and {@code full-terms}
+ * judge a turn that was passed over.
+ */
 final class EchoLog {
     private static final int KEPT = 8;
     private static final int FAR_FACTOR = 3;

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.SAFE_START;
+
 import com.google.common.collect.Streams;
 import java.util.BitSet;
 import java.util.Map;
@@ -22,8 +24,9 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
 /**
- * The start of a simulated group from empty folders. Machines are switched on at drawn times, and {@link SimBoots} starts
- * their replicas. I27 demands a single history here, so the replicas sign under the group's id as in any other run.
+ * The start of a simulated group from empty folders. Machines are switched on at drawn times, and {@link SimBoots}
+ * starts their replicas. The invariant {@code safe-start} demands a single history here, so the replicas sign under the
+ * group's id as in any other run.
  */
 final class GroupBoots implements BootSite {
     private static final int ONE_IN_LATE = 4;
@@ -195,7 +198,10 @@ final class GroupBoots implements BootSite {
         return group.replica(replicaId).order().flatMap(order -> order.newestSignedBy(peer));
     }
 
-    /** I27: only a replica that has lost votes finds one missing, and an old copy finds each vote beyond its log. */
+    /**
+     * Checks {@code safe-start}: only a replica that has lost votes finds one missing, and an old copy finds each vote
+     * beyond its log.
+     */
     @Override
     public boolean hasForgotten(int replicaId, Certificate vote) {
         SimReplica replica = group.replica(replicaId);
@@ -236,7 +242,7 @@ final class GroupBoots implements BootSite {
 
     @Override
     public void violate(int replicaId, String what) {
-        group.violate(new Violation("I27", group.nowMicros(), replicaId, 0, what));
+        group.violate(new Violation(SAFE_START, group.nowMicros(), replicaId, 0, what));
     }
 
     @Override

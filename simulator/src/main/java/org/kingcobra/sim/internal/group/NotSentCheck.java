@@ -10,8 +10,9 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.internal.envelope.Envelope;
 
 /**
- * I6 for withdrawn calls: a command that was reported as not sent never runs. A faulty replica can have any signed envelope executed,
- * so no envelope may hold that command, before or after the report. Equal commands are told apart by object identity.
+ * Checks {@code correct-replies} for withdrawn calls: a command that was reported as not sent never runs. A faulty
+ * replica can have any signed envelope executed, so no envelope may hold that command, before or after the report.
+ * Equal commands are told apart by object identity.
  */
 final class NotSentCheck {
     private final IdentityHashMap<RequestedOperation, OperationId> signed = new IdentityHashMap<>(); // never iterated

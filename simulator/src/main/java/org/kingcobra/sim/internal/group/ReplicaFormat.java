@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.VOTES_ARE_KEPT;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +52,7 @@ final class ReplicaFormat {
                     ordering.message(), version.agreeWith(theirs.number()).orElseThrow());
             if (!MessageCodec.decode(bytes, theirs).equals(Optional.of(ordering.message()))) {
                 group.violate(new Violation(
-                        "I15",
+                        VOTES_ARE_KEPT,
                         group.nowMicros(),
                         replicaId,
                         0,

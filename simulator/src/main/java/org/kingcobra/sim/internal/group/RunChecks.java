@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
+
 import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -109,7 +111,7 @@ final class RunChecks implements Observer {
         if (event instanceof Failed failed && !group.isByzantine(failed.replicaId())) {
             long executed = group.replica(failed.replicaId()).executed();
             group.violate(new Violation(
-                    "I0", failed.atMicros(), failed.replicaId(), executed, "library bug: " + failed.error()));
+                    NO_LIBRARY_BUG, failed.atMicros(), failed.replicaId(), executed, "library bug: " + failed.error()));
         } else if (isRelevant(event)) {
             checks.on(event);
         }

@@ -110,7 +110,7 @@ final class RunLog {
     void violate(Violation violation) {
         violations.add(violation);
         trace.add(violation.atMicros(), TraceEvent.VIOLATED.code, violation.node(), violation.sequence(), 0);
-        trace.add(ByteString.copyFromUtf8(violation.invariant()));
+        trace.add(ByteString.copyFromUtf8(violation.invariant().name()));
     }
 
     List<Violation> violations() {

@@ -1,6 +1,8 @@
 package org.kingcobra.sim.internal.group;
 
 import static org.kingcobra.bft.model.Invariants.check;
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
@@ -156,7 +158,7 @@ final class SimClient {
         this.audits = group.random("audits of " + role.node());
         this.withdrawals = group.random("withdrawals of " + role.node());
         this.notSent = new NotSentCheck(() -> group.violate(new Violation(
-                "I6",
+                CORRECT_REPLIES,
                 group.nowMicros(),
                 role.node(),
                 0,
@@ -487,8 +489,8 @@ final class SimClient {
         } else if (effect instanceof ClientEffect.ReadDone<Caller> read) {
             readAnswers
                     .objection(configuration().size())
-                    .ifPresent(why -> group.violate(
-                            new Violation("I7", group.nowMicros(), node(), 0, "it believes a fast read, but " + why)));
+                    .ifPresent(why -> group.violate(new Violation(
+                            LINEARIZABILITY, group.nowMicros(), node(), 0, "it believes a fast read, but " + why)));
             endRead(read.reply());
             start();
             endIfDone();

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+
 import com.google.common.base.Throwables;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,7 +169,8 @@ final class SimGroup {
         } else if (isUpgraded() && !isByzantine(replicaId)) {
             violate(Violation.ofUnfitRelease(nowMicros(), replicaId, replica.executed(), unfit.getMessage()));
         } else if (!isByzantine(replicaId)) {
-            violate(new Violation("I1", nowMicros(), replicaId, replica.executed(), "it stops: " + unfit.getMessage()));
+            violate(new Violation(
+                    AGREEMENT, nowMicros(), replicaId, replica.executed(), "it stops: " + unfit.getMessage()));
         }
         if (replica == replicas.get(replicaId)) {
             crash(replicaId);

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.VOTERS_ARE_CONSISTENT;
+
 import com.google.common.collect.Sets;
 import java.util.BitSet;
 import java.util.Map;
@@ -51,15 +53,25 @@ final class SimMachines {
         group.crash(replicaId);
     }
 
-    /** I18: each configuration in a state is proven from the genesis, and no number has two. */
+    /**
+     * Checks {@code voters-are-consistent}: each configuration in a state is proven from the genesis, and no number has
+     * two.
+     */
     void verify(int replicaId, ConfigurationChain chain) {
         if (!group.identities().learn(chain)) {
             group.violate(new Violation(
-                    "I18", group.nowMicros(), replicaId, 0, "the genesis does not lead to " + chain.newest()));
+                    VOTERS_ARE_CONSISTENT,
+                    group.nowMicros(),
+                    replicaId,
+                    0,
+                    "the genesis does not lead to " + chain.newest()));
         }
     }
 
-    /** I18: an honest replica or a client believes only configurations that some replica's state has reached. */
+    /**
+     * Checks {@code voters-are-consistent}: an honest replica or a client believes only configurations that some
+     * replica's state has reached.
+     */
     void verifyLearnt(int node, ConfigurationChain chain) {
         Configuration newest = chain.newest();
         if (newest.number() > 0
@@ -70,7 +82,7 @@ final class SimMachines {
                         .numbered(newest.number())
                         .equals(Optional.of(newest))) {
             group.violate(new Violation(
-                    "I18",
+                    VOTERS_ARE_CONSISTENT,
                     group.nowMicros(),
                     node,
                     0,

@@ -1,5 +1,8 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
+import static org.kingcobra.sim.check.InvariantId.VOTES_ARE_KEPT;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -416,14 +419,21 @@ final class SimReplica {
         });
     }
 
-    /** Charges an answer to a fast read. I7: only a replica that knows all its ACCEPTs answers, and its mark covers them. */
+    /**
+     * Charges an answer to a fast read. The invariant {@code linearizability}: only a replica that knows all its
+     * ACCEPTs answers, and its mark covers them.
+     */
     void answersRead(ReadResponse answer) {
         ReadMark mark = answer.mark();
         costs.read(answer.result().isPresent() ? node().executor().readSteps() : 0);
         if (!group.isByzantine(replicaId) && (!takesPart() || mark.accepted() < highestAccepted)) {
             String fault = takesPart() ? "has sent an ACCEPT for " + highestAccepted : "does not take part";
             group.violate(new Violation(
-                    "I7", group.nowMicros(), replicaId, 0, "it answers a read with " + mark + ", but " + fault));
+                    LINEARIZABILITY,
+                    group.nowMicros(),
+                    replicaId,
+                    0,
+                    "it answers a read with " + mark + ", but " + fault));
         }
     }
 
@@ -470,8 +480,8 @@ final class SimReplica {
         public void send(int to, Message message) {
             if (isAlive()) {
                 if (!hasSynced && message instanceof Message.VoteMessage) { // A kill leaves readable, unsynced records.
-                    group.violate(
-                            new Violation("I15", group.nowMicros(), replicaId, 0, "it votes before its first sync"));
+                    group.violate(new Violation(
+                            VOTES_ARE_KEPT, group.nowMicros(), replicaId, 0, "it votes before its first sync"));
                 }
                 if (message instanceof Message.VoteMessage cast
                         && cast.vote().kind() == SignedKind.ACCEPT

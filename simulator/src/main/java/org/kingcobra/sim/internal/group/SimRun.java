@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -83,7 +85,7 @@ public final class SimRun {
         }
         converge(deadline);
         if (group.isDone() && !hasConverged()) {
-            group.violate(new Violation("I9", group.nowMicros(), Violation.NOWHERE, 0, standing()));
+            group.violate(new Violation(LIVENESS, group.nowMicros(), Violation.NOWHERE, 0, standing()));
         }
         checks.end();
         upgrade.ifPresent(SimUpgrade::end);
@@ -96,9 +98,9 @@ public final class SimRun {
     }
 
     /**
-     * The time by which every operation must end after the faults have ended, despite Byzantine replicas (I9). The timeout
-     * may have doubled to its maximum. Then f Byzantine leaders in a row may each use it up, and one more leader before and
-     * after them.
+     * The time by which every operation must end after the faults have ended, despite Byzantine replicas
+     * ({@code liveness}). The timeout may have doubled to its maximum. Then f Byzantine leaders in a row may each use
+     * it up, and one more leader before and after them.
      */
     private long deadlineMicros() {
         long timeouts = scenario.firstSize().f() + 3L;
@@ -119,7 +121,10 @@ public final class SimRun {
                         + geography.transferMicrosMax(2L * scenario.replicas() * SimClient.ENVELOPE_BYTES_MAX));
     }
 
-    /** I9 for the authority: each step has as long as a client's operation. Returns the deadline after the last. */
+    /**
+     * Checks {@code liveness} for the authority: each step has as long as a client's operation. Returns the deadline
+     * after the last.
+     */
     private long finish(OperatorScript operator) {
         long boundMicros = deadlineMicros() - scenario.healAtMicros();
         while (operator.awaited().isPresent()
@@ -128,7 +133,7 @@ public final class SimRun {
         }
         operator.awaited()
                 .ifPresent(what -> group.violate(new Violation(
-                        "I9",
+                        LIVENESS,
                         group.nowMicros(),
                         Violation.NOWHERE,
                         0,

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
+
 import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,8 +35,8 @@ import org.kingcobra.sim.report.Mark;
  * The operator of a rolling upgrade. It restarts each replica with the new release, and rolls some back for a while. It
  * orders the switch where a replica holds it up. Byzantine replicas announce drawn versions meanwhile.
  *
- * <p>It checks I22: a service switches only if all correct voters have had the new release, or a quorum and the authority
- * has ordered it. A correct replica stops only for such a switch.
+ * <p>It checks {@code version-switch}: a service switches only if all correct voters have had the new release, or a
+ * quorum and the authority has ordered it. A correct replica stops only for such a switch.
  */
 final class SimUpgrade implements Observer, OperatorScript {
     private static final int POLLS_PER_TIMEOUT = 4;
@@ -253,7 +255,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         group.reach(able < configuration.size().n() ? Mark.VERSION_ORDERED : Mark.VERSION_SWITCHED);
         if (able < needed) {
             group.violate(new Violation(
-                    "I22",
+                    VERSION_SWITCH,
                     group.nowMicros(),
                     replicaId,
                     sequence,
@@ -272,7 +274,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         stopped.stream()
                 .filter(replicaId -> !hasSwitched && !group.isByzantine(replicaId))
                 .forEach(replicaId -> group.violate(new Violation(
-                        "I22",
+                        VERSION_SWITCH,
                         group.nowMicros(),
                         replicaId,
                         0,

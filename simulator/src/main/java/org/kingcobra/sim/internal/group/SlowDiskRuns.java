@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.SLOW_DISK;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -19,7 +21,10 @@ import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.scenario.Scenario.Deployment;
 
-/** Runs whose only fault is one stalling or hung disk, and their invariant I34. Another fault could make the group need that disk. */
+/**
+ * Runs whose only fault is one stalling or hung disk, and their invariant {@code slow-disk}. Another fault could make
+ * the group need that disk.
+ */
 public final class SlowDiskRuns {
     private static final long TIMEOUT_MICROS = 1_000_000;
     private static final List<DiskFaultKind> KINDS = List.of(DiskFaultKind.STALLING, DiskFaultKind.HUNG);
@@ -143,7 +148,7 @@ public final class SlowDiskRuns {
         private void require(boolean holds, String otherwise) {
             if (!holds) {
                 group.violate(new Violation(
-                        "I34",
+                        SLOW_DISK,
                         group.nowMicros(),
                         slow,
                         0,

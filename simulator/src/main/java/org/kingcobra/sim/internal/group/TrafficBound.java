@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_TRAFFIC;
+
 import com.google.protobuf.ByteString;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,9 +15,9 @@ import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 /**
- * I29: with timely links and no faulty node, the replicas send each other at most n - 1 bytes for each byte that is
- * ordered or pending. Votes, heartbeats and leader changes have a budget. State transfer and answers do not count,
- * because their size depends on the service.
+ * Checks {@code bounded-traffic}: with timely links and no faulty node, the replicas send each other at most n - 1
+ * bytes for each byte that is ordered or pending. Votes, heartbeats and leader changes have a budget. State transfer
+ * and answers do not count, because their size depends on the service.
  */
 final class TrafficBound implements Observer {
     /** The budgets are for each replica and peer. This one covers votes, digests and requests for a batch. */
@@ -90,7 +92,7 @@ final class TrafficBound implements Observer {
         if (sentBytes > limit) {
             untilMicros = 0; // One report is enough.
             findings.accept(new Violation(
-                    "I29",
+                    BOUNDED_TRAFFIC,
                     sent.atMicros(),
                     Violation.NOWHERE,
                     sequence,

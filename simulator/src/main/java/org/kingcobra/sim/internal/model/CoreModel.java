@@ -1,5 +1,6 @@
 package org.kingcobra.sim.internal.model;
 
+import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
 import static org.kingcobra.sim.internal.model.CoreRefusal.require;
 
 import com.google.protobuf.ByteString;
@@ -31,6 +32,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Codec;
+import org.kingcobra.sim.check.InvariantId;
 
 /**
  * Predicts the reply to each core command, and the group's own state after each batch. Each command first passes all
@@ -38,7 +40,7 @@ import org.kingcobra.bft.state.Codec;
  */
 public final class CoreModel {
     /** The invariant that a difference from this model violates. */
-    public static final String INVARIANT = "I28";
+    public static final InvariantId INVARIANT = CORE_RULES;
 
     /**
      * A core command in its place in the order.

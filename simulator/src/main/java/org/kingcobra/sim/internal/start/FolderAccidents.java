@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.start;
 
+import static org.kingcobra.sim.check.InvariantId.SAFE_START;
+
 import com.google.common.collect.Streams;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -124,7 +126,10 @@ public final class FolderAccidents implements BootSite {
         story.add(voters + " voters and " + (ids.size() - voters) + " standbys, of which " + byzantine + " are faulty");
     }
 
-    /** Draws a group and its accidents, and runs them. The result is the first breach of I27, with the story as its details. */
+    /**
+     * Draws a group and its accidents, and runs them. The result is the first breach of {@code safe-start}, with the
+     * story as its details.
+     */
     public static Optional<Violation> run(RandomStream random, OrderSettings timers, Consumer<Mark> marks) {
         FolderAccidents accidents = new FolderAccidents(random, timers, marks);
         accidents.startAll();
@@ -136,8 +141,8 @@ public final class FolderAccidents implements BootSite {
             accidents.happen(last);
             accidents.startAll();
         }
-        return accidents.breach.map(
-                what -> new Violation("I27", accidents.queue.nowMicros(), Violation.NOWHERE, 0, what, accidents.story));
+        return accidents.breach.map(what ->
+                new Violation(SAFE_START, accidents.queue.nowMicros(), Violation.NOWHERE, 0, what, accidents.story));
     }
 
     private IntStream correct() {

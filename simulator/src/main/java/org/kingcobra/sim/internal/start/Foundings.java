@@ -20,7 +20,7 @@ import org.kingcobra.bft.model.Genesis;
 
 /**
  * The truth about all starts of one group: who has drawn each token, and which histories were founded. It judges proofs
- * without the shipped checks, and holds the parts of I27 that span several processes.
+ * without the shipped checks, and holds the parts of {@code safe-start} that span several processes.
  */
 final class Foundings {
     private static final int ENTRY_BYTES = 1 + BootToken.BYTES;

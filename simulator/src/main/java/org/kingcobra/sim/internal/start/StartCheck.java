@@ -27,9 +27,9 @@ import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.report.Mark;
 
 /**
- * I27 for one process: each rule of a start (docs/explanation/network.md), in both directions. An effect needs its
- * condition, by the frames that the process has got. After a tick, no condition may hold without its effect. These checks
- * hold under any number of faults.
+ * Checks {@code safe-start} for one process: each rule of a start (docs/explanation/network.md), in both directions. An
+ * effect needs its condition, by the frames that the process has got. After a tick, no condition may hold without its
+ * effect. These checks hold under any number of faults.
  */
 final class StartCheck {
     private final BootSite site;

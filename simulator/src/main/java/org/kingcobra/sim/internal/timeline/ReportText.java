@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.timeline;
 
+import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
+
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.kingcobra.bft.model.GroupSize;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.standalone.StandaloneWorkload;
 import org.kingcobra.sim.internal.timeline.FaultDescriptions.NodeNames;
@@ -58,12 +61,13 @@ public final class ReportText {
     /** The first violated invariant, with its name and statement. */
     public static String headline(SimReport report) {
         Violation first = report.violations().get(0);
-        return "violates " + first.label() + ": " + first.statement();
+        return "violates " + first.invariant() + ": " + first.invariant().statement();
     }
 
     /** One violation, with names for its node and time. */
     public static String line(Violation violation, int replicas) {
-        return violation.label() + " at " + NodeNames.time(violation.atMicros()) + ", " + where(violation, replicas);
+        return violation.invariant() + " at " + NodeNames.time(violation.atMicros()) + ", "
+                + where(violation, replicas);
     }
 
     /** A violation's node, sequence and text, without its time. */
@@ -113,7 +117,7 @@ public final class ReportText {
         }
         List<Violation> all = new ArrayList<>();
         List<Violation> further = new ArrayList<>();
-        Set<String> listed = new HashSet<>();
+        Set<InvariantId> listed = new HashSet<>();
         report.violations().forEach(violation -> (listed.add(violation.invariant()) ? all : further).add(violation));
         all.addAll(further);
         if (all.isEmpty()) {
@@ -126,19 +130,20 @@ public final class ReportText {
     /** The first violation with its details, and any exception. The others most often follow from it. */
     private void explained(int replicas) {
         Violation first = report.violations().get(0);
-        Set<String> further = new LinkedHashSet<>();
+        Set<InvariantId> further = new LinkedHashSet<>();
         for (Violation violation : report.violations()) {
-            boolean isNew = further.add(violation.label());
+            boolean isNew = further.add(violation.invariant());
             if (isNew
                     && (violation.equals(first)
-                            || (violation.invariant().equals("I17")
+                            || (violation.invariant() == SERVICE_NEVER_THROWS
                                     && !violation.details().isEmpty()))) {
                 lines.add(line(violation, replicas)).addAll(violation.details());
             }
         }
-        further.remove(first.label());
+        further.remove(first.invariant());
         if (!further.isEmpty()) {
-            lines.add("then violated: " + String.join(", ", further));
+            lines.add("then violated: "
+                    + further.stream().map(InvariantId::toString).collect(Collectors.joining(", ")));
         }
     }
 

@@ -57,7 +57,7 @@ final class TimelineRows {
                 violation.atMicros(),
                 violation.node(),
                 Kind.VIOLATES,
-                violation.label() + ", "
+                violation.invariant() + ", "
                         + ReportText.where(violation, report.scenario().replicas())
                         + violation.details().stream().map(line -> "\n" + line).collect(Collectors.joining()));
     }

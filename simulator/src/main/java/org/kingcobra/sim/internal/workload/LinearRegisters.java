@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.workload;
 
+import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
+
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,8 +29,8 @@ import org.kingcobra.sim.internal.check.Linearizability.Sequential;
 import org.kingcobra.sim.internal.check.Linearizability.Verdict;
 
 /**
- * I7 as clients see it: their history, with fast reads, is linearizable. An operation of a Byzantine client, or one
- * without a reply, may take effect at any time after it was signed.
+ * Checks {@code linearizability} as clients see it: their history, with fast reads, is linearizable. An operation of a
+ * Byzantine client, or one without a reply, may take effect at any time after it was signed.
  *
  * <p>Ordered operations must fit the group's order, so {@link OrderedRegister} allows them only in that order. The
  * search then only has to find the positions of the fast reads.
@@ -117,7 +119,7 @@ final class LinearRegisters implements Check {
             String what = verdict == Verdict.NOT_LINEARIZABLE
                     ? "the clients' history is not linearizable"
                     : "the search for a linearization of the clients' history has reached its limit";
-            findings.add(new Violation("I7", event.atMicros(), Violation.NOWHERE, 0, what));
+            findings.add(new Violation(LINEARIZABILITY, event.atMicros(), Violation.NOWHERE, 0, what));
         }
     }
 

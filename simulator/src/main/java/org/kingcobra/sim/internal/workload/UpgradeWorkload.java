@@ -132,7 +132,10 @@ public final class UpgradeWorkload implements Workload {
     }
 
     private final class Upgrading implements Session {
-        /** By tag, and then by first sequence, as the correct replicas report them. I22 judges these switches. */
+        /**
+         * By tag, and then by first sequence, as the correct replicas report them. The invariant {@code version-switch}
+         * judges these switches.
+         */
         private final Map<Integer, NavigableMap<Long, Integer>> versions = new TreeMap<>();
 
         @Override

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
+import static org.kingcobra.sim.check.InvariantId.FAULTS_ARE_REPORTED;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +17,10 @@ import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.SimEvent.Blamed;
 import org.kingcobra.sim.check.SimEvent.ReplyReceived;
 
-/** I11: the replicas that a client must blame. A false reply needs a valid signature, and f+1 replies against it. */
+/**
+ * Tests {@code faults-are-reported}: the replicas that a client must blame. A false reply needs a valid signature, and
+ * f+1 replies against it.
+ */
 class BlameTest {
     private static final int CLIENT = 4;
 
@@ -68,7 +73,7 @@ class BlameTest {
     }
 
     private boolean isOwed() {
-        return CheckFixture.ids(fixture.end()).contains("I11");
+        return CheckFixture.ids(fixture.end()).contains(FAULTS_ARE_REPORTED);
     }
 
     private void expectOwed(boolean expected) {

@@ -3,6 +3,9 @@ package org.kingcobra.sim.internal.check;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -40,7 +43,7 @@ class BrokenServiceTest {
     void theFirstDivergingCommandOfAServiceThatIsNotDeterministicIsNamedAndNoReplicaConvicted() {
         SimReport report = run(3);
         Violation first = report.violations().get(0);
-        assertEquals("I1", first.invariant(), report.violations().toString());
+        assertEquals(AGREEMENT, first.invariant(), report.violations().toString());
         assertTrue(first.what().startsWith("command "), first.what());
         assertTrue(first.what().contains(" of equal batches, operation "), first.what());
         assertTrue(first.what().contains("is the first to differ: replica "), first.what());
@@ -49,8 +52,7 @@ class BrokenServiceTest {
                         .endsWith(
                                 "the service is not deterministic or its snapshot is not all of it, and neither replica is to blame"));
         assertTrue(
-                report.violations().stream()
-                        .noneMatch(violation -> violation.invariant().equals("I10")),
+                report.violations().stream().noneMatch(violation -> violation.invariant() == NO_FALSE_ACCUSATION),
                 report.violations().toString());
     }
 
@@ -87,10 +89,10 @@ class BrokenServiceTest {
         for (Factory factory : List.<Factory>of(unused -> new Timed(), unused -> new Unordered())) {
             SimReport report = run(factory);
             Violation first = report.violations().get(0);
-            assertEquals("I1", first.invariant(), report.violations().toString());
+            assertEquals(AGREEMENT, first.invariant(), report.violations().toString());
             assertTrue(first.what().startsWith("command 0 of equal batches, operation 1 of client "), first.what());
             assertFalse(
-                    report.violations().toString().contains("I10"),
+                    report.violations().toString().contains("no-false-accusation"),
                     report.violations().toString());
         }
     }
@@ -105,16 +107,16 @@ class BrokenServiceTest {
             }
         });
         assertEquals(
-                "I1",
+                AGREEMENT,
                 report.violations().get(0).invariant(),
                 report.violations().toString());
         assertTrue(
                 report.violations().get(0).what().startsWith("command "),
                 report.violations().toString());
         assertEquals(1, diverged.size(), "noticed that they have diverged: " + diverged);
-        assertFalse(report.violations().toString().contains("I9"), "it was not repaired: " + report.violations());
+        assertFalse(report.violations().toString().contains("liveness"), "it was not repaired: " + report.violations());
         assertFalse(
-                report.violations().toString().contains("I10"),
+                report.violations().toString().contains("no-false-accusation"),
                 report.violations().toString());
         assertTrue(report.marks().has(Mark.STATE_TRANSFERRED));
     }
@@ -123,7 +125,8 @@ class BrokenServiceTest {
     void aServiceThatThrowsAtWhatHonestClientsAskIsFoundThoughAllReplicasDoSoAlike() {
         SimReport report = run(counter -> new Throwing());
         Violation first = report.violations().get(0);
-        assertEquals("I17", first.invariant(), report.violations().toString());
+        assertEquals(
+                SERVICE_NEVER_THROWS, first.invariant(), report.violations().toString());
         assertTrue(
                 first.what()
                         .matches("state-machine threw java.lang.IllegalStateException: full during operation \\d+ .*"),

@@ -37,6 +37,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.bft.state.Codec;
 import org.kingcobra.bft.state.ReplicatedCell;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.SimEvent.ReceivedFromFaulty;
@@ -213,8 +214,8 @@ final class CheckFixture {
     }
 
     /** Which invariants were violated. */
-    static Set<String> ids(List<Violation> violations) {
-        TreeSet<String> ids = new TreeSet<>();
+    static Set<InvariantId> ids(List<Violation> violations) {
+        TreeSet<InvariantId> ids = new TreeSet<>();
         violations.forEach(violation -> ids.add(violation.invariant()));
         return ids;
     }
@@ -268,7 +269,7 @@ final class CheckFixture {
     }
 
     /** Ends the run and demands that these were violated, and no others. */
-    void expect(String... invariants) {
+    void expect(InvariantId... invariants) {
         nowMicros += Completeness.REPORTED_WITHIN_MICROS;
         List<Violation> violations = end();
         assertEquals(Set.of(invariants), ids(violations), violations.toString());

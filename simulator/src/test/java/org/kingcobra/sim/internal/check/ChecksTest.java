@@ -2,8 +2,17 @@ package org.kingcobra.sim.internal.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+import static org.kingcobra.sim.check.InvariantId.DETERMINISM;
+import static org.kingcobra.sim.check.InvariantId.DURABILITY;
+import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
+import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+import static org.kingcobra.sim.check.InvariantId.VALIDITY;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -87,14 +96,14 @@ class ChecksTest {
                 "replica 1 executed a batch of 1 envelopes, replica 0 another one of 1",
                 violations.get(0).what());
         assertEquals(1, violations.get(0).node());
-        assertEquals("I1", violations.get(0).invariant());
+        assertEquals(AGREEMENT, violations.get(0).invariant());
     }
 
     @Test
     void aReplicaThatRestoresAnUnknownStateDisagrees() {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
         fixture.checks.on(new Restored(5, 1, 1, Digest.ZERO));
-        fixture.expect("I1");
+        fixture.expect(AGREEMENT);
     }
 
     @Test
@@ -111,7 +120,7 @@ class ChecksTest {
     void anOperationThatItsOwnerHasNotSignedMustNotBeExecuted() {
         fixture.executeEverywhere(fixture.secretly(fixture.alice, 1, 1));
         List<Violation> violations = fixture.end();
-        assertEquals(Set.of("I2"), CheckFixture.ids(violations));
+        assertEquals(Set.of(VALIDITY), CheckFixture.ids(violations));
         assertTrue(violations.get(0).what().contains("executed operation 1 of client "), violations.toString());
     }
 
@@ -121,7 +130,7 @@ class ChecksTest {
         fixture.executeEverywhere(envelope);
         Execution again = fixture.apply(0, envelope);
         fixture.publish(0, List.of(envelope), CheckFixture.saying(again, List.of(oneMore(again))));
-        assertEquals("I3", fixture.checks.violations().get(0).invariant());
+        assertEquals(EXACTLY_ONCE, fixture.checks.violations().get(0).invariant());
     }
 
     /** The reply that the counter would give had it counted once more. */
@@ -141,7 +150,7 @@ class ChecksTest {
         fixture.execute(1, envelope);
         fixture.execute(2, envelope);
         List<Violation> violations = fixture.end();
-        assertEquals("I6", violations.get(0).invariant(), violations.toString());
+        assertEquals(CORRECT_REPLIES, violations.get(0).invariant(), violations.toString());
         assertTrue(violations.get(0).what().endsWith("returned '2' instead of '1'"));
     }
 
@@ -149,14 +158,14 @@ class ChecksTest {
     void aClientThatAcceptsAnotherResultIsFound() {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
         answer(fixture.alice, 1, "7");
-        fixture.expect("I6");
+        fixture.expect(CORRECT_REPLIES);
     }
 
     @Test
     void aClientThatAcceptsAReplyToAnUnexecutedOperationIsFound() {
         fixture.signed(fixture.alice, 1, 1);
         answer(fixture.alice, 1, "1");
-        fixture.expect("I6");
+        fixture.expect(CORRECT_REPLIES);
     }
 
     @Test
@@ -170,7 +179,7 @@ class ChecksTest {
         answer(fixture.alice, 1, "2");
         fixture.nowMicros = 30;
         answer(fixture.bob, 1, "1");
-        fixture.expect("I7");
+        fixture.expect(LINEARIZABILITY);
     }
 
     @Test
@@ -180,7 +189,7 @@ class ChecksTest {
         fixture.execute(1, envelope);
         answer(fixture.alice, 1, "1");
         List<Violation> violations = fixture.end();
-        assertEquals(Set.of("I8"), CheckFixture.ids(violations));
+        assertEquals(Set.of(DURABILITY), CheckFixture.ids(violations));
         assertEquals(2, violations.get(0).node());
     }
 
@@ -188,7 +197,7 @@ class ChecksTest {
     void anOperationThatDoesNotEndIsFound() {
         fixture.checks.on(new RunEnded(99, List.of(), List.of(new Unanswered(4, 3, 7))));
         assertEquals(
-                "I9 liveness at 99 us, node 4: operation 3 has waited since 7 us and everything is healed",
+                "liveness at 99 us, node 4: operation 3 has waited since 7 us and everything is healed",
                 fixture.checks.violations().get(0).toString());
     }
 
@@ -196,7 +205,7 @@ class ChecksTest {
     void evidenceAgainstACorrectReplicaIsFound() {
         Vote one = fixture.vote(1, SignedKind.WRITE, "a");
         fixture.checks.on(new Reported(1, 0, new Evidence.Equivocation(one, fixture.vote(1, SignedKind.WRITE, "b"))));
-        fixture.expect("I10");
+        fixture.expect(NO_FALSE_ACCUSATION);
     }
 
     @ParameterizedTest
@@ -213,16 +222,16 @@ class ChecksTest {
                 new Message.VoteMessage(fixture.vote(1, SignedKind.ACCEPT, "a")),
                 new Message.StopData(new Message.SignedStopData(later, body)));
         fixture.sent(1, 1, pair.get(isAcceptFirst ? 0 : 1));
-        assertFalse(CheckFixture.ids(fixture.checks.violations()).contains("I10"));
+        assertFalse(CheckFixture.ids(fixture.checks.violations()).contains(NO_FALSE_ACCUSATION));
         fixture.sent(2, 1, pair.get(isAcceptFirst ? 1 : 0));
-        assertTrue(CheckFixture.ids(fixture.checks.violations()).contains("I10"));
+        assertTrue(CheckFixture.ids(fixture.checks.violations()).contains(NO_FALSE_ACCUSATION));
     }
 
     @Test
     void evidenceThatDoesNotVerifyIsFound() {
         Vote one = fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a");
         fixture.checks.on(new Reported(1, 0, new Evidence.Equivocation(one, one)));
-        fixture.expect("I10");
+        fixture.expect(NO_FALSE_ACCUSATION);
     }
 
     @Test
@@ -235,7 +244,7 @@ class ChecksTest {
                 CheckFixture.SLOT,
                 batch.digest());
         fixture.checks.on(new Reported(1, 0, new Evidence.ForgedEnvelope(proposal, batch, 0)));
-        assertEquals(Set.of("I10"), CheckFixture.ids(fixture.checks.violations()));
+        assertEquals(Set.of(NO_FALSE_ACCUSATION), CheckFixture.ids(fixture.checks.violations()));
     }
 
     @Test
@@ -249,7 +258,7 @@ class ChecksTest {
     @Test
     void aClientsProofAgainstACorrectReplicaIsFound() {
         fixture.checks.on(new Blamed(1, 4, blame(0, ReplicaFault.Kind.CONTRADICTS_ITS_BATCH)));
-        fixture.expect("I10");
+        fixture.expect(NO_FALSE_ACCUSATION);
     }
 
     @Test
@@ -268,7 +277,7 @@ class ChecksTest {
     @Test
     void memoryUseBeyondItsLimitIsFound() {
         fixture.checks.on(new UsageSampled(1, 0, new ResourceUsage(17, 0, 0)));
-        fixture.expect("I13");
+        fixture.expect(BOUNDED_RESOURCES);
         assertEquals(1, fixture.checks.violations().size());
         fixture.checks.on(new UsageSampled(1, 1, new ResourceUsage(0, 21, 0)));
         fixture.checks.on(new UsageSampled(1, 2, new ResourceUsage(0, 0, 9)));
@@ -287,7 +296,7 @@ class ChecksTest {
         fixture.checks.on(new UsageSampled(3, 0, behindTwo));
         assertEquals(List.of(), fixture.checks.violations());
         fixture.checks.on(new UsageSampled(4, 0, new ResourceUsage(0, 41, 0)));
-        fixture.expect("I13");
+        fixture.expect(BOUNDED_RESOURCES);
         fixture.checks.on(new CheckpointStable(5, 0, 16));
         fixture.checks.on(new UsageSampled(5, 0, behindTwo));
         assertEquals(2, fixture.checks.violations().size());
@@ -297,7 +306,7 @@ class ChecksTest {
     void theMemoryOfAnAmnesiacReplicaIsBoundedToo() {
         fixture.amnesiac.add(0);
         fixture.checks.on(new UsageSampled(1, 0, new ResourceUsage(17, 0, 0)));
-        fixture.expect("I13");
+        fixture.expect(BOUNDED_RESOURCES);
     }
 
     @Test
@@ -305,7 +314,7 @@ class ChecksTest {
         fixture.executeEverywhere(fixture.signed(fixture.alice, 1, 1));
         fixture.hide(1);
         List<Violation> violations = fixture.end();
-        assertEquals(Set.of("I1"), CheckFixture.ids(violations));
+        assertEquals(Set.of(AGREEMENT), CheckFixture.ids(violations));
         assertTrue(
                 violations.get(0).what().startsWith("replica 1 and replica 0 end with different states"),
                 violations.toString());
@@ -317,7 +326,7 @@ class ChecksTest {
         fixture.checks.on(new Suspected(1, CheckFixture.FAULTY, 0, "says so"));
         fixture.expect();
         fixture.checks.on(new Suspected(2, 0, 1, "gave a false piece"));
-        fixture.expect("I10");
+        fixture.expect(NO_FALSE_ACCUSATION);
     }
 
     @Test
@@ -328,14 +337,14 @@ class ChecksTest {
         fixture.expect();
         fixture.deceived.clear();
         fixture.checks.on(new Suspected(2, 0, 1, "says so"));
-        fixture.expect("I10");
+        fixture.expect(NO_FALSE_ACCUSATION);
     }
 
     @Test
     void aReplicaThatDivergesIsFoundAndMustBeRepaired() {
         fixture.checks.on(new Diverged(1, 0, 8));
         fixture.checks.on(new Restored(2, 0, 0, Digest.ZERO));
-        fixture.expect("I1", "I9");
+        fixture.expect(AGREEMENT, LIVENESS);
     }
 
     @Test
@@ -343,7 +352,8 @@ class ChecksTest {
         Digest other = Digest.of(ByteString.EMPTY);
         assertEquals(Optional.empty(), Determinism.compare(other, other));
         assertEquals(
-                "I14", Determinism.compare(Digest.ZERO, other).orElseThrow().invariant());
+                DETERMINISM,
+                Determinism.compare(Digest.ZERO, other).orElseThrow().invariant());
     }
 
     @Test
@@ -352,6 +362,5 @@ class ChecksTest {
             fixture.checks.on(new UsageSampled(i, 0, new ResourceUsage(17, 0, 0)));
         }
         assertEquals(Violations.EACH_MAX, fixture.checks.violations().size());
-        assertThrows(IllegalArgumentException.class, () -> new Violation("I99", 0, 0, 0, "of nothing"));
     }
 }

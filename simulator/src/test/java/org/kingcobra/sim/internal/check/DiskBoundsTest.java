@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.kingcobra.sim.check.SimEvent.UsageSampled;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.kernel.SimDisk;
 
-/** I13 for the disk of replica 0, on which checkpoints should free space. */
+/** Tests {@code bounded-resources} for the disk of replica 0, on which checkpoints should free space. */
 class DiskBoundsTest {
     private static final ByteString RECORD = ByteString.copyFrom(new byte[100]);
     private static final ResourceUsage NOTHING = new ResourceUsage(0, 0, 0);
@@ -67,7 +68,7 @@ class DiskBoundsTest {
     private void expectOnly(String what) {
         List<Violation> violations = fixture.checks.violations();
         assertTrue(!violations.isEmpty(), "nothing was found");
-        assertEquals("I13", violations.get(0).invariant());
+        assertEquals(BOUNDED_RESOURCES, violations.get(0).invariant());
         assertTrue(violations.get(0).what().contains(what), violations.toString());
     }
 

@@ -24,7 +24,10 @@ import org.kingcobra.sim.check.SimEvent.RequestArrived;
 import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 
-/** I18 and I19: the voters' common rules, and leaders that are replaced without a reason. Replica 0 leads first. */
+/**
+ * Tests {@code voters-are-consistent} and {@code no-needless-leader-change}: the voters' common rules, and leaders that
+ * are replaced without a reason. Replica 0 leads first.
+ */
 class LeadershipTest {
     private static final long TIMEOUT = CheckFixture.SETTINGS.leaderTimeoutMicros();
 
@@ -82,7 +85,7 @@ class LeadershipTest {
         fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, fixture.signed(fixture.alice, 1, 1)));
         fixture.nowMicros += TIMEOUT / 2;
         suspect(1, 1);
-        expect("I19 no-needless-leader-change at " + TIMEOUT / 2 + " us, node 1: replica 1 suspects the leader");
+        expect("no-needless-leader-change at " + TIMEOUT / 2 + " us, node 1: replica 1 suspects the leader");
     }
 
     @Test
@@ -94,7 +97,7 @@ class LeadershipTest {
         fixture.checks.on(new RequestArrived(fixture.nowMicros, 1, envelope)); // again, as clients do
         fixture.nowMicros += 2 * TIMEOUT;
         suspect(1, 1);
-        expect("I19");
+        expect("no-needless-leader-change");
     }
 
     @Test
@@ -188,7 +191,7 @@ class LeadershipTest {
         expect();
         judge(2, Verdict.INVALID);
         expect(
-                "I18 voters-are-consistent at 0 us, node 2, sequence 3: replica 2 takes a batch for INVALID, and replica 0 for VALID");
+                "voters-are-consistent at 0 us, node 2, sequence 3: replica 2 takes a batch for INVALID, and replica 0 for VALID");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package org.kingcobra.sim.internal.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.sim.check.InvariantId.FAULTS_ARE_REPORTED;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.kingcobra.sim.check.SimEvent.Crashed;
 import org.kingcobra.sim.check.SimEvent.Reported;
 import org.kingcobra.sim.check.SimEvent.Started;
 
-/** I11: the faults that a correct replica must report, and those that it need not. */
+/** Tests {@code faults-are-reported}: the faults that a correct replica must report, and those that it need not. */
 class ReportsTest {
     private final CheckFixture fixture = new CheckFixture();
 
@@ -26,7 +27,7 @@ class ReportsTest {
     void aReplicaThatReceivesTwoVotesMustReportTheirSigner() {
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
-        fixture.expect("I11");
+        fixture.expect(FAULTS_ARE_REPORTED);
     }
 
     @Test
@@ -63,7 +64,7 @@ class ReportsTest {
         hear(0, other);
         fixture.checks.on(new Reported(1, CheckFixture.FAULTY, new Evidence.Equivocation(one, other)));
         fixture.checks.on(new Reported(1, 1, new Evidence.Equivocation(one, other)));
-        fixture.expect("I11");
+        fixture.expect(FAULTS_ARE_REPORTED);
     }
 
     @Test
@@ -71,7 +72,7 @@ class ReportsTest {
         fixture.amnesiac.add(0);
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
-        fixture.expect("I11");
+        fixture.expect(FAULTS_ARE_REPORTED);
     }
 
     @Test
@@ -80,7 +81,7 @@ class ReportsTest {
         begin(0);
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "a"));
         hear(0, fixture.vote(CheckFixture.FAULTY, SignedKind.WRITE, "b"));
-        fixture.expect("I11");
+        fixture.expect(FAULTS_ARE_REPORTED);
     }
 
     private void begin(int replicaId) {
@@ -101,7 +102,7 @@ class ReportsTest {
     void aLeaderThatProposesTwiceMustBeReported() {
         propose(0, fixture.signed(fixture.alice, 1, 1));
         propose(0, fixture.signed(fixture.bob, 1, 1));
-        fixture.expect("I11");
+        fixture.expect(FAULTS_ARE_REPORTED);
     }
 
     @Test
@@ -125,7 +126,7 @@ class ReportsTest {
     @Test
     void aReplicaThatJudgesAForgedEnvelopeMustReportItsProposer() {
         propose(0, forged());
-        fixture.expect("I11");
+        fixture.expect(FAULTS_ARE_REPORTED);
     }
 
     @Test

@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.check;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.VOTES_ARE_KEPT;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -21,7 +22,7 @@ import org.kingcobra.sim.check.SimEvent.RequestArrived;
 import org.kingcobra.sim.check.SimEvent.Started;
 import org.kingcobra.sim.check.Violation;
 
-/** I15, with hand-written votes of four replicas, of which the last is faulty. */
+/** Tests {@code votes-are-kept}, with hand-written votes of four replicas, of which the last is faulty. */
 class VoteSafetyCheckTest {
     private final CheckFixture fixture = new CheckFixture();
 
@@ -93,7 +94,7 @@ class VoteSafetyCheckTest {
                 .filter(found -> !found.what().contains("has signed two different WRITEs"))
                 .toList();
         assertEquals(1, violations.size(), violations.toString());
-        assertEquals("I15", violations.get(0).invariant());
+        assertEquals(VOTES_ARE_KEPT, violations.get(0).invariant());
         assertTrue(violations.get(0).what().contains(what), violations.toString());
     }
 

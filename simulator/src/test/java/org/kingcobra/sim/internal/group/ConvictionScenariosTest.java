@@ -30,7 +30,10 @@ import org.kingcobra.sim.scenario.ClientLoad;
 import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 
-/** Groups with standbys, in which only the shipped replicas and clients act on proof. I24 checks each replacement. */
+/**
+ * Groups with standbys, in which only the shipped replicas and clients act on proof. The invariant
+ * {@code no-false-conviction} checks each replacement.
+ */
 @Tag("full")
 class ConvictionScenariosTest {
     private static final long HEAL_MICROS = 3_000_000;

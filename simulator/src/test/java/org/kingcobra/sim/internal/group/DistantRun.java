@@ -1,6 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -109,7 +110,7 @@ final class DistantRun implements Workload, Session {
         } else if (event instanceof SimEvent.Sent sent) {
             replicaBytes.merge(TrafficBound.kind(sent.message()), sizes.wireBytes(sent.message()), Long::sum);
         } else if (event instanceof SimEvent.Failed failed) {
-            group.violate(new Violation("I0", event.atMicros(), failed.replicaId(), 0, failed.error()));
+            group.violate(new Violation(NO_LIBRARY_BUG, event.atMicros(), failed.replicaId(), 0, failed.error()));
         }
     }
 

@@ -54,7 +54,10 @@ class DrawsTest {
         assertEquals(List.of(0L, 0L), lacking, "its operation, and the one that ends the run");
     }
 
-    /** One envelope here takes longer than the leader timeout. I25 and I26 judge the run. */
+    /**
+     * One envelope here takes longer than the leader timeout. The invariant {@code full-terms} and {@code fair-shares}
+     * judge the run.
+     */
     @Test
     void expensiveEnvelopesCostNoLeaderItsTerm() {
         SimReport report =

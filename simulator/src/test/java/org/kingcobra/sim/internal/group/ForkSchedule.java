@@ -1,5 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import com.google.protobuf.ByteString;
@@ -205,7 +207,7 @@ final class ForkSchedule {
                 group.after(0, () -> {
                     if (group.disk(replicaId).files().stream().noneMatch(file -> file.startsWith("diverged-"))) {
                         violations.add(new Violation(
-                                "I13",
+                                BOUNDED_RESOURCES,
                                 event.atMicros(),
                                 replicaId,
                                 event.sequence(),

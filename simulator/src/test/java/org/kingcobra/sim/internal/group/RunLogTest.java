@@ -2,6 +2,8 @@ package org.kingcobra.sim.internal.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.VALIDITY;
 
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
@@ -52,10 +54,10 @@ class RunLogTest {
 
     @Test
     void theViolatedInvariantIsHashedAndItsTextIsNot() {
-        Digest violated = hash(log -> log.violate(new Violation("I1", 1, 0, 0, "one")));
+        Digest violated = hash(log -> log.violate(new Violation(AGREEMENT, 1, 0, 0, "one")));
         assertNotEquals(hash(log -> {}), violated);
-        assertNotEquals(hash(log -> log.violate(new Violation("I2", 1, 0, 0, "one"))), violated);
-        assertEquals(hash(log -> log.violate(new Violation("I1", 1, 0, 0, "another"))), violated);
+        assertNotEquals(hash(log -> log.violate(new Violation(VALIDITY, 1, 0, 0, "one"))), violated);
+        assertEquals(hash(log -> log.violate(new Violation(AGREEMENT, 1, 0, 0, "another"))), violated);
     }
 
     @Test

@@ -3,6 +3,8 @@ package org.kingcobra.sim.internal.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_CONVICTION;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -126,7 +128,8 @@ class SimClientTest {
         checks.end();
         assertTrue(
                 group.violations().stream()
-                        .noneMatch(found -> List.of("I10", "I24").contains(found.invariant())),
+                        .noneMatch(found -> List.of(NO_FALSE_ACCUSATION, NO_FALSE_CONVICTION)
+                                .contains(found.invariant())),
                 () -> group.violations().toString());
         assertEquals(
                 faulty, group.replica(0).executor().orElseThrow().faultRecord().convictedVoters());

@@ -2,6 +2,7 @@ package org.kingcobra.sim.internal.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
 
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,7 @@ class SimGroupTest {
         });
         assertTrue(group.run(HOUR_MICROS));
         List<String> own = violations(group).stream()
-                .filter(found -> found.invariant().equals("I0"))
+                .filter(found -> found.invariant() == NO_LIBRARY_BUG)
                 .map(Violation::what)
                 .toList();
         assertEquals(List.of("library bug: a slip that shows in replica 2 only"), own);

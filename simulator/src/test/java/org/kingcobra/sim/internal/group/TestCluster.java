@@ -283,7 +283,7 @@ public final class TestCluster {
         return states.stable(replicaId);
     }
 
-    /** Bytes of the files on its disk, without the ring of votes, whose own bound I13 checks. */
+    /** Bytes of the files on its disk, without the ring of votes, whose own bound {@code bounded-resources} checks. */
     public long diskBytes(int replicaId) {
         return group.disk(replicaId).use().bytes()
                 - group.disk(replicaId).ringUse().bytes();

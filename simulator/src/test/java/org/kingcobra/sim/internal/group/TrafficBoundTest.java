@@ -1,6 +1,7 @@
 package org.kingcobra.sim.internal.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_TRAFFIC;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -13,13 +14,14 @@ import org.kingcobra.bft.internal.envelope.Envelope;
 import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.internal.kernel.SimMessage;
 
 class TrafficBoundTest {
     private static final ByteString BODY = ByteString.copyFrom(new byte[256 << 10]);
 
-    private final List<String> found = new ArrayList<>();
+    private final List<InvariantId> found = new ArrayList<>();
     private final TrafficBound bound = new TrafficBound(4, 8, 1_000, violation -> found.add(violation.invariant()));
 
     private void send(long atMicros, int from, int copies) {
@@ -38,7 +40,7 @@ class TrafficBoundTest {
         assertEquals(List.of(), found);
 
         send(0, 2, 1);
-        assertEquals(List.of("I29"), found);
+        assertEquals(List.of(BOUNDED_TRAFFIC), found);
     }
 
     @Test

@@ -20,7 +20,7 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
 import org.kingcobra.sim.Counting;
 import org.kingcobra.sim.Simulation;
-import org.kingcobra.sim.check.Violation;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment;
 import org.kingcobra.sim.internal.timeline.Timeline.Moment.Kind;
 import org.kingcobra.sim.internal.timeline.TimelineRows.TimelineRow;
@@ -112,16 +112,15 @@ class TimelineTest {
                 .findFirst()
                 .orElseThrow();
         assertTrue(first.what().matches("executes 1 .*, unlike replica [0-3]"), first.what());
-        assertEquals("violates I1 agreement: correct replicas agree, batch by batch", ReportText.headline(report));
+        assertEquals("violates agreement: correct replicas agree, batch by batch", ReportText.headline(report));
     }
 
     @Test
     void eachInvariantIsDocumented() throws IOException {
         String documented = Files.readString(
                 Path.of("").toAbsolutePath().resolveSibling("docs/reference/invariants-and-faults.md"));
-        for (int i = 0; i <= Violation.LAST_INVARIANT; i++) {
-            Violation sample = new Violation("I" + i, 0, 0, 0, "");
-            String line = "| " + sample.label().replace(" ", " `") + "` | " + sample.statement() + " |";
+        for (InvariantId invariant : InvariantId.values()) {
+            String line = "| `" + invariant + "` | " + invariant.statement() + " |";
             assertTrue(documented.contains(line), line);
         }
     }

@@ -41,7 +41,7 @@ record Schedules(
         int spareReplicas,
         int standbys,
         String geography) {
-    /** One in this many schedules runs twice, and must produce the same trace (I14). */
+    /** One in this many schedules runs twice, and must produce the same trace ({@code determinism}). */
     private static final int TWICE_EVERY = 256;
 
     /** The names that {@code --workload} takes. */

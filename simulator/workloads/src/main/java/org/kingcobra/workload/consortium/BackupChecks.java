@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
+
 import com.google.common.base.Ticker;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
@@ -38,7 +40,10 @@ import org.kingcobra.sim.internal.kernel.SimDisk;
 import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.FactoringApi.ListStamps;
 
-/** I30 for backups and replicas' folders: they give a true state with every answered command, and an altered one is refused. */
+/**
+ * Checks {@code true-records} for backups and replicas' folders: they give a true state with every answered command,
+ * and an altered one is refused.
+ */
 final class BackupChecks {
     private static final int ALTERATIONS = 2;
 
@@ -112,7 +117,7 @@ final class BackupChecks {
                 .take(file, Duration.ofMinutes(20));
         Breach.unless(
                 backup.sequence() >= answered && backup.bytes() == Files.size(file),
-                "I30",
+                TRUE_RECORDS,
                 "%s lacks batch %s, or has another size",
                 backup,
                 answered);
@@ -151,11 +156,11 @@ final class BackupChecks {
             Breach.unless(
                     before.equals(
                             Set.copyOf(MoreFiles.listFiles(group.founding().keyFolder()))),
-                    "I30",
+                    TRUE_RECORDS,
                     "a failed backup leaves or removes a file");
             return;
         }
-        throw new Breach("I30", "a backup is taken " + when);
+        throw new Breach(TRUE_RECORDS, "a backup is taken " + when);
     }
 
     /** A restore executes the batches after the checkpoint again, and must warn if the release answers them differently. */
@@ -170,7 +175,7 @@ final class BackupChecks {
             stored.restore(group.oracle.release(Factoring.NEWEST, Hotfix.OF_ANSWERS), rebuilt);
             Breach.unless(
                     rebuilt.firstDifference().isPresent(),
-                    "I30",
+                    TRUE_RECORDS,
                     "a copy is restored with other answers, and without a warning");
         }
     }
@@ -182,7 +187,7 @@ final class BackupChecks {
         } catch (IOException | MalformedStateException e) {
             return;
         }
-        throw new Breach("I30", what + " is accepted");
+        throw new Breach(TRUE_RECORDS, what + " is accepted");
     }
 
     private void checkSource(Path source, long sequence) throws IOException, MalformedStateException {
@@ -200,20 +205,20 @@ final class BackupChecks {
                                 .chain()
                                 .newest()
                                 .equals(group.config().chain().newest()),
-                "I30",
+                TRUE_RECORDS,
                 "a copy of the group describes it falsely");
         Breach.unless(
                 restored.executor().sequence() == sequence
                         && stored.sequence() == sequence
                         && stored.votedSequence() >= sequence
                         && rebuilt.firstDifference().isEmpty(),
-                "I30",
+                TRUE_RECORDS,
                 "a copy of batch %s claims batch %s, gives batch %s, and differs at %s",
                 sequence,
                 stored.sequence(),
                 restored.executor().sequence(),
                 rebuilt.firstDifference());
-        group.oracle.checkState(restored.executor(), "I30", "a restored copy");
+        group.oracle.checkState(restored.executor(), TRUE_RECORDS, "a restored copy");
         if (sequence == group.oracle.reference().sequence()) {
             group.oracle.checkRead(restored.executor(), ClientId.AUTHORITY, STAMPS);
         }
@@ -226,7 +231,7 @@ final class BackupChecks {
                                 || Objects.equals(
                                         then.roots().get(one.name()),
                                         part.stateRoots().get(one.name()))),
-                "I30",
+                TRUE_RECORDS,
                 "the checkpoint of one service is false or old");
     }
 
@@ -278,12 +283,13 @@ final class BackupChecks {
         Succession from = group.founding().succession().orElseThrow();
         long chosen = new StoredGroup(lostFolders, Optional.of(GroupRecord.of(from.predecessor())), Optional.empty())
                 .sequence();
-        Breach.unless(chosen == from.sequence(), "I30", "the lost group's folders claim batch %s", chosen);
+        Breach.unless(chosen == from.sequence(), TRUE_RECORDS, "the lost group's folders claim batch %s", chosen);
         try {
             throw new Breach(
-                    "I30", "the folders of two groups pass for history " + new StoredGroup(lostFolders).historyId());
+                    TRUE_RECORDS,
+                    "the folders of two groups pass for history " + new StoredGroup(lostFolders).historyId());
         } catch (IOException e) {
-            Breach.unless(String.valueOf(e.getMessage()).contains("several histories"), "I30", "%s", e);
+            Breach.unless(String.valueOf(e.getMessage()).contains("several histories"), TRUE_RECORDS, "%s", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.ONE_VOTE;
 
 import com.google.common.collect.Lists;
 import java.time.Instant;
@@ -63,7 +64,7 @@ final class Cards {
         return requireNonNull(holders.get(replicaKey));
     }
 
-    /** I32: each voter belongs to a party of the configuration, and no two belong to the same. */
+    /** Checks {@code one-vote}: each voter belongs to a party of the configuration, and no two belong to the same. */
     void checkVotes(Configuration configuration) {
         List<String> voting = Lists.transform(
                 configuration.voters(),
@@ -71,7 +72,7 @@ final class Cards {
         Breach.unless(
                 Set.copyOf(voting).size() == voting.size()
                         && configuration.parties().values().containsAll(voting),
-                "I32",
+                ONE_VOTE,
                 "the votes of configuration %s belong to %s",
                 configuration.number(),
                 voting);

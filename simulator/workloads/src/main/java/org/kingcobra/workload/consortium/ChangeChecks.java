@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
+
 import com.google.common.collect.Maps;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -42,7 +44,8 @@ final class ChangeChecks {
                 .iterator();
         for (String flaw : flawed.keySet()) {
             Reply reply = replies.next();
-            Breach.unless(reply.is(CoreStatus.RECONFIGURATION_REFUSED), "I28", "a change that %s gets %s", flaw, reply);
+            Breach.unless(
+                    reply.is(CoreStatus.RECONFIGURATION_REFUSED), CORE_RULES, "a change that %s gets %s", flaw, reply);
         }
     }
 

@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
+
 import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;
@@ -186,10 +188,13 @@ final class Commerce {
         serveBystander();
     }
 
-    /** I31: the bystander gets new money, pays and buys from the honest seller after at most one silent party. */
+    /**
+     * Checks {@code party-shares}: the bystander gets new money, pays and buys from the honest seller after at most one
+     * silent party.
+     */
     void serveBystander() {
         Reply minted = merchants.govern(new MintAmount(8_888, bystander.id()));
-        Breach.unless(minted.isDone(), "I31", "the parties cannot mint: %s", minted);
+        Breach.unless(minted.isDone(), PARTY_SHARES, "the parties cannot mint: %s", minted);
 
         RequestId id =
                 merchants.demand(bystander, new Buy(SHOP, SHOP_PRICE, "order")).request();

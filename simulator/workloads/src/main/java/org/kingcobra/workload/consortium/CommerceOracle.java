@@ -1,6 +1,10 @@
 package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
+import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
@@ -139,7 +143,7 @@ final class CommerceOracle {
         });
         Breach.unless(
                 expected.statusName().equals(reply.statusName()),
-                "I6",
+                CORRECT_REPLIES,
                 "a key of %s got %s instead of %s for %s",
                 purses.partyOf(client),
                 reply.statusName(),
@@ -150,7 +154,7 @@ final class CommerceOracle {
         }
     }
 
-    /** I31: full tables may refuse only the escrows of a buyer that may be beyond its share. */
+    /** Checks {@code party-shares}: full tables may refuse only the escrows of a buyer that may be beyond its share. */
     private boolean mayBeRefused(ClientId client, Object request, Reply reply, BatchExecutor state) {
         if (!purses.parties.containsKey(client) || request instanceof Mint) {
             return !reply.isDone();
@@ -161,7 +165,7 @@ final class CommerceOracle {
                 request instanceof Deliver goods
                         ? mayLackRoom(goods.request().buyer(), 1, state)
                         : request instanceof Buy && mayLackRoom(client, 0, state),
-                "I31",
+                PARTY_SHARES,
                 "%s is within its share, and gets %s for %s",
                 purses.partyOf(client),
                 reply,
@@ -250,7 +254,7 @@ final class CommerceOracle {
                         actual);
             }
         }
-        Breach.unless(settled.isEmpty(), "I20", "no event announces %s", settled);
+        Breach.unless(settled.isEmpty(), DEADLINES_ARE_MET, "no event announces %s", settled);
         if (!sent.isEmpty() && (hasChanged || hasAdvanced)) {
             compareSales(state);
             compareMoney(state);
@@ -262,7 +266,7 @@ final class CommerceOracle {
         ModelSales.Sale sale = market.sale(id);
         Breach.unless(
                 sale.stage() == stage && sale.dueMicros() <= market.nowMicros.get(),
-                "I20",
+                DEADLINES_ARE_MET,
                 "a timer ends %s too early",
                 id);
         return sale;
@@ -279,7 +283,7 @@ final class CommerceOracle {
             long lateMicros = sale.stage() == ModelSales.SaleStage.DELIVERED ? ModelDelays.AGE_MICROS_MAX : 0;
             Breach.unless(
                     sale.dueMicros() > state.agreedTimeMicros() - lateMicros || hasOverdueWork(state),
-                    "I20",
+                    DEADLINES_ARE_MET,
                     "%s outlasts its deadline",
                     id);
             if (sale.stage() == ModelSales.SaleStage.ORDERED) {
@@ -318,7 +322,11 @@ final class CommerceOracle {
                     key,
                     List.of(purses.free.of(key), market.escrowed(key)),
                     List.of(ledger.balance(key), ledger.stake(key) - ledger.balance(key)));
-            Breach.unless(!isIdle || purses.owed.of(key) == 0, "I20", "the court does not pay its debt to %s", key);
+            Breach.unless(
+                    !isIdle || purses.owed.of(key) == 0,
+                    DEADLINES_ARE_MET,
+                    "the court does not pay its debt to %s",
+                    key);
             if (purses.bonds.of(key) > 0) {
                 MemberRecord record = court.record(key);
                 expect(
@@ -361,19 +369,25 @@ final class CommerceOracle {
                 Services.entries(requireNonNull(venue.state().servicesInForce().get(Court.NAME)))
                         .noneMatch(entry -> entry.collection().startsWith("warranties")
                                 && entry.value().equals(0L)),
-                "I13",
+                BOUNDED_RESOURCES,
                 "the court keeps a sum without warranties");
         Breach.unless(
                 market.sales.values().stream().anyMatch(sale -> sale.stage() == ModelSales.SaleStage.DISPUTED)
                         || Services.entries(requireNonNull(
                                         venue.state().servicesInForce().get(Court.NAME)))
                                 .noneMatch(entry -> entry.collection().equals("fees")),
-                "I13",
+                BOUNDED_RESOURCES,
                 "the court keeps the fees of a closed case");
     }
 
     private static void expect(String what, Object owner, Object expected, Object actual) {
         Breach.unless(
-                expected.equals(actual), "I20", "%s of %s should be %s instead of %s", what, owner, expected, actual);
+                expected.equals(actual),
+                DEADLINES_ARE_MET,
+                "%s of %s should be %s instead of %s",
+                what,
+                owner,
+                expected,
+                actual);
     }
 }

@@ -1,5 +1,10 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_CONVICTION;
+import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
+import static org.kingcobra.sim.check.InvariantId.VERSION_SWITCH;
+
 import com.google.common.base.Ascii;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -156,7 +161,12 @@ final class ConsortiumLife implements AutoCloseable {
         }
         trade();
         List<String> recorded = Lists.transform(oracle.reference().faultRecord().convictions(), Conviction::party);
-        Breach.unless(recorded.equals(convicted), "I24", "the record convicts %s instead of %s", recorded, convicted);
+        Breach.unless(
+                recorded.equals(convicted),
+                NO_FALSE_CONVICTION,
+                "the record convicts %s instead of %s",
+                recorded,
+                convicted);
         commerce.ifPresent(Commerce::close);
         decisions.check(group);
         settings.check(group);
@@ -233,7 +243,7 @@ final class ConsortiumLife implements AutoCloseable {
         for (int checkpoints = 0; machine.historyFrom <= expiring; checkpoints++) {
             Breach.unless(
                     checkpoints < RETENTION_CHECKPOINTS_MAX,
-                    "I13",
+                    BOUNDED_RESOURCES,
                     "the retention keeps batch %s",
                     machine.historyFrom);
             long next = oracle.reference().sequence() + group.founding().rules().checkpointInterval();
@@ -329,7 +339,7 @@ final class ConsortiumLife implements AutoCloseable {
         while (next > release && !left.isEmpty()) {
             Breach.unless(
                     oracle.version() == release,
-                    "I22",
+                    VERSION_SWITCH,
                     "version %s is in force before all have announced it",
                     oracle.version());
             restart(left.remove(random.below(left.size())), next);
@@ -362,7 +372,9 @@ final class ConsortiumLife implements AutoCloseable {
         group.call(business.operator(group), RequestDraws.named(new ListStamps()));
         group.pass(TimeUnit.SECONDS.toMicros(1));
         Breach.unless(
-                affected.stream().anyMatch(PartyMachine::isPaused), "I30", "replicas go on without their history");
+                affected.stream().anyMatch(PartyMachine::isPaused),
+                TRUE_RECORDS,
+                "replicas go on without their history");
         if (affected.size() == 1) {
             trade();
         }

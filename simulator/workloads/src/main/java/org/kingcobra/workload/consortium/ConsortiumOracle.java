@@ -1,6 +1,18 @@
 package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.AGREED_TIME;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
+import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
+import static org.kingcobra.sim.check.InvariantId.FAIR_SHARES;
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
+import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
+import static org.kingcobra.sim.check.InvariantId.RELEASE_IS_COMPATIBLE;
+import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
+import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableList;
@@ -51,6 +63,7 @@ import org.kingcobra.bft.service.StateEntry;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.StateImage;
 import org.kingcobra.bft.state.TileStore;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.internal.check.SignedProse;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.report.SimReport;
@@ -163,7 +176,7 @@ final class ConsortiumOracle {
                 .mapToLong(HistoryReplay.Call::agreedTimeMicros)
                 .max()
                 .orElseThrow();
-        Breach.unless(reference.agreedTimeMicros() == nowMicros, "I16", "a recovery has changed agreed time");
+        Breach.unless(reference.agreedTimeMicros() == nowMicros, AGREED_TIME, "a recovery has changed agreed time");
     }
 
     void executed(String replica, DecidedBatch batch, Execution execution, Function<ByteString, Envelope> reader) {
@@ -173,13 +186,13 @@ final class ConsortiumOracle {
         Execution expected = requireNonNull(outcomes.get(batch.sequence())).execution();
         Breach.unless(
                 execution.chainHead().equals(expected.chainHead()),
-                "I1",
+                AGREEMENT,
                 "%s has other answers in batch %s than the newest release without restarts and reads",
                 replica,
                 batch.sequence());
         Breach.unless(
                 execution.steps() == expected.steps(),
-                "I1",
+                AGREEMENT,
                 "%s counts %s steps in batch %s, and the newest release counts %s",
                 replica,
                 execution.steps(),
@@ -187,14 +200,14 @@ final class ConsortiumOracle {
                 expected.steps());
         Breach.unless(
                 execution.checksums().equals(expected.checksums()),
-                "I1",
+                AGREEMENT,
                 "%s has other writes in batch %s than the newest release, so a replay would refuse that release",
                 replica,
                 batch.sequence());
     }
 
     /** Compares a state of any batch. The first state of a recovered group follows no batch, and is checked by its use. */
-    void checkState(BatchExecutor state, String invariant, String what) {
+    void checkState(BatchExecutor state, InvariantId invariant, String what) {
         Outcome then = outcomes.get(state.sequence());
         Breach.unless(
                 then == null
@@ -235,11 +248,11 @@ final class ConsortiumOracle {
                                         .filter(entry -> entry.value() instanceof Reminder)
                                         .count()
                                 == model.timers.ids().size(),
-                "I30",
+                TRUE_RECORDS,
                 "a tool lists other drafts or timers than the service has");
     }
 
-    /** I23: a replica must refuse the newest state if it has such a release. */
+    /** Checks {@code release-is-compatible}: a replica must refuse the newest state if it has such a release. */
     void checkUnfit(GroupConfig group, List<Mount> release, String what) throws MalformedStateException {
         try {
             HistoryReplay.executorOf(group, release)
@@ -247,7 +260,7 @@ final class ConsortiumOracle {
         } catch (UnfitServicesException e) {
             return;
         }
-        throw new Breach("I23", "a replica would start with " + what);
+        throw new Breach(RELEASE_IS_COMPATIBLE, "a replica would start with " + what);
     }
 
     /** Compares whether a subscriber would get the events of a topic. */
@@ -255,7 +268,7 @@ final class ConsortiumOracle {
         boolean may = ModelEvents.mayRead(parties.requester(reader), topic, version);
         Breach.unless(
                 state.mayRead(reader, topic) == may,
-                "I6",
+                CORRECT_REPLIES,
                 "%s %s the events of %s",
                 parties.requester(reader),
                 may ? "misses" : "gets",
@@ -324,14 +337,14 @@ final class ConsortiumOracle {
         boolean knowsResult = expected.isDone() || !expected.result().isEmpty();
         if (!expected.equals(knowsResult ? actual : new Reply(actual.effective(), actual.status(), ByteString.EMPTY))) {
             throw new Breach(
-                    "I6",
+                    CORRECT_REPLIES,
                     "in version " + version + ", a client of " + call.party() + " got " + actual.statusName() + " "
                             + shown(actual.result()) + " instead of " + expected.statusName() + " "
                             + shown(expected.result()) + " for " + shown(operation.payload()));
         } else if (!actual.isDone()) {
             Breach.unless(
                     knowsResult || !SignedProse.isIn(actual),
-                    "I0",
+                    NO_LIBRARY_BUG,
                     "library bug: a reply holds the sentence %s",
                     actual.text());
             marks.refuse(actual.statusName());
@@ -344,11 +357,17 @@ final class ConsortiumOracle {
 
     private void checkCharge(String part, long expected) {
         long bytes = requireNonNull(reference.storage().usage().get(part)).bytes();
-        Breach.unless(bytes == expected, "I13", "%s is charged %s bytes instead of %s", part, bytes, expected);
+        Breach.unless(
+                bytes == expected, BOUNDED_RESOURCES, "%s is charged %s bytes instead of %s", part, bytes, expected);
     }
 
     private static void checkWork(long counted, long least) {
-        Breach.unless(counted >= least, "I13", "a client is charged %s steps for work of at least %s", counted, least);
+        Breach.unless(
+                counted >= least,
+                BOUNDED_RESOURCES,
+                "a client is charged %s steps for work of at least %s",
+                counted,
+                least);
     }
 
     /** The comparison of one batch with the models. */
@@ -372,7 +391,7 @@ final class ConsortiumOracle {
                         failure.thrown() instanceof FactoringApi.PlannedFailure
                                 || (failure.service().equals(CarelessService.NAME)
                                         && failure.thrown() instanceof RuntimeException),
-                        "I17",
+                        SERVICE_NEVER_THROWS,
                         "%s",
                         failure);
             }
@@ -432,7 +451,7 @@ final class ConsortiumOracle {
                         .nextDueMicros();
                 Breach.unless(
                         dueMicros == model.nextDueMicros(version) && reference.nextDueMicros() <= dueMicros,
-                        "I20",
+                        DEADLINES_ARE_MET,
                         "the next work is due at %s instead of %s",
                         dueMicros,
                         model.nextDueMicros(version));
@@ -476,7 +495,7 @@ final class ConsortiumOracle {
                 if (earlier != null) {
                     Breach.unless(
                             earlier.equals(given.get(i)) || given.get(i).is(CoreStatus.EXPIRED),
-                            "I3",
+                            EXACTLY_ONCE,
                             "%s has a second answer",
                             call.cause());
                     continue;
@@ -520,18 +539,18 @@ final class ConsortiumOracle {
             Breach.unless(
                     least <= EnvelopeWork.CLIENT_STEPS_MAX + slack
                             && leastSteps <= EnvelopeWork.BATCH_STEPS_MAX + slack,
-                    "I13",
+                    BOUNDED_RESOURCES,
                     "a batch has done %s steps of work, %s of them for one client",
                     leastSteps,
                     least);
             Breach.unless(
                     work.isFinished() != isCutShort,
-                    "I9",
+                    LIVENESS,
                     "an envelope stays pending although it is finished, or the reverse");
             if (isCutShort) {
                 Breach.unless(
                         steps + mostSteps(envelope, answered) > EnvelopeWork.CLIENT_STEPS_MAX,
-                        "I26",
+                        FAIR_SHARES,
                         "a command is put off after only %s steps of its batch",
                         steps);
                 marks.refuse(CoreStatus.AHEAD.name());
@@ -555,7 +574,7 @@ final class ConsortiumOracle {
             List<ReadEvents.Event> all = model.events.all();
             Breach.unless(
                     leaves.size() == all.size() - first,
-                    "I6",
+                    CORRECT_REPLIES,
                     "the batch has %s events instead of %s",
                     leaves.size(),
                     all.size() - first);
@@ -575,7 +594,7 @@ final class ConsortiumOracle {
                 Breach.unless(
                         actual.toBuilder().clearSalt().build().equals(expected)
                                 && actual.getSalt().isEmpty() != ModelEvents.isGuarded(topic, version),
-                        "I6",
+                        CORRECT_REPLIES,
                         "event %s of %s has other contents or another number, or its salt does not fit its guard",
                         number,
                         topic);

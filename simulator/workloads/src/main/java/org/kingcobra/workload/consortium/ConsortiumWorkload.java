@@ -1,5 +1,8 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
+import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
+
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import java.io.IOException;
@@ -102,10 +105,10 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
         } catch (Breach breach) {
             return Optional.of(breach);
         } catch (IOException | MalformedStateException e) {
-            return Optional.of(new Breach("I30", "a true history or backup cannot be written or read: " + e));
+            return Optional.of(new Breach(TRUE_RECORDS, "a true history or backup cannot be written or read: " + e));
         } catch (RuntimeException | Invariants.BrokenInvariantError e) {
             Stream.of(e.getStackTrace()).limit(8).forEach(frame -> life.story.add("  at " + frame));
-            return Optional.of(new Breach("I0", "library bug: " + e));
+            return Optional.of(new Breach(NO_LIBRARY_BUG, "library bug: " + e));
         }
     }
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
+
 import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +35,7 @@ record Council(PartyGroup group, DailyBusiness business) {
     void decide(Consumer<GroupAuthority> change) {
         try {
             change.accept(authority());
-            throw new Breach("I28", "one party decides alone");
+            throw new Breach(CORE_RULES, "one party decides alone");
         } catch (Governance.MoreApprovalsNeededException pending) {
             Proposal proposal = authority().proposals().stream()
                     .filter(each -> each.number() == pending.proposal())
@@ -49,7 +51,7 @@ record Council(PartyGroup group, DailyBusiness business) {
 
     Reply decide(AuthorityCommands.Command command, List<String> approvers) {
         Reply reply = tryToDecide(command, approvers);
-        Breach.unless(reply.isDone(), "I28", "%s cannot %s: %s", approvers, command, reply);
+        Breach.unless(reply.isDone(), CORE_RULES, "%s cannot %s: %s", approvers, command, reply);
         return reply;
     }
 
@@ -69,6 +71,6 @@ record Council(PartyGroup group, DailyBusiness business) {
 
     /** The number of the proposal that has recorded an approval. */
     static long proposalOf(Reply recorded) {
-        return recorded.proposal().orElseThrow(() -> new Breach("I28", "an early approval gets " + recorded));
+        return recorded.proposal().orElseThrow(() -> new Breach(CORE_RULES, "an early approval gets " + recorded));
     }
 }

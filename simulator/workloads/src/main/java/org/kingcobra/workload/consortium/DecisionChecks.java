@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.EXACTLY_ONCE;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -13,7 +15,10 @@ import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.bft.membership.AuthorityCommands;
 import org.kingcobra.bft.model.Identity;
 
-/** I3 for governed commands: the parties agree on equal payments, and each runs once, whoever approves late or approves all that is open. */
+/**
+ * Checks {@code exactly-once} for governed commands: the parties agree on equal payments, and each runs once, whoever
+ * approves late or approves all that is open.
+ */
 final class DecisionChecks {
     private static final AuthorityCommands.Command PAY =
             AuthorityCommands.request(NamedRequest.payloadOf(new Personnel.PayBonus()));
@@ -76,7 +81,7 @@ final class DecisionChecks {
         Breach.unless(
                 last.isDone()
                         && NamedRequest.answer(new Personnel.PayBonus(), last).orThrow() == agreed.size(),
-                "I3",
+                EXACTLY_ONCE,
                 "a late approval gets %s instead of the outcome",
                 last);
     }
@@ -131,7 +136,7 @@ final class DecisionChecks {
                 .payments();
         Breach.unless(
                 paid == agreed.size(),
-                "I3",
+                EXACTLY_ONCE,
                 "the parties have agreed on %s payments, and the group has made %s",
                 agreed.size(),
                 paid);

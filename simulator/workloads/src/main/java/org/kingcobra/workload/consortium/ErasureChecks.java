@@ -1,6 +1,7 @@
 package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.ERASURE;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
@@ -31,7 +32,10 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
-/** I33: stores a secret in keys, values, an index, results, a proposal and a request id, and removes it. After an erasure no file may have its bytes. */
+/**
+ * Checks {@code erasure}: stores a secret in keys, values, an index, results, a proposal and a request id, and removes
+ * it. After an erasure no file may have its bytes.
+ */
 final class ErasureChecks {
     private static final String SECRET = "Rumpelstiltskin";
 
@@ -80,7 +84,7 @@ final class ErasureChecks {
         Breach.unless(
                 group.machines.stream()
                         .anyMatch(machine -> !filesWithSecret(machine).isEmpty()),
-                "I33",
+                ERASURE,
                 "the search finds no secret before the erasure");
     }
 
@@ -93,7 +97,7 @@ final class ErasureChecks {
 
     private void order(PartyGroup group) {
         new Council(group, business).decide(GroupAuthority::erase);
-        Breach.unless(isErasing(group), "I33", "an ordered erasure is not under way");
+        Breach.unless(isErasing(group), ERASURE, "an ordered erasure is not under way");
     }
 
     /** Runs a whole erasure. It takes the place of one that is under way, or that a recovery has ended. */
@@ -107,7 +111,7 @@ final class ErasureChecks {
         for (PartyMachine machine : group.machines) {
             Breach.unless(
                     filesWithSecret(machine).isEmpty(),
-                    "I33",
+                    ERASURE,
                     "the replica of %s keeps erased data in %s",
                     machine.party,
                     filesWithSecret(machine));
@@ -115,12 +119,12 @@ final class ErasureChecks {
         requireClean(new BackupChecks(group).takeBackup(operator));
         Breach.unless(
                 group.call(operator, YOUNG_REQUEST).equals(young),
-                "I33",
+                ERASURE,
                 "an erasure changes the outcome of a young request id");
         Breach.unless(
                 NamedRequest.answer(OLD_REQUEST, group.call(operator, RequestDraws.named(OLD_REQUEST)))
                         .is(IdempotencyStatus.ID_TOO_OLD),
-                "I33",
+                ERASURE,
                 "a request with an erased outcome is not refused");
         check(group);
     }
@@ -132,10 +136,10 @@ final class ErasureChecks {
         long deadline = state.sequence() + 2 * checkpointBatches;
         long lastForced = 0;
         while (isErasing(group)) {
-            Breach.unless(state.sequence() < deadline, "I33", "an erasure never ends");
+            Breach.unless(state.sequence() < deadline, ERASURE, "an erasure never ends");
             Breach.unless(
                     state.nextDueMicros() <= state.agreedTimeMicros(),
-                    "I33",
+                    ERASURE,
                     "an idle group would not continue its erasure");
             lastForced = state.changedAt();
             group.advanceClocks(1);
@@ -145,7 +149,7 @@ final class ErasureChecks {
                 cleaned < lastForced
                         && lastForced < cleaned + checkpointBatches
                         && cleaned + checkpointBatches <= state.sequence(),
-                "I33",
+                ERASURE,
                 "an erasure has cleaned the state in batch %s, and forces checkpoints up to batch %s",
                 cleaned,
                 lastForced);
@@ -166,14 +170,14 @@ final class ErasureChecks {
                 group.call(business.operator(group), new Personnel.ListPeople(PREFIX))
                         .names()
                         .equals(kept),
-                "I33",
+                ERASURE,
                 "an erasure has lost or revived an entry");
     }
 
     static void requireClean(Path file) throws IOException {
         Breach.unless(
                 !hasSecret(ByteString.copyFrom(Files.readAllBytes(file))),
-                "I33",
+                ERASURE,
                 "a later backup or a shortened history has erased data");
     }
 

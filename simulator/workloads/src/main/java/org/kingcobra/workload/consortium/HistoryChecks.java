@@ -1,6 +1,8 @@
 package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -33,7 +35,10 @@ import org.kingcobra.bft.internal.wire.HistoryEntryProto;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.sim.random.RandomStream;
 
-/** I30 for histories: one replica's folder gives every batch, and no other files or release give a false result. */
+/**
+ * Checks {@code true-records} for histories: one replica's folder gives every batch, and no other files or release give
+ * a false result.
+ */
 final class HistoryChecks {
     private static final int TURNS_MAX = 200;
     private static final int ALTERATIONS = 3;
@@ -66,7 +71,7 @@ final class HistoryChecks {
             }
             group.pass(TimeUnit.SECONDS.toMicros(1));
         }
-        throw new Breach("I30", "a replica never completes its history, although its peers have all batches");
+        throw new Breach(TRUE_RECORDS, "a replica never completes its history, although its peers have all batches");
     }
 
     /** One file is lost, cut off, or has a flipped bit. */
@@ -121,7 +126,7 @@ final class HistoryChecks {
                 replay(List.of(copy), group.config(), HistoryReplay.TO_THE_END, Hotfix.NONE)
                         .shortfall()
                         .isPresent(),
-                "I30",
+                TRUE_RECORDS,
                 "an audit takes an outdated history for the whole one");
     }
 
@@ -144,7 +149,7 @@ final class HistoryChecks {
                 whole.executor().sequence() == end
                         && whole.shortfall().isEmpty()
                         && whole.notes().size() == predecessors.size(),
-                "I30",
+                TRUE_RECORDS,
                 "a complete history of %s batches is proven up to %s: %s %s",
                 end,
                 whole.executor().sequence(),
@@ -163,7 +168,8 @@ final class HistoryChecks {
                 long reached = replay(List.of(folder), group.config(), last, Hotfix.NONE)
                         .executor()
                         .sequence();
-                Breach.unless(reached == last, "I30", "a replay up to batch %s ends with batch %s", last, reached);
+                Breach.unless(
+                        reached == last, TRUE_RECORDS, "a replay up to batch %s ends with batch %s", last, reached);
             }
         }
         for (int i = 0; i < ALTERATIONS; i++) {
@@ -185,7 +191,7 @@ final class HistoryChecks {
                 machine.attest(head.build()).equals(machine.sign(batch, 0).getSignature())
                         && machine.attest(head.setSequence(batch.sequence() - 1).build())
                                 .isEmpty(),
-                "I30",
+                TRUE_RECORDS,
                 "a replica signs batch %s wrongly for an old receipt",
                 batch.sequence());
     }
@@ -198,7 +204,7 @@ final class HistoryChecks {
             Breach.unless(
                     Long.parseLong(MoreFiles.getNameWithoutExtension(file).replaceFirst("-.*", ""))
                             >= machine.historyFrom,
-                    "I30",
+                    TRUE_RECORDS,
                     "a history keeps or fetches batches before %s",
                     machine.historyFrom);
             ErasureChecks.requireClean(file);
@@ -229,7 +235,7 @@ final class HistoryChecks {
                     .sum();
             Breach.unless(
                     earlierBytes < 32L * group.founding().rules().pageBytes(),
-                    "I13",
+                    BOUNDED_RESOURCES,
                     "a history file goes on after %s bytes",
                     earlierBytes);
             for (HistoryEntryProto.Builder entry : entries) {
@@ -246,7 +252,7 @@ final class HistoryChecks {
         long covered = checkpoint - 3L * group.founding().rules().checkpointInterval();
         Breach.unless(
                 uncompactedEnds.headSet(covered).isEmpty(),
-                "I13",
+                BOUNDED_RESOURCES,
                 "the history keeps decisions up to the batches %s, despite checkpoint %s",
                 uncompactedEnds,
                 checkpoint);
@@ -271,11 +277,11 @@ final class HistoryChecks {
         } catch (HistoryException e) {
             return;
         }
-        throw new Breach("I30", "an audit accepts the files of one history for another");
+        throw new Breach(TRUE_RECORDS, "an audit accepts the files of one history for another");
     }
 
     private void requireRefused(Path folder, long last, Hotfix hotfix, String what) throws IOException {
-        Breach.unless(tryReplay(folder, last, hotfix).isEmpty(), "I30", "an audit accepts %s", what);
+        Breach.unless(tryReplay(folder, last, hotfix).isEmpty(), TRUE_RECORDS, "an audit accepts %s", what);
     }
 
     /** Nobody can tell that the end of a history is missing. But an audit must say so if it leaves out a file's batches. */
@@ -304,7 +310,7 @@ final class HistoryChecks {
                     batches == 0
                             || !entries.get(0).hasStart()
                             || entries.get(0).getStart().getSequence() + batches <= proven,
-                    "I30",
+                    TRUE_RECORDS,
                     "an audit leaves out the batches after %s without a word",
                     proven);
         }
@@ -349,7 +355,7 @@ final class HistoryChecks {
                                 next != null
                                         && next.execution().chainHead().equals(batch.chainHead())
                                         && next.calls().equals(calls),
-                                "I30",
+                                TRUE_RECORDS,
                                 "an audit reports a batch %s that the group has not executed so",
                                 batch.sequence());
                     }

@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
+
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +35,7 @@ final class KeptReceipts {
                             ? proven instanceof Proven.Answered answered
                                     && answered.signers().faultsWithstood() == voting - 1
                             : proven instanceof Proven.NeedsRetiredKeys,
-                    "I30",
+                    TRUE_RECORDS,
                     "a receipt with %s signers that still vote proves %s",
                     voting,
                     String.valueOf(proven));

@@ -1,5 +1,8 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.NO_LIBRARY_BUG;
+import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
+
 import com.google.common.collect.Maps;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.TreeMultiset;
@@ -24,6 +27,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Invariants;
 import org.kingcobra.bft.testing.ServiceHarness;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
@@ -85,7 +89,9 @@ public final class LoneGroup implements Venue {
 
     /** The events since the last call. It first reports any exception of a service. */
     public List<TopicEvent> takeEvents() {
-        harness.failures().forEach(failure -> Breach.unless(isPlanned.test(failure.thrown()), "I17", "%s", failure));
+        harness.failures()
+                .forEach(failure ->
+                        Breach.unless(isPlanned.test(failure.thrown()), SERVICE_NEVER_THROWS, "%s", failure));
         List<TopicEvent> all = harness.events();
         List<TopicEvent> fresh = all.subList(eventsTaken, all.size());
         eventsTaken = all.size();
@@ -120,7 +126,7 @@ public final class LoneGroup implements Venue {
         } catch (Breach breach) {
             violations.add(violation(breach.invariant, String.valueOf(breach.getMessage()), breach));
         } catch (RuntimeException | AssertionError | Invariants.BrokenInvariantError e) {
-            violations.add(violation("I0", "library bug: " + e, e));
+            violations.add(violation(NO_LIBRARY_BUG, "library bug: " + e, e));
         }
         return new SimReport(
                 scenario,
@@ -133,7 +139,7 @@ public final class LoneGroup implements Venue {
                 harness.sequence());
     }
 
-    private Violation violation(String invariant, String what, Throwable cause) {
+    private Violation violation(InvariantId invariant, String what, Throwable cause) {
         List<String> frames = Stream.of(cause.getStackTrace())
                 .limit(6)
                 .map(frame -> "at " + frame)

@@ -1,13 +1,16 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+
 import com.google.common.collect.Iterables;
 import java.util.List;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.store.RunMap.RangeUsage;
 
 /**
- * I13 for stored maps. A map that never flushes or merges still answers correctly, and fills the heap or the disk only after months.
- * So each batch is held against the table in docs/explanation/state-on-disk.md, scaled to pages of at most 8 KiB.
+ * Checks {@code bounded-resources} for stored maps. A map that never flushes or merges still answers correctly, and
+ * fills the heap or the disk only after months. So each batch is held against the table in
+ * docs/explanation/state-on-disk.md, scaled to pages of at most 8 KiB.
  */
 final class MapBounds {
     private MapBounds() {}
@@ -19,12 +22,13 @@ final class MapBounds {
         for (RangeUsage range : Iterables.concat(maps)) {
             Breach.unless(
                     range.bufferBytes() <= range.bufferHeapBytes() && range.bufferHeapBytes() <= pageBytes / 4,
-                    "I13",
+                    BOUNDED_RESOURCES,
                     "a full buffer is not flushed: %s",
                     range);
             heapBytes += range.bufferHeapBytes();
         }
-        Breach.unless(heapBytes <= 2L * pageBytes, "I13", "all buffers take %s bytes after a batch", heapBytes);
+        Breach.unless(
+                heapBytes <= 2L * pageBytes, BOUNDED_RESOURCES, "all buffers take %s bytes after a batch", heapBytes);
         // A batch may leave merges to later ones, but only after it has written something.
         if (state.flushedBytes() == 0) {
             maps.forEach(map ->
@@ -35,14 +39,14 @@ final class MapBounds {
     private static void checkMerged(RangeUsage range, long liveBytesMin, long slackBytes) {
         long newerBytes = 0;
         for (long bytes : range.runBytes()) {
-            Breach.unless(bytes > newerBytes, "I13", "an outgrown run is not merged: %s", range);
+            Breach.unless(bytes > newerBytes, BOUNDED_RESOURCES, "an outgrown run is not merged: %s", range);
             newerBytes += bytes;
         }
         Breach.unless(
                 range.runBytes().isEmpty()
                         || (range.liveBytes() >= liveBytesMin
                                 && newerBytes + range.bufferBytes() <= range.liveBytes() * 3 / 2 + slackBytes),
-                "I13",
+                BOUNDED_RESOURCES,
                 "a small or wasteful range is not merged: %s",
                 range);
     }

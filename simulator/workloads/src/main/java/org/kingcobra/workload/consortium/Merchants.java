@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
+
 import com.google.protobuf.ByteString;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.CoreStatus;
@@ -31,7 +33,7 @@ record Merchants(Venue venue, CommerceOracle oracle) {
     /** As {@link #send}, for honest business that nothing may stop. */
     <R> R demand(Identity key, Request<R> request) {
         Answer<R> answer = send(key, request);
-        Breach.unless(answer.isDone(), "I31", "an honest party gets %s for %s", answer.status(), request);
+        Breach.unless(answer.isDone(), PARTY_SHARES, "an honest party gets %s for %s", answer.status(), request);
         return answer.orThrow();
     }
 }

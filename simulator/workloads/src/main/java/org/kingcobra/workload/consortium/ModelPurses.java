@@ -1,6 +1,7 @@
 package org.kingcobra.workload.consortium;
 
 import static org.kingcobra.bft.RefusedException.unless;
+import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
 
 import java.util.Map;
 import java.util.TreeMap;
@@ -92,7 +93,10 @@ final class ModelPurses {
     void received(Payment payment) {
         if (payment.from().equals(Money.account(Court.TAG))) {
             Breach.unless(
-                    payment.amount() <= owed.of(payment.to()), "I20", "the court pays more than it owes: %s", payment);
+                    payment.amount() <= owed.of(payment.to()),
+                    DEADLINES_ARE_MET,
+                    "the court pays more than it owes: %s",
+                    payment);
             owed.add(payment.to(), -payment.amount());
             free.add(payment.to(), payment.amount());
         }

@@ -2,6 +2,7 @@ package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
 import static org.kingcobra.bft.RefusedException.unless;
+import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
 
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -113,7 +114,7 @@ final class ModelSales {
     }
 
     Sale sale(RequestId id) {
-        Breach.unless(sales.containsKey(id), "I20", "%s goes on after its end", id);
+        Breach.unless(sales.containsKey(id), DEADLINES_ARE_MET, "%s goes on after its end", id);
         return requireNonNull(sales.get(id));
     }
 

@@ -1,5 +1,8 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
+import static org.kingcobra.sim.check.InvariantId.ONE_VOTE;
+
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
@@ -30,8 +33,9 @@ import org.kingcobra.bft.model.Limits;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**
- * Rotates keys, and admits and expels parties, with the commands that {@code GroupAuthority} computes from cards. Each change must
- * complete, and each call during it must be answered (I9), although the hostile parties fall silent at some step.
+ * Rotates keys, and admits and expels parties, with the commands that {@code GroupAuthority} computes from cards. Each
+ * change must complete, and each call during it must be answered ({@code liveness}), although the hostile parties fall
+ * silent at some step.
  */
 final class PartyChanges {
     /** The fate of a party's old replica. Unless it runs, it counts as one of the f faults. */
@@ -117,7 +121,7 @@ final class PartyChanges {
                 < group.configuration().size().f();
         changeParties(authority -> authority.expel(party, OptionalInt.empty(), lowersF), keys -> keys.remove(party));
         finish();
-        Breach.unless(replicasOf(party).isEmpty(), "I32", "%s keeps a replica after its expulsion", party);
+        Breach.unless(replicasOf(party).isEmpty(), ONE_VOTE, "%s keeps a replica after its expulsion", party);
     }
 
     /** The other parties approve a further replica without a thought. The group may refuse it, or let it take its party's vote. */
@@ -182,7 +186,7 @@ final class PartyChanges {
         Breach.unless(
                 actual.keysByParty().equals(Maps.transformValues(next, Identity::id))
                         && actual.threshold() == new GroupSize(next.size()).quorum(),
-                "I28",
+                CORE_RULES,
                 "the authority has passed to %s",
                 actual);
     }
@@ -223,7 +227,7 @@ final class PartyChanges {
         group.receipts.check(group.config().chain());
         Breach.unless(
                 group.voters().size() == business.partyKeys.size(),
-                "I32",
+                ONE_VOTE,
                 "a party has no vote among %s",
                 group.voters());
     }
@@ -239,6 +243,9 @@ final class PartyChanges {
         Set<ClientId> expected = new TreeSet<>(List.of(card.replicaKey()));
         card.standby().ifPresent(standby -> expected.add(standby.key()));
         Breach.unless(
-                replicasOf(card.party()).equals(expected), "I28", "%s has other replicas than its card", card.party());
+                replicasOf(card.party()).equals(expected),
+                CORE_RULES,
+                "%s has other replicas than its card",
+                card.party());
     }
 }

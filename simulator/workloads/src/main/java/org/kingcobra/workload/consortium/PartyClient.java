@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
+
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +32,7 @@ record PartyClient(PartyGroup group, Identity key) implements Client {
     public Reply execute(int service, ByteString payload) {
         Reply reply = group.call(key, new RequestedOperation(service, payload));
         // The caller would poll in real time, although each milestone has awaited the end of its change.
-        Breach.unless(!reply.is(CoreStatus.RECONFIGURATION_UNDER_WAY), "I9", "an earlier change never ends");
+        Breach.unless(!reply.is(CoreStatus.RECONFIGURATION_UNDER_WAY), LIVENESS, "an earlier change never ends");
         return reply;
     }
 

@@ -1,5 +1,9 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+import static org.kingcobra.sim.check.InvariantId.LIVENESS;
+import static org.kingcobra.sim.check.InvariantId.ONE_VOTE;
+
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -119,7 +123,7 @@ final class PartyGroup implements AutoCloseable {
         return voters().stream()
                 .filter(each -> each.party.equals(party))
                 .findFirst()
-                .orElseThrow(() -> new Breach("I32", party + " has lost its vote"));
+                .orElseThrow(() -> new Breach(ONE_VOTE, party + " has lost its vote"));
     }
 
     /** Sets up a machine for each member that has none, and returns these machines. The caller starts them. */
@@ -192,7 +196,7 @@ final class PartyGroup implements AutoCloseable {
     /** The answer to a request that the group must accept. */
     <R> R call(Identity key, Request<R> request) {
         Reply reply = call(key, RequestDraws.named(request));
-        Breach.unless(reply.isDone(), "I6", "%s gets %s", request, reply);
+        Breach.unless(reply.isDone(), CORRECT_REPLIES, "%s gets %s", request, reply);
         return NamedRequest.answer(request, reply).orThrow();
     }
 
@@ -221,10 +225,11 @@ final class PartyGroup implements AutoCloseable {
                 () -> {});
     }
 
-    /** I9: runs until a condition holds, and repeats an action meanwhile. */
+    /** Checks {@code liveness}: runs until a condition holds, and repeats an action meanwhile. */
     void await(String what, BooleanSupplier isDone, Runnable retry) {
         for (long waited = 0; !isDone.getAsBoolean(); waited += STEP_MICROS) {
-            Breach.unless(waited < DEADLINE_MICROS, "I9", "the consortium waits in vain for %s: %s", what, machines);
+            Breach.unless(
+                    waited < DEADLINE_MICROS, LIVENESS, "the consortium waits in vain for %s: %s", what, machines);
             if (waited % RETRY_MICROS == 0) {
                 retry.run();
             }

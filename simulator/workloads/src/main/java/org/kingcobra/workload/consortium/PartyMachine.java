@@ -1,6 +1,9 @@
 package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.AGREEMENT;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
 import com.google.common.base.Ticker;
 import com.google.protobuf.ByteString;
@@ -335,19 +338,20 @@ final class PartyMachine {
 
         @Override
         public void restored(BatchExecutor state) {
-            group.oracle.checkState(state, "I1", "the transferred state of " + party);
+            group.oracle.checkState(state, AGREEMENT, "the transferred state of " + party);
         }
 
         @Override
         public void report(Evidence evidence) {
-            throw new Breach("I10", party + " reports votes, although all replicas vote correctly: " + evidence);
+            throw new Breach(
+                    NO_FALSE_ACCUSATION, party + " reports votes, although all replicas vote correctly: " + evidence);
         }
 
         @Override
         public void suspect(int peer, String reason) {
             Breach.unless(
                     group.machine(peer).stream().allMatch(group.forger::runs),
-                    "I10",
+                    NO_FALSE_ACCUSATION,
                     "%s suspects the honest replica %s: %s",
                     party,
                     peer,
@@ -356,7 +360,7 @@ final class PartyMachine {
 
         @Override
         public void diverged(long sequence) {
-            throw new Breach("I1", "the replica of " + party + " has another state after batch " + sequence);
+            throw new Breach(AGREEMENT, "the replica of " + party + " has another state after batch " + sequence);
         }
 
         @Override
@@ -395,7 +399,7 @@ final class PartyMachine {
 
         @Override
         public void holds(long firstBatch, long bytes, Usage usage) {
-            Breach.unless(firstBatch >= historyFrom, "I30", "%s forgets that it has deleted old batches", party);
+            Breach.unless(firstBatch >= historyFrom, TRUE_RECORDS, "%s forgets that it has deleted old batches", party);
             historyFrom = firstBatch;
         }
 

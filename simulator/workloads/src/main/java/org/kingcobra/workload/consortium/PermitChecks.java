@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -92,11 +94,11 @@ final class PermitChecks {
                 .permits();
         Breach.unless(
                 listed.equals(expected.subList(skipped, expected.size())),
-                "I28",
+                CORE_RULES,
                 "%s lists the permits %s",
                 party,
                 listed);
-        Breach.unless(!group.call(keys.get(0), listing).isDone(), "I28", "a client lists the permits of a party");
+        Breach.unless(!group.call(keys.get(0), listing).isDone(), CORE_RULES, "a client lists the permits of a party");
     }
 
     private void checkStandings() {
@@ -110,7 +112,7 @@ final class PermitChecks {
                     model.ownerOf(key),
                     model.payerOf(key).isPresent() && model.partyOf(key).isEmpty());
             var actual = NamedRequest.answer(question, replies.next()).orThrow();
-            Breach.unless(actual.equals(expected), "I28", "a service sees %s instead of %s", actual, expected);
+            Breach.unless(actual.equals(expected), CORE_RULES, "a service sees %s instead of %s", actual, expected);
         }
     }
 
@@ -119,7 +121,7 @@ final class PermitChecks {
         List<PartyUsage> before = new Council(group, business).authority().usage();
         Breach.unless(
                 Lists.transform(before, PartyUsage::party).equals(List.copyOf(business.partyKeys.keySet())),
-                "I28",
+                CORE_RULES,
                 "the usage lists %s",
                 before);
         group.awaitRest();
@@ -138,7 +140,7 @@ final class PermitChecks {
                             && usage.keysMax() == model.keysPerPartyMax
                             && ordered - disputable == bytesOf(usage.party(), sent, model::partyOf)
                             && ordered >= bytesOf(usage.party(), sent, model::payerOf),
-                    "I28",
+                    CORE_RULES,
                     "the usage changes wrongly from %s to %s",
                     old,
                     usage);

@@ -1,6 +1,9 @@
 package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
+import static org.kingcobra.sim.check.InvariantId.ONE_VOTE;
+import static org.kingcobra.sim.check.InvariantId.TRUE_RECORDS;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +73,7 @@ final class Recoveries {
                 later.isEmpty()
                         || rebuilt.recovery().sequence()
                                 == lost.oracle.reference().sequence(),
-                "I30",
+                TRUE_RECORDS,
                 "a recovery loses batches that its history has");
         PartyGroup successor = found(lost, parties, rebuilt);
         if (Files.isDirectory(source) && later.isEmpty()) {
@@ -123,7 +126,7 @@ final class Recoveries {
         } catch (IOException e) {
             return;
         }
-        throw new Breach("I32", "a recovery accepts a card that one party has made in another's name");
+        throw new Breach(ONE_VOTE, "a recovery accepts a card that one party has made in another's name");
     }
 
     /** With one true consent too few, the parties found nothing, whatever comes in its place. */
@@ -147,6 +150,6 @@ final class Recoveries {
         } catch (IllegalArgumentException e) {
             return;
         }
-        throw new Breach("I28", "a group is recovered with too few true consents");
+        throw new Breach(CORE_RULES, "a group is recovered with too few true consents");
     }
 }

@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,7 +75,7 @@ final class RelayChecks implements ReplicaKeys {
         Breach.unless(
                 relayed.refusal().equals(Optional.of(reason))
                         && relayed.takeReceivers().isEmpty(),
-                "I6",
+                CORRECT_REPLIES,
                 "a relay ends with %s instead of %s",
                 relayed.refusal(),
                 reason);
@@ -115,7 +117,7 @@ final class RelayChecks implements ReplicaKeys {
                         && answered.historyId().equals(group.historyId())
                         && answered.agreedTimeMicros()
                                 == group.oracle.reference().agreedTimeMicros(),
-                "I6",
+                CORRECT_REPLIES,
                 "the receipt of a relayed envelope proves %s",
                 proven);
         group.receipts.keep(receipt.orElseThrow(), ((Proven.Answered) proven.orElseThrow()).signers());

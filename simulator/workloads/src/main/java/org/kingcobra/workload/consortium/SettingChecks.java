@@ -1,5 +1,7 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORRECT_REPLIES;
+
 import com.google.common.base.Strings;
 import java.util.List;
 import org.kingcobra.bft.CoreStatus;
@@ -26,7 +28,10 @@ final class SettingChecks {
                 List.of(set(Personnel.BONUS, "much"), set(Personnel.BONUS, "0" + longest), set(Commons.MOTTO, "1"))) {
             Reply reply = council.send(parties.get(0), invalid);
             Breach.unless(
-                    reply.is(CoreStatus.MALFORMED_COMMAND), "I6", "the proposer of an invalid setting gets %s", reply);
+                    reply.is(CoreStatus.MALFORMED_COMMAND),
+                    CORRECT_REPLIES,
+                    "the proposer of an invalid setting gets %s",
+                    reply);
         }
         AuthorityCommands.Command valid = set(Personnel.BONUS, longest);
         long proposal = Council.proposalOf(council.send(parties.get(0), valid));
@@ -43,6 +48,6 @@ final class SettingChecks {
     void check(PartyGroup group) {
         int actual = group.call(business.operator(group), new Personnel.ShowBonuses())
                 .amount();
-        Breach.unless(actual == bonus, "I6", "a setting is %s instead of %s", actual, bonus);
+        Breach.unless(actual == bonus, CORRECT_REPLIES, "a setting is %s instead of %s", actual, bonus);
     }
 }

@@ -1,6 +1,7 @@
 package org.kingcobra.workload.consortium;
 
 import static java.util.Objects.requireNonNull;
+import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
 
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterables;
@@ -33,8 +34,9 @@ import org.kingcobra.bft.service.ChangeSetting;
 
 /**
  * One party attacks each shared resource with a thousand keys, its own key and its replica. The models would repeat a
- * wrong rule about shares, so they rest. I31 judges the promise itself: no other party within its share is refused,
- * kept waiting, or loses data. The others then suspend the party during its flood, and lift the suspension.
+ * wrong rule about shares, so they rest. The invariant {@code party-shares} judges the promise itself: no other party
+ * within its share is refused, kept waiting, or loses data. The others then suspend the party during its flood, and
+ * lift the suspension.
  */
 final class Siege {
     static final int KEYS = 1_000;
@@ -169,7 +171,7 @@ final class Siege {
                 .toList();
         for (Envelope envelope : honest) {
             int position = order.indexOf(envelope.client());
-            Breach.unless(position < KEYS / 4, "I31", "an honest party waits for %s keys of another", position);
+            Breach.unless(position < KEYS / 4, PARTY_SHARES, "an honest party waits for %s keys of another", position);
             requireDone(envelope);
         }
     }
@@ -179,7 +181,7 @@ final class Siege {
                 flood.stream().filter(each -> replyTo(each, index).isDone()).count();
         Breach.unless(
                 served > 0 && served < KEYS / 2,
-                "I31",
+                PARTY_SHARES,
                 "operation %s succeeds for %s keys of one party",
                 index,
                 served);
@@ -202,7 +204,7 @@ final class Siege {
             Reply reply = replyTo(envelope, index);
             Breach.unless(
                     reply.isDone(),
-                    "I31",
+                    PARTY_SHARES,
                     "a party within its share gets %s for operation %s",
                     reply.statusName(),
                     index);
@@ -241,7 +243,11 @@ final class Siege {
         group.awaitRest();
         group.pass(1_000_000);
         answers.removeIf(answer -> answer.result().isEmpty());
-        Breach.unless(answers.size() == reads, "I31", "an honest party loses %s waiting reads", reads - answers.size());
+        Breach.unless(
+                answers.size() == reads,
+                PARTY_SHARES,
+                "an honest party loses %s waiting reads",
+                reads - answers.size());
     }
 
     /** The oracle judges the answers to the party's client and to its own key. */
@@ -265,7 +271,7 @@ final class Siege {
                 List.of(new RequestedOperation(NamedRequest.TAG, ByteString.copyFrom(new byte[JUNK_BYTES])));
         long before = orderedBytes();
         group.order(List.of(group.sign(crowd.get(0), junk)));
-        Breach.unless(orderedBytes() > before + JUNK_BYTES, "I31", "a party's junk is not counted");
+        Breach.unless(orderedBytes() > before + JUNK_BYTES, PARTY_SHARES, "a party's junk is not counted");
         Commons.Holdings held = holdingsOf(attacker);
         group.submit(crowd.stream().limit(100).map(key -> group.sign(key, junk)).toList());
         decide(AuthorityCommands.suspend(attacker));
@@ -282,11 +288,15 @@ final class Siege {
         long ordered =
                 further.stream().filter(group.oracle.reference()::isSpent).count();
         Breach.unless(
-                ordered < further.size() / 4, "I31", "a suspended party has %s envelopes ordered at once", ordered);
+                ordered < further.size() / 4,
+                PARTY_SHARES,
+                "a suspended party has %s envelopes ordered at once",
+                ordered);
 
         decide(AuthorityCommands.liftSuspension(attacker));
         Reply again = group.call(crowd.get(KEYS - 1), RequestDraws.named(new Commons.NextTicket()));
-        Breach.unless(again.isDone() && holdingsOf(attacker).equals(held), "I31", "a suspension outlasts its lifting");
+        Breach.unless(
+                again.isDone() && holdingsOf(attacker).equals(held), PARTY_SHARES, "a suspension outlasts its lifting");
     }
 
     private long orderedBytes() {
@@ -310,13 +320,19 @@ final class Siege {
         clerks.forEach((party, clerk) -> {
             Commons.Holdings held = holdingsOf(party);
             Breach.unless(
-                    held.equals(new Commons.Holdings(uses, uses, "unbowed")), "I31", "%s is left with %s", party, held);
-            Breach.unless(ticketOf(clerk).equals(firstTickets.get(party)), "I31", "%s has lost a request id", party);
+                    held.equals(new Commons.Holdings(uses, uses, "unbowed")),
+                    PARTY_SHARES,
+                    "%s is left with %s",
+                    party,
+                    held);
+            Breach.unless(
+                    ticketOf(clerk).equals(firstTickets.get(party)), PARTY_SHARES, "%s has lost a request id", party);
             ReadEvents.Page page = Answer.of(
                             group.call(clerk, RequestDraws.toEventsOf(Commons.NAME, all)),
                             RecordCodec.of(ReadEvents.Page.class))
                     .orThrow();
-            Breach.unless(page.outcome() == ReadEvents.Outcome.CAUGHT_UP, "I31", "%s has lost retained events", party);
+            Breach.unless(
+                    page.outcome() == ReadEvents.Outcome.CAUGHT_UP, PARTY_SHARES, "%s has lost retained events", party);
         });
     }
 

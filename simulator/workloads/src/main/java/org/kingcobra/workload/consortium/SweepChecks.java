@@ -1,5 +1,8 @@
 package org.kingcobra.workload.consortium;
 
+import static org.kingcobra.sim.check.InvariantId.CORE_RULES;
+import static org.kingcobra.sim.check.InvariantId.PARTY_SHARES;
+
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +38,7 @@ record SweepChecks(DailyBusiness business, String party) {
                 .names();
         Breach.unless(
                 List.copyOf(left.values()).equals(Collections.nCopies(ENTRIES, "honest")),
-                "I31",
+                PARTY_SHARES,
                 "freeing the storage of %s leaves %s",
                 party,
                 left);
@@ -44,6 +47,7 @@ record SweepChecks(DailyBusiness business, String party) {
     private void requireRefused(PartyGroup group, String owner, String map) {
         AuthorityCommands.Command free = AuthorityCommands.freeStorage(owner, Personnel.NAME, map);
         Reply reply = group.call(business.operator(group), business.ofAuthority(free));
-        Breach.unless(reply.is(CoreStatus.RECONFIGURATION_REFUSED), "I28", "a proposal to %s gets %s", free, reply);
+        Breach.unless(
+                reply.is(CoreStatus.RECONFIGURATION_REFUSED), CORE_RULES, "a proposal to %s gets %s", free, reply);
     }
 }

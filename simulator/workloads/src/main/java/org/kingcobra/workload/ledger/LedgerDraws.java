@@ -1,5 +1,7 @@
 package org.kingcobra.workload.ledger;
 
+import static org.kingcobra.sim.check.InvariantId.MONEY_IS_CONSERVED;
+
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -249,7 +251,7 @@ final class LedgerDraws {
                                 .equals(Lists.transform(
                                         spends, spend -> spend.coin().serial()))
                         && columns.getHopsList().equals(Lists.transform(spends, Spend::hop)),
-                "I5",
+                MONEY_IS_CONSERVED,
                 "the client encodes other spends than %s",
                 spends);
         if (any.isOneIn(4)) {

@@ -1,6 +1,7 @@
 package org.kingcobra.workload.ledger;
 
 import static org.kingcobra.bft.RefusedException.unless;
+import static org.kingcobra.sim.check.InvariantId.MONEY_IS_CONSERVED;
 
 import com.google.common.base.Ascii;
 import org.kingcobra.bft.NamedRequest;
@@ -38,12 +39,18 @@ record LedgerStep(Object request, OperationId operation, boolean isOfService, Re
     }
 
     void check(boolean holds, String otherwise) {
-        Breach.unless(holds, "I5", "%s %s", this, otherwise);
+        Breach.unless(holds, MONEY_IS_CONSERVED, "%s %s", this, otherwise);
     }
 
     void expect(String subject, Object expected, Object actual) {
         Breach.unless(
-                expected.equals(actual), "I5", "after %s, %s should be %s, and is %s", this, subject, expected, actual);
+                expected.equals(actual),
+                MONEY_IS_CONSERVED,
+                "after %s, %s should be %s, and is %s",
+                this,
+                subject,
+                expected,
+                actual);
     }
 
     @Override

@@ -1,5 +1,8 @@
 package org.kingcobra.workload.market;
 
+import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+
 import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.ImmutableList;
 import com.google.common.collect.ListMultimap;
@@ -48,6 +51,7 @@ import org.kingcobra.request.MarketCommands.ReplyToRequest;
 import org.kingcobra.request.MarketLimits;
 import org.kingcobra.request.RequestId;
 import org.kingcobra.request.ServiceRequest;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
@@ -56,7 +60,7 @@ import org.kingcobra.workload.market.ActivityCounts.Kind;
  */
 final class CourtModel {
     /** A violation, with its invariant. */
-    record Wrong(String invariant, String what) {}
+    record Wrong(InvariantId invariant, String what) {}
 
     /** A reply of a type with a dispute window. */
     private static final class Trade {
@@ -355,10 +359,10 @@ final class CourtModel {
     }
 
     private void broken(String what) {
-        wrong.add(new Wrong("I20", what));
+        wrong.add(new Wrong(DEADLINES_ARE_MET, what));
     }
 
     private void miscounted(String what) {
-        wrong.add(new Wrong("I10", what));
+        wrong.add(new Wrong(NO_FALSE_ACCUSATION, what));
     }
 }

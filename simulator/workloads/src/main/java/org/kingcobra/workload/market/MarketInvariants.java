@@ -1,5 +1,11 @@
 package org.kingcobra.workload.market;
 
+import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
+import static org.kingcobra.sim.check.InvariantId.FAULTS_ARE_REPORTED;
+import static org.kingcobra.sim.check.InvariantId.FUSION_IS_SOUND;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
+import static org.kingcobra.sim.check.InvariantId.SERVICE_NEVER_THROWS;
+
 import com.google.common.collect.Range;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
@@ -26,6 +32,7 @@ import org.kingcobra.mac.Trail;
 import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.request.MarketEvents;
 import org.kingcobra.sim.check.Check;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent;
 import org.kingcobra.sim.check.SimEvent.Executed;
@@ -41,10 +48,11 @@ import org.kingcobra.workload.market.Participant.Thrown;
  * The invariants of the workloads {@code market} and {@code court}, checked after every batch.
  *
  * <ul>
- *   <li>I20: every deadline holds, money goes where it was promised, and sentences are honoured.
- *   <li>I10: no proof convicts a client that has used only the shipped classes. Each vote and observation counts once.
- *   <li>I11: a cheat is convicted as soon as a victim has shown what the cheat signed.
- *   <li>I17: the shipped client classes throw nothing at an honest client.
+ *   <li>{@code deadlines-are-met}: every deadline holds, money goes where it was promised, and sentences are honoured.
+ *   <li>{@code no-false-accusation}: no proof convicts a client that has used only the shipped classes. Each vote and
+ *       observation counts once.
+ *   <li>{@code faults-are-reported}: a cheat is convicted as soon as a victim has shown what the cheat signed.
+ *   <li>{@code service-never-throws}: the shipped client classes throw nothing at an honest client.
  * </ul>
  */
 final class MarketInvariants implements Check {
@@ -110,11 +118,11 @@ final class MarketInvariants implements Check {
             known.model().takeSettled(); // the deal ended long ago, so others may hold the coins by now
             known.model().cheats().takeProven();
         }
-        known.model().takeWrong().forEach(what -> add("I20", event, what));
+        known.model().takeWrong().forEach(what -> add(DEADLINES_ARE_MET, event, what));
         known.model().court().takeWrong().forEach(wrong -> add(wrong.invariant(), event, wrong.what()));
         known.failures().stream()
                 .filter(thrown -> !dishonest.contains(thrown.at()))
-                .forEach(thrown -> add("I17", event, "a client class threw " + thrown.what()));
+                .forEach(thrown -> add(SERVICE_NEVER_THROWS, event, "a client class threw " + thrown.what()));
         known.failures().clear();
     }
 
@@ -126,7 +134,7 @@ final class MarketInvariants implements Check {
                     && !dishonest.contains(settled.owner())
                     && !isTransferredOn(settled, event)) {
                 add(
-                        "I20",
+                        DEADLINES_ARE_MET,
                         event,
                         settled.coin() + " went to " + settled.owner() + " " + settled.how() + ", and is with "
                                 + owner);
@@ -143,7 +151,7 @@ final class MarketInvariants implements Check {
         long escrowed = ledger.supply().escrowed();
         if (!ofTrades.contains(escrowed - promised)) {
             add(
-                    "I20",
+                    DEADLINES_ARE_MET,
                     event,
                     escrowed + " are in escrow at " + known.model().nowMicros() + ", and should be " + promised
                             + " and for trades " + ofTrades);
@@ -182,7 +190,7 @@ final class MarketInvariants implements Check {
                 .filter(leaf -> leaf.topic().filter(topic::equals).isPresent())
                 .flatMap(leaf -> event(leaf, ClosedRound.class).stream())
                 .flatMap(round -> known.model().rounds().wrong(round).stream())
-                .forEach(what -> add("I12", event, what));
+                .forEach(what -> add(FUSION_IS_SOUND, event, what));
     }
 
     private void hear(Execution.Answer leaf) {
@@ -213,7 +221,7 @@ final class MarketInvariants implements Check {
         for (ClientId key : known.model().court().proven()) {
             boolean isNew = convicted.add(key);
             if (isNew && !dishonest.contains(key)) {
-                add("I10", event, key + " is convicted by a proof, and is honest");
+                add(NO_FALSE_ACCUSATION, event, key + " is convicted by a proof, and is honest");
             } else if (isNew && known.cheats().contains(key)) {
                 known.tally().count(ActivityCounts.Kind.CONVICTIONS);
             }
@@ -221,12 +229,15 @@ final class MarketInvariants implements Check {
         for (Proven proven : known.model().cheats().takeProven()) {
             known.tally().count(ActivityCounts.Kind.PROOFS);
             if (!convicted.contains(proven.cheat())) {
-                add("I11", event, proven.cheat() + " has cheated about " + proven.about() + ", and is not convicted");
+                add(
+                        FAULTS_ARE_REPORTED,
+                        event,
+                        proven.cheat() + " has cheated about " + proven.about() + ", and is not convicted");
             }
         }
     }
 
-    private void add(String invariant, Executed event, String what) {
+    private void add(InvariantId invariant, Executed event, String what) {
         findings.add(new Violation(invariant, event.atMicros(), event.replicaId(), event.sequence(), what));
     }
 }

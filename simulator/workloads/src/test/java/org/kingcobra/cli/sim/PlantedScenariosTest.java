@@ -1,6 +1,10 @@
 package org.kingcobra.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.AGREED_TIME;
+import static org.kingcobra.sim.check.InvariantId.BOUNDED_RESOURCES;
+import static org.kingcobra.sim.check.InvariantId.LINEARIZABILITY;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +17,7 @@ import org.kingcobra.cli.UsageException;
 import org.kingcobra.planted.PlantedBug;
 import org.kingcobra.planted.PlantedBugs;
 import org.kingcobra.planted.World;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.scenario.Scenario;
 
 /** Checks that seldom fail still detect the bugs that they exist for. */
@@ -28,32 +33,35 @@ class PlantedScenariosTest {
                 // a faulty replica and a laggard give equal answers, which are old
                 Arguments.of(
                         "read-without-marks",
-                        "I7",
+                        LINEARIZABILITY,
                         "register:" + SETTINGS + ":within:byz,1,0-ever,STALE+oneway,100000-1500000,0.1.2,3"
                                 + "+links,0-ever,100,1000,0,0,0"),
                 Arguments.of(
                         "time-of-one-clock",
-                        "I16",
+                        AGREED_TIME,
                         "counter:" + SETTINGS + ":within.clock20000:byz,1,0-ever,FALSE_TIME"),
                 // the followers of a faulty leader are paused for longer than the age limit
                 Arguments.of(
                         "vote-at-old-time",
-                        "I16",
+                        AGREED_TIME,
                         "counter:4.8.16.1048576.1024.100000.50000.500000:4.12.1.1500000:5000000:within.clock20000:"
                                 + "byz,0,0-ever,FALSE_TIME+pause,1,300000-3500000+pause,2,300000-3500000"
                                 + "+pause,3,300000-3500000"),
-                Arguments.of("vote-counted-twice", "I10", "court:" + LONG_ENOUGH_FOR_CASES + ":within.clock20000:none"),
+                Arguments.of(
+                        "vote-counted-twice",
+                        NO_FALSE_ACCUSATION,
+                        "court:" + LONG_ENOUGH_FOR_CASES + ":within.clock20000:none"),
                 // no replica hears another for a while, and all hear the client that floods them
                 Arguments.of(
                         "pool-without-limit",
-                        "I13",
+                        BOUNDED_RESOURCES,
                         "counter:" + SMALL_POOL + ":within:client,0,0-ever,FLOODING"
                                 + "+part,50000-1500000,0.4.5.6.7/1.4.5.6.7/2.4.5.6.7/3.4.5.6.7"));
     }
 
     @ParameterizedTest
     @MethodSource("bugs")
-    void aPlantedBugIsFoundByTheInvariantThatItBreaks(String name, String invariant, String replay)
+    void aPlantedBugIsFoundByTheInvariantThatItBreaks(String name, InvariantId invariant, String replay)
             throws UsageException {
         PlantedBug bug = PlantedBugs.ALL.stream()
                 .filter(one -> one.name().equals(name))
@@ -65,6 +73,6 @@ class PlantedScenariosTest {
         for (int seed = 0; seed < SEEDS && violations.isEmpty(); seed++) {
             violations.addAll(world.violations(scenario.withSeed(seed).toString()));
         }
-        assertTrue(violations.stream().anyMatch(line -> line.startsWith(invariant)), violations.toString());
+        assertTrue(violations.stream().anyMatch(line -> line.startsWith(invariant + " ")), violations.toString());
     }
 }

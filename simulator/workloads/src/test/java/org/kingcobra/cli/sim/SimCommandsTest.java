@@ -150,7 +150,7 @@ class SimCommandsTest {
                 + "beyond:byz,0,0-ever,SILENT+byz,1,0-ever,SILENT");
         CommandRun run = CommandRun.of("sim", "replay", drawn.toString());
         assertEquals(ExitCode.FOUND_WRONG, run.status(), run::err);
-        assertTrue(run.lines().get(0).matches("violates I\\d+ [a-z-]+: .*"), run::out);
+        assertTrue(run.lines().get(0).matches("violates [a-z-]+: .*"), run::out);
         assertTrue(run.out().contains("of which 1 may be faulty, and more are let be, "), run::out);
         assertTrue(run.lines().size() >= 5 && run.lines().size() <= 15, run::out);
     }
@@ -188,7 +188,7 @@ class SimCommandsTest {
     void aBugIsReplayedWithItsStoredSchedule() {
         CommandRun planted = CommandRun.of("sim", "replay", "--bug", "same-vote-counts-again");
         assertEquals(ExitCode.FOUND_WRONG, planted.status(), planted::err);
-        assertTrue(planted.lines().get(0).startsWith("violates I"), planted::out);
+        assertTrue(planted.lines().get(0).matches("violates [a-z-]+: .*"), planted::out);
     }
 
     @Test

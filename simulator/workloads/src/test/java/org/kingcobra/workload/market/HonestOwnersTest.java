@@ -18,8 +18,8 @@ import org.kingcobra.workload.market.ActivityCounts.Kind;
 
 /**
  * Owners with two devices each pay, order and measure with the shipped client classes, whose programs crash at every
- * step. The invariants of each run check that no honest client is convicted (I10), and that every reported cheat is
- * convicted (I11).
+ * step. The invariants of each run check that no honest client is convicted ({@code no-false-accusation}), and that
+ * every reported cheat is convicted ({@code faults-are-reported}).
  */
 class HonestOwnersTest {
 

@@ -2,6 +2,9 @@ package org.kingcobra.workload.market;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.sim.check.InvariantId.DEADLINES_ARE_MET;
+import static org.kingcobra.sim.check.InvariantId.FAULTS_ARE_REPORTED;
+import static org.kingcobra.sim.check.InvariantId.NO_FALSE_ACCUSATION;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -40,6 +43,7 @@ import org.kingcobra.mac.Money;
 import org.kingcobra.mac.PaymentSlip;
 import org.kingcobra.mac.Spend;
 import org.kingcobra.request.RequestService;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.check.Model.Order;
 import org.kingcobra.sim.check.SimEvent.Executed;
 import org.kingcobra.sim.check.Violation;
@@ -150,7 +154,7 @@ class MarketInvariantsTest {
         return Answer.of(held, RecordCodec.of(EscrowId.class)).orThrow();
     }
 
-    private List<String> found() {
+    private List<InvariantId> found() {
         return findings.list().stream().map(violation -> violation.invariant()).toList();
     }
 
@@ -170,7 +174,7 @@ class MarketInvariantsTest {
         order(ALICE, hold(BOB));
         model.onTime(DEADLINE);
         order(ALICE, RequestedOperation.of(new TotalSupply()));
-        assertEquals(Set.of("I20"), Set.copyOf(found()));
+        assertEquals(Set.of(DEADLINES_ARE_MET), Set.copyOf(found()));
     }
 
     @Test
@@ -179,7 +183,7 @@ class MarketInvariantsTest {
         Reply held = order(ALICE, hold(BOB), hold(CAROL));
         assertEquals(List.of(), found());
         order(ALICE, RequestedOperation.of(new Money.Release(escrow(held))));
-        assertEquals(List.of("I20"), found());
+        assertEquals(List.of(DEADLINES_ARE_MET), found());
     }
 
     /** The model learns of the refund and of the payment together, as it does within one batch. */
@@ -216,7 +220,7 @@ class MarketInvariantsTest {
         RequestedOperation second = RequestedOperation.of(new Redeem(PaymentSlip.sign(
                 ServiceHarness.groupId(), ALICE, 2, List.of(new Spend(new CoinId(2), 0, BOB.id())), DEADLINE)));
         order(BOB, REFUSED, second);
-        assertEquals(List.of("I20"), found());
+        assertEquals(List.of(DEADLINES_ARE_MET), found());
     }
 
     /** Alice promises one coin to two and is convicted: right if she is known to cheat, and a violation if she is honest. */
@@ -226,7 +230,7 @@ class MarketInvariantsTest {
         order(BOB, slip(0, BOB));
         assertEquals(List.of(), found());
         order(CAROL, slip(0, CAROL));
-        assertEquals(List.of("I10"), found());
+        assertEquals(List.of(NO_FALSE_ACCUSATION), found());
     }
 
     @Test
@@ -244,6 +248,6 @@ class MarketInvariantsTest {
         begin();
         order(BOB, slip(0, BOB));
         order(CAROL, REFUSED, slip(0, CAROL));
-        assertEquals(List.of("I11"), found());
+        assertEquals(List.of(FAULTS_ARE_REPORTED), found());
     }
 }
