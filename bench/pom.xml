@@ -28,6 +28,11 @@
     <dependencies>
         <dependency>
             <groupId>org.kingcobra</groupId>
+            <artifactId>bench-harness</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
             <artifactId>cli-tools</artifactId>
         </dependency>
         <dependency>

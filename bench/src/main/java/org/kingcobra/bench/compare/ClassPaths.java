@@ -22,13 +22,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.kingcobra.bench.measure.LoadFailedException;
+import org.kingcobra.bench.measure.Window;
 import org.kingcobra.bft.internal.text.SafeText;
 import org.kingcobra.cli.UsageException;
 import site.ycsb.DB;
 
 /** The class paths of the measured systems. */
 public final class ClassPaths {
-    private static final List<String> HARNESS = List.of("compare", "measure", "peer", "ycsb");
     private static final String PEERS = "bench/peers";
 
     private ClassPaths() {}
@@ -132,18 +132,22 @@ public final class ClassPaths {
 
     /** Copies the packages of the harness alone: the jar that holds them would hide other classes of another build. */
     static void copyHarness(Path to) throws IOException {
-        Path location = locationOf(ClassPaths.class);
+        copyPackages(locationOf(ClassPaths.class), List.of("compare", "peer", "ycsb"), to);
+        copyPackages(locationOf(Window.class), List.of("measure"), to);
+    }
+
+    private static void copyPackages(Path location, List<String> packages, Path to) throws IOException {
         if (Files.isDirectory(location)) {
-            copyHarness(location, to);
+            copyFiles(location, packages, to);
         } else {
             try (FileSystem jar = FileSystems.newFileSystem(location)) {
-                copyHarness(jar.getPath("/"), to);
+                copyFiles(jar.getPath("/"), packages, to);
             }
         }
     }
 
-    private static void copyHarness(Path root, Path to) throws IOException {
-        for (String name : HARNESS) {
+    private static void copyFiles(Path root, List<String> packages, Path to) throws IOException {
+        for (String name : packages) {
             try (Stream<Path> files = Files.walk(root.resolve("org/kingcobra/bench/" + name))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     Path copy = to.resolve(root.relativize(file).toString());

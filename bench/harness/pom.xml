@@ -1,0 +1,38 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>org.kingcobra</groupId>
+        <artifactId>kingcobra</artifactId>
+        <version>0.1.0</version>
+        <relativePath>../../pom.xml</relativePath>
+    </parent>
+    <artifactId>bench-harness</artifactId>
+    <name>KingCobra :: bench-harness</name>
+    <description>Load generation, latency statistics and reports for the benchmarks.</description>
+
+    <properties>
+        <module.name>org.kingcobra.bench.harness</module.name>
+        <!-- The command line brings Logback, and SLF4J warns about a second provider. -->
+        <maven.test.dependency.excludes>org.slf4j:slf4j-nop</maven.test.dependency.excludes>
+        <!-- this module is not published -->
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+        <gpg.skip>true</gpg.skip>
+        <protobuf.version>${protobuf.server.version}</protobuf.version>
+    </properties>
+
+    <dependencies>
+        <dependency>
+            <groupId>org.kingcobra</groupId>
+            <artifactId>cli-tools</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.hdrhistogram</groupId>
+            <artifactId>HdrHistogram</artifactId>
+        </dependency>
+    </dependencies>
+</project>
