@@ -9,7 +9,9 @@ import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
-/** The quality of service of each member. */
+/**
+ * Tracks each member's quality of service, which is a moving average of how quickly and reliably it answers requests.
+ */
 final class Availabilities {
     /**
      * @param isDeclining whether it has declined a request since its last reply

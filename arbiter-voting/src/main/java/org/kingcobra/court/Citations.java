@@ -9,7 +9,10 @@ import org.kingcobra.court.CourtCommands.Cite;
 import org.kingcobra.court.CourtCommands.ListCitations;
 import org.kingcobra.court.CourtCommands.StoredCitation;
 
-/** Stores the members' ratings of each other. The court computes nothing from them: each reader chooses its own seeds. */
+/**
+ * Stores the ratings (<i>citations</i>) that members give each other. The court derives no reputation score from them.
+ * Each reader computes its own, starting from the members that it trusts.
+ */
 final class Citations {
     private record Edge(ClientId from, ClientId to) {}
 

@@ -29,14 +29,19 @@ import org.kingcobra.request.RequestService.MarketCourt;
 import org.kingcobra.request.TypeId;
 
 /**
- * The court, as a typed service. It needs the ledger, and works with the market and fusion where they are mounted. It
- * handles the {@link CourtCommands} and the charges that services bring through {@link Offence}. It follows four rules:
+ * The replicated service that settles disputes between clients, and sanctions clients that misbehave.
+ *
+ * <p>It handles the {@link CourtCommands}, and the charges that other services file through {@link Offence}. It
+ * requires the ledger, and integrates with the market and sensor fusion if they are mounted. Four principles guide its
+ * decisions:
  *
  * <ol>
- *   <li>Code decides what code can check. Proof and statistics need no panel.
- *   <li>Arbiters decide what code cannot see. One verdict settles one case, and is one observation.
- *   <li>One sequential test adds up all repeated faults.
- *   <li>Advice never punishes. QoS, merit and price notes only help to choose.
+ *   <li>Whatever code can verify, such as the proof of a double spend, is decided automatically.
+ *   <li>Questions that require judgement, such as the quality of goods, go to a panel of arbiters. A panel can err, so
+ *       its verdict settles only that case and counts as one observation.
+ *   <li>Repeated misbehavior is detected by one sequential statistical test (CUSUM) over such observations.
+ *   <li>Advisory data, such as quality of service, merit and price notes, helps clients choose partners and never
+ *       causes a sanction.
  * </ol>
  */
 public final class Court implements StandingRegistry, MarketCourt {

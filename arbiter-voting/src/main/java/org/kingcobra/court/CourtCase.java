@@ -11,13 +11,14 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.RequestId;
 
 /**
- * An open case. Its verdict will have the same number.
+ * A dispute, or a service's question, that the court has not decided yet. Its {@link Verdict} will have the same number
+ * as the case.
  *
  * @param request the disputed request; empty for a service's question
  * @param deadline when the phase ends at the latest, in agreed time
- * @param lot the inputs of the draw's seed, as far as they are known: the buyer's commitment, the seller's nonce, the
- *     buyer's nonce
- * @param panels none before the draw, and two during an appeal
+ * @param lot the inputs known so far that seed the random selection of the panel: the buyer's commitment, the seller's
+ *     nonce and the buyer's nonce
+ * @param panels the case's panels: none before the selection, and two during an appeal
  */
 public record CourtCase(
         long number,

@@ -16,8 +16,9 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.RequestId;
 
 /**
- * The court's commands, queries and events. Send them with {@link Client#call}. The programs in
- * {@code org.kingcobra.court.client} take the steps of a case by themselves. A refusal is a {@link CourtStatus}.
+ * The commands, queries and events of the {@link Court}. Send the requests with {@link Client#call}; a refusal carries
+ * a {@link CourtStatus}. The classes in {@code org.kingcobra.court.client} automate the steps of a case for arbiters,
+ * buyers and sellers.
  */
 public final class CourtCommands {
     private CourtCommands() {}

@@ -7,16 +7,16 @@ import java.util.List;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * The settings of a court. They are part of the group's configuration, so they are equal on all replicas and never
- * change.
+ * The settings of a {@link Court}. They are part of the group's configuration, so they are identical on all replicas
+ * and never change.
  *
- * @param authority enrols arbiters and lifts sentences: {@link ClientId#AUTHORITY} for that of the group, or one key.
- *     Sensor alarms count only in its channels
- * @param arbiters the first roll
- * @param bond the least amount that a member locks, in the ledger's unit of value
- * @param feePerSeat the amount that a party pays for each seat of a panel
+ * @param authority the key that enrols arbiters and lifts sentences, or {@link ClientId#AUTHORITY} for the group's
+ *     authority. The court acts on sensor alarms only from channels that this authority owns
+ * @param arbiters the initial list (<i>roll</i>) of arbiters
+ * @param bond the minimum deposit that a member must lock, in the ledger's unit of value
+ * @param feePerSeat the fee that a litigant pays for each arbiter on a panel
  * @param responseTime how long a party or a panel has for each step of a case; at most a day
- * @param assumptions the model from which the error of a panel and the size of an appeal follow
+ * @param assumptions the model that determines a panel's error probability and the size of an appeal panel
  */
 public record CourtRules(
         ClientId authority,

@@ -10,8 +10,10 @@ import org.kingcobra.request.ServiceRequest;
 import org.kingcobra.request.ServiceRequest.RequestState;
 
 /**
- * Notes a seller that keeps declining one buyer while it serves others. That is advice, because the orders may be junk.
- * It follows the buyer with the majority of a seller's declines (Boyer and Moore's vote), so it stores one entry for each member.
+ * Adds an advisory note to a seller that repeatedly declines one buyer while it serves others.
+ *
+ * <p>The note causes no sanction, because that buyer's orders may be junk. The Boyer-Moore majority vote algorithm
+ * finds the most declined buyer, so only one entry per member is stored.
  */
 final class DeclineNotes {
     private static final int DECLINES = 12;

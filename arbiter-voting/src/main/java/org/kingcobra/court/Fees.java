@@ -7,7 +7,10 @@ import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
 
-/** The fees of the open cases. The winner gets its own back, and the loser's pay the arbiters who voted for the verdict. */
+/**
+ * Manages the arbitration fees of open cases. The winner's fees are refunded, and the loser's fees pay the arbiters who
+ * voted for the verdict.
+ */
 final class Fees {
     private record Payer(long caseNumber, ClientId party) {}
 

@@ -6,7 +6,8 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.request.TypeId;
 
 /**
- * The question of a case, with everything that a judge sees. Members wrote its texts and bytes, so they are untrusted.
+ * The question that an arbiter must decide in a case, together with all the evidence. The texts and bytes come from
+ * clients, so treat them as untrusted input.
  *
  * @param offence {@link #POOR_GOODS}, {@link #DENIAL}, or the name of a service's {@link Offence}
  * @param subject the name of the request type, or the service's question

@@ -12,11 +12,14 @@ import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.request.TypeId;
 
 /**
- * The court's record of one key. Silence and slowness touch only its availability, never its integrity.
+ * The court's record of one client key.
+ *
+ * <p>The record separates <i>availability</i> (quality of service) from <i>integrity</i> (misbehavior scores and
+ * sentences). A member that is slow or offline loses only availability.
  *
  * @param name chosen by the member, so it is untrusted and need not be unique; empty for a key that has not joined
  * @param staked the part of the bond that the warranties of unsettled sales have locked
- * @param leavesAt when the bond goes back, if the member has asked to leave
+ * @param leavesAt when the bond will be refunded, if the member has asked to leave
  * @param notes advice on its prices and declines, newest first. A note has no consequence
  */
 public record MemberRecord(

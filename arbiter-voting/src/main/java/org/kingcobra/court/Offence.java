@@ -14,17 +14,21 @@ import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Invocation;
 
 /**
- * An offence that a typed service names. The service brings it before the court within its own command, in one call. It receives the result with {@code service.on(Verdict.class, ...)}, and asks {@link Invocation#standing} before it serves a key.
+ * A kind of misbehavior that your own service defines and reports to the {@link Court}.
+ *
+ * <p>The service reports an offender with a single call from one of its handlers. It receives the result through
+ * {@code service.on(Verdict.class, ...)}, and can check {@link Invocation#standing} to refuse suspended clients.
  *
  * <pre>{@code
  * static final Offence HOARDING = Offence.named("hoarding");
  * service.timer(Expired.class, (expired, call) -> HOARDING.observe(call, expired.client(), true));
  * }</pre>
  *
- * <p>In a group without a court, each call refuses the command as {@link CoreStatus#UNKNOWN_REQUEST}.
+ * <p>If the group has no court, reporting an offence refuses the current command with
+ * {@link CoreStatus#UNKNOWN_REQUEST}.
  *
- * @param test adds up the observations of one key
- * @param suspension how long a proof or an alarm suspends; at most a year
+ * @param test the statistical test that accumulates the observations about each client
+ * @param suspension how long a client is suspended after a proof or an alarm; at most a year
  */
 public record Offence(String name, Cusum test, Duration suspension) {
     /** The threshold of the usual test: at most one false alarm in about a million observations. */

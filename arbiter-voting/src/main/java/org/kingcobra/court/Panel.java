@@ -9,11 +9,12 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The arbiters who sit on a case, and their votes so far.
+ * The arbiters who were selected to decide a case, and their votes so far.
  *
- * @param rollSize how many arbiters could have been drawn
- * @param errorMillionths the chance of a wrong majority under the court's {@link PanelAssumptions}, rounded up
- * @param ballots in the order of the draw
+ * @param rollSize the number of arbiters who were eligible for selection
+ * @param errorMillionths the probability of a wrong majority under the court's {@link PanelAssumptions}, in millionths,
+ *     rounded up
+ * @param ballots the arbiters' ballots, in the order of their selection
  */
 public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
     private static final ByteString SEAL_DOMAIN = ByteString.copyFromUtf8("kingcobra sealed vote 1");

@@ -7,11 +7,14 @@ import java.math.BigInteger;
 import org.kingcobra.bft.model.Rational;
 
 /**
- * The model that gives the stated error of a panel. Corrupt arbiters always vote wrongly. Honest ones all vote, and err
- * independently of each other. Real judges err on the same items, which can make the true error several times as high.
+ * The assumptions from which the court computes the probability that a panel reaches a wrong verdict.
  *
- * @param corruptPermille the share of the roll that is corrupt, below 500. The count is rounded down
- * @param honestErrorPermille the chance that an honest vote is wrong, below 500
+ * <p>In this model, corrupt arbiters always vote wrongly, while honest arbiters always vote and make independent
+ * mistakes. Real judges tend to fail on the same cases, so the true error rate can be several times higher.
+ *
+ * @param corruptPermille the share of all arbiters that is corrupt, in thousandths, below 500. The resulting count is
+ *     rounded down
+ * @param honestErrorPermille the probability that an honest vote is wrong, in thousandths, below 500
  */
 public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     /** A quarter of the roll is corrupt, and 5 % of the honest votes are wrong. */

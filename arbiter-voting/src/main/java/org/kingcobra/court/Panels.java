@@ -14,7 +14,7 @@ import org.kingcobra.bft.model.Rational;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.court.Panel.Ballot;
 
-/** Draws panels from the roll, and states their errors. */
+/** Selects a pseudorandom panel from the enrolled arbiters, and computes the probability that its majority is wrong. */
 final class Panels {
     private static final int STEPS_PER_ARBITER = 64;
     private static final BigInteger MILLION = BigInteger.valueOf(1_000_000);

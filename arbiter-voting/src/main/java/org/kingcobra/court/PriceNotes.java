@@ -26,8 +26,11 @@ import org.kingcobra.request.ServiceRequest.RequestTerms;
 import org.kingcobra.request.TypeId;
 
 /**
- * Compares the prices that were paid for each type, once a day, and notes the members who stand out day after day. A note is
- * advice: honest prices differ too, and peers may be an attacker's keys.
+ * Compares the prices paid for each request type once a day, and adds a note to members whose prices are persistent
+ * outliers.
+ *
+ * <p>A note is advisory and causes no sanction. Honest prices also vary, and an attacker may control the sellers used
+ * for comparison.
  */
 final class PriceNotes {
     /** An honest member may stand out on one day of seven. Twelve days in a row give a note. */

@@ -26,18 +26,22 @@ import org.kingcobra.request.RequestId;
 import org.kingcobra.request.RequestService;
 
 /**
- * The steps of a case. Each phase ends when its keys have acted, or at its deadline.
+ * The state machine that takes a case from the dispute to the verdict.
+ *
+ * <p>Neither litigant may be able to choose the panel, and no arbiter may copy another's vote. Both the panel selection
+ * and the vote therefore use a commit-reveal scheme. Each phase ends when all its participants have acted, or at its
+ * deadline:
  *
  * <ol>
- *   <li>The buyer disputes, with a fee and the commitment to a nonce.
- *   <li>The seller concedes, or contests with a nonce.
- *   <li>The buyer reveals its nonce, or loses. Both nonces seed the draw.
- *   <li>Five arbiters seal their votes, and then reveal them.
- *   <li>The loser may appeal once, to a panel with an error of at most 0.1 %.
+ *   <li>The buyer opens the dispute, pays a fee and commits to a secret nonce.
+ *   <li>The seller concedes, or contests the claim with a nonce of its own.
+ *   <li>The buyer reveals its nonce, or loses the case. The two nonces seed the random selection of the panel.
+ *   <li>Five arbiters commit to (<i>seal</i>) their votes, and then reveal them.
+ *   <li>The loser may appeal once, to a larger panel that is sized for an error probability of at most 0.1 %.
  * </ol>
  *
- * <p>A lot needs the nonces of two parties. If one gives none or the seller is absent, the whole roll votes, once. It does so on a
- * service's question too.
+ * <p>If a litigant supplies no nonce or the seller does not respond, no fair selection is possible. All enrolled
+ * arbiters then vote, without appeal. The same applies to a question that a service submits.
  */
 final class Procedure {
     /** The parts of the court that a case touches. */

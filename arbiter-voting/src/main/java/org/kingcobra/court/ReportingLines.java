@@ -14,7 +14,10 @@ import org.kingcobra.court.CourtCommands.ChildReported;
 import org.kingcobra.court.CourtCommands.LookUpTree;
 import org.kingcobra.request.RequestService;
 
-/** Keeps the members in a {@link ReportingTree}, reorganises it after each day with activity, and notifies the parents. */
+/**
+ * Arranges the members in a {@link ReportingTree}, in which each parent is notified of alarms and verdicts about its
+ * children. The tree is reorganized after each day with activity.
+ */
 final class ReportingLines {
     private static final int STEPS_PER_MEMBER = 64;
 

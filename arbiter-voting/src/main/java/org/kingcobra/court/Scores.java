@@ -14,9 +14,12 @@ import org.kingcobra.court.MemberRecord.Score;
 import org.kingcobra.request.TypeId;
 
 /**
- * The scores of the sequential test. An observation gets its position when the trade ends, and its value when the dispute
- * window or the case ends. The test takes observations by position. So a buyer cannot save up an honest seller's defects
- * and settle them in a row.
+ * Maintains the scores of the CUSUM test that detects repeated misbehavior.
+ *
+ * <p>The test is sensitive to runs of bad outcomes. A buyer could frame an honest seller by collecting its occasional
+ * defects and settling those disputes in a row. Each observation therefore gets its position when the trade ends,
+ * before its outcome is known. The outcome is filled in when the dispute window or the case ends, and the test
+ * processes observations strictly by position.
  */
 final class Scores {
     /** One command takes at most this many stored observations. A timer takes the rest. */

@@ -12,9 +12,11 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.request.ServiceRequest;
 
 /**
- * Chooses the trades that the test for poor goods observes. Keys and free trades cost nothing, so it takes only paid trades of
- * members, one of each buying account and seller at a time. The next comes a day later, or 30 days after a bad one.
- * The choice never depends on the goods, so the test keeps its bound.
+ * Selects which trades count in the statistical test for sellers that deliver poor goods.
+ *
+ * <p>An attacker can create keys and free trades at no cost, so only paid trades by members are sampled. Each pair of
+ * buyer account and seller has one sampled trade at a time. The next sample follows a day later, or 30 days later after
+ * a bad outcome. The selection never depends on the delivered goods, which preserves the test's bound on false alarms.
  */
 final class TradeSamples {
     private static final Duration PAUSE = Duration.ofDays(1);

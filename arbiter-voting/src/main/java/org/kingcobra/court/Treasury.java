@@ -9,8 +9,10 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.mac.Money;
 
 /**
- * The court's account in the ledger, which holds bonds and fees. Payments out of it are debts first, and each is paid by a
- * timer of its own. So no verdict depends on whether the ledger can move a coin at that moment.
+ * Manages the court's ledger account, which holds the members' bonds and the arbitration fees.
+ *
+ * <p>A payout is first recorded as a debt, and a separate timer then pays it. A verdict therefore takes effect even if
+ * the ledger cannot move the coins at that moment.
  */
 final class Treasury {
     private static final ClientId ACCOUNT = Money.account(Court.TAG);

@@ -15,10 +15,12 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.RequestId;
 
 /**
- * The court's finding on one key, with its evidence. The court publishes each verdict as an event, to clients and to
- * services. A verdict never changes. Members wrote some of its texts and bytes, so escape them before showing them.
+ * The court's final decision about one client key, together with the evidence.
  *
- * @param at agreed time
+ * <p>Each verdict is published as an event to clients and services, and never changes. Some of its texts and bytes come
+ * from untrusted clients, so escape them before you display them.
+ *
+ * @param at the group's agreed time when the verdict was issued
  * @param victim the key that was wronged, or that brought the claim
  * @param ground exactly one kind of evidence
  */

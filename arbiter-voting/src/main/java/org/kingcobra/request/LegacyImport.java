@@ -12,9 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The contents of a legacy queue file. It has fixed records of 256 bytes: text up to the first NUL, then leftover
- * memory, which is never copied. Each request and each reply is applied once, at the first record with its id. Later
- * ones are reported as duplicates.
+ * The parsed contents of a queue file in the legacy format.
+ *
+ * <p>The file consists of 256-byte records. Each contains text up to the first NUL byte, followed by uninitialized
+ * memory that the import never copies. Only the first request and the first reply with a given id are applied, and
+ * later ones are reported as duplicates.
  *
  * @param applied the first message of each id, in order of the file
  * @param garbageTails the number of records with non-zero bytes after the NUL

@@ -17,9 +17,12 @@ import org.kingcobra.request.MarketEvents.RequestClosed;
 import org.kingcobra.request.MarketEvents.RequestOpened;
 
 /**
- * One participant's access to the market, with orders and goods as bytes. {@code TypedMarket} trades records instead. Each
- * method returns at once, and its future completes as {@link Client#submit} says. The {@link MarketCommands} explain the
- * arguments; an invalid one throws an {@link IllegalArgumentException}. Any thread may use it.
+ * An asynchronous client for buying and selling on the market, with orders and goods as raw bytes. Use
+ * {@code TypedMarket} to trade Java records instead.
+ *
+ * <p>Each method returns immediately, and its future completes as described for {@link Client#submit}.
+ * {@link MarketCommands} documents the arguments, and an invalid argument causes an {@link IllegalArgumentException}.
+ * This class is thread-safe.
  */
 public final class MarketClient {
     private final Client client;

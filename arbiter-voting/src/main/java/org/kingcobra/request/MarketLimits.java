@@ -5,8 +5,10 @@ import org.kingcobra.bft.service.LeasedMap;
 import org.kingcobra.bft.state.Leases;
 
 /**
- * The limits of the market's state. A trade counts against the storage of its buyer's account. Any other entry is a
- * lease, which stays until its owner removes it or a full table displaces it: see {@link LeasedMap}.
+ * The limits that bound the size of the market's replicated state.
+ *
+ * <p>A trade is charged to the storage quota of its buyer's account. Every other entry is leased: it remains until its
+ * owner removes it, or until it is evicted from a full table. See {@link LeasedMap}.
  */
 public final class MarketLimits {
     public static final int NAME_CHARACTERS = 64;

@@ -4,7 +4,10 @@ import java.util.List;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Reason;
 
-/** The explanations of the market. Sentences may be reworded freely, but names and arguments are signed, and never change. */
+/**
+ * The explanatory messages of the market. The wording may change freely. The constants' names and arguments are part of
+ * signed replies, and must never change.
+ */
 enum MarketReason implements Reason {
     DISPUTE_FEE_HELD("beside the price, an order holds {0} for the fee of a dispute"),
     COINS_VALUE("the coins are worth {0}"),

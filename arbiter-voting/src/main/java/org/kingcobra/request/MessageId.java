@@ -9,9 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a message by the node that made it, the boot of that node, and a counter within the boot. Unlike a
- * timestamp, it cannot occur twice. The three parts fill the 122 free bits of a UUID exactly. Ids are ordered by boot,
- * then counter, then node.
+ * A unique message id, which consists of the sending node, the time at which that node started, and a counter.
+ *
+ * <p>Unlike a plain timestamp, this combination never repeats. The three parts exactly fill the 122 free bits of a
+ * UUID. Ids are ordered by start time, then by counter, then by node.
  *
  * @param bootEpochMillis when the node booted, in milliseconds since 1970; unique among the node's boots
  * @param counter from 1

@@ -7,10 +7,11 @@ import java.util.function.LongSupplier;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Generates the message ids of one boot of a node, for a client program. It is thread-safe.
+ * Generates unique {@link MessageId}s for one run of a client program. This class is thread-safe.
  *
- * <p>It reads the clock once, so a clock that later goes back does no harm. To survive a clock that went back between
- * two boots, a program must store {@link #bootEpochMillis()} and pass it to its next boot.
+ * <p>The generator reads the clock only once, so setting the clock back during a run cannot cause duplicates. To be
+ * safe against a clock that is set back between runs, store {@link #bootEpochMillis()} and pass it to the next run's
+ * generator.
  */
 public final class MessageIds {
     private final int node;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The terms that a buyer signs with an order. The market refuses the order unless it gets all of them.
+ * The conditions that a buyer attaches to an order. The market refuses the order unless all of them can be met.
  *
  * @param schema the schema that the body follows; it must equal that of the type
  * @param typeTerms the terms that the buyer expects of the type; if empty, those with which the type is defined

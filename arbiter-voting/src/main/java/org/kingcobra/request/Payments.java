@@ -20,8 +20,8 @@ import org.kingcobra.request.RequestService.MarketCourt;
 import org.kingcobra.request.ServiceRequest.RequestTerms;
 
 /**
- * Holds the price of a request in escrow. If the type has a dispute window, it also holds the fee of a dispute, so that
- * the buyer can always afford one.
+ * Locks the price of an order in escrow. If the request type allows disputes, the dispute fee is locked too, so that
+ * the buyer can always afford to dispute the delivery.
  */
 final class Payments {
     /** An amount of 0 has no escrow. */

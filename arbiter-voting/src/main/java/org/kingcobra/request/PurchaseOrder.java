@@ -10,12 +10,13 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.CoinId;
 
 /**
- * The command that publishes a request and pays its price and any fee into escrow. Sent again, it only answers with the request.
+ * The command by which a buyer orders a service, and pays the price and any dispute fee into escrow. The command is
+ * idempotent: sending it again only returns the existing request.
  *
- * @param provider the buyer's choice; if empty, the market chooses
- * @param price the most that the buyer pays; with coins, exactly the quote
- * @param coins none, to pay by amount as {@link MarketCommands.Buy} does. Otherwise they are worth exactly the price, and the order is
- *     never passed on to another seller
+ * @param provider the seller that the buyer chooses; if empty, the market selects a seller
+ * @param price the maximum that the buyer pays; if coins are specified, it must equal the quoted price
+ * @param coins empty to pay by amount, as {@link MarketCommands.Buy} does. Otherwise the coins must add up to the
+ *     price, and the order is never rerouted to another seller
  * @param timeFrameMicros how long the buyer waits; 0 stands for the offer's time frame
  * @param terms if empty, {@link OrderTerms#USUAL}
  */

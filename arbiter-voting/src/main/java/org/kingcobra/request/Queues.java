@@ -20,8 +20,10 @@ import org.kingcobra.request.MarketCommands.QueueItem;
 import org.kingcobra.request.MarketEvents.Removal;
 
 /**
- * Work queues: first in, first claimed. An item is either ready or leased to one client. It leaves when that client
- * acknowledges it, and returns to its old position when the lease ends.
+ * Implements the market's FIFO work queues.
+ *
+ * <p>A client that claims an item gets an exclusive lease on it. The item is removed when that client acknowledges it.
+ * If the lease expires first, the item returns to its original position, and can be claimed again.
  */
 final class Queues {
     /** Items and bytes count both the ready and the claimed items. */

@@ -7,7 +7,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.ServiceMap;
 
-/** Counts each client's entries of one kind, up to a limit. */
+/** Enforces a per-client limit on the number of stored entries of one kind. */
 final class Quotas {
     private final ServiceMap<ClientId, Integer> counts;
     private final int limit;

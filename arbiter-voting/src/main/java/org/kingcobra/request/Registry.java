@@ -28,7 +28,7 @@ import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.MarketEvents.Removal;
 import org.kingcobra.request.RequestService.MarketCourt;
 
-/** The request types and their offers. */
+/** Stores the market's catalog: the request types that can be ordered, and the sellers' offers for each type. */
 final class Registry {
     private record OfferKey(TypeId type, ClientId provider) {}
 

@@ -17,8 +17,10 @@ import org.kingcobra.bft.state.WorkMeter;
 import org.kingcobra.request.ServiceRequest.Settlement;
 
 /**
- * All requests that are open or remembered. Each counts against the storage of its buyer's account only. So only an
- * order can be refused for lack of room, and no request displaces another.
+ * Stores the open requests, and the finished requests that the market still retains.
+ *
+ * <p>Each request is charged only to the storage quota of its buyer's account. A full quota can therefore block a new
+ * order but never a seller's reply, and no request evicts another.
  */
 final class RequestBook {
     private static final ByteString ROOM_FOR_GOODS = ByteString.copyFrom(new byte[MarketLimits.BODY_BYTES]);

@@ -17,9 +17,11 @@ import org.kingcobra.request.MarketCommands.RequestType;
 import org.kingcobra.request.MarketEvents.Removal;
 
 /**
- * The market, as a typed service above the ledger. It handles the {@link MarketCommands}, and refuses with a
- * {@link MarketStatus}. Services above it receive {@link RequestEnded}. In a group with a court, only keys in
- * {@link Standing#GOOD} standing may offer, and a type may have a dispute window ({@link MarketCourt}).
+ * The replicated service that runs the market, and settles its trades through the ledger.
+ *
+ * <p>It handles the {@link MarketCommands}, and refuses a request with a {@link MarketStatus}. Other services learn of
+ * finished requests through {@link RequestEnded}. If the group has a court, only clients in {@link Standing#GOOD}
+ * standing may sell, and request types may allow disputes ({@link MarketCourt}).
  */
 public final class RequestService {
     /** The market's tag in the order of services, and the issuer of its escrows. */

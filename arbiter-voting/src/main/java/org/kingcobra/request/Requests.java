@@ -31,8 +31,10 @@ import org.kingcobra.request.ServiceRequest.RequestTerms;
 import org.kingcobra.request.ServiceRequest.Settlement;
 
 /**
- * Handles service requests from their publication to their end. Money moves in the same command: the price of an open
- * request is held, that of a replied one is paid or left to the court, and any other is refunded.
+ * Manages the lifecycle of a service request, from the buyer's order to the reply, decline or expiry.
+ *
+ * <p>Money moves atomically with each change of state. The price stays in escrow while the request is open. After a
+ * reply it is paid to the seller, or left for the court to settle. In every other case it is refunded.
  */
 final class Requests {
     private static final long MICROS_PER_MILLI = 1_000;

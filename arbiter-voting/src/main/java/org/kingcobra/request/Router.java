@@ -19,17 +19,21 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.request.RequestService.MarketCourt;
 
 /**
- * Chooses the seller of an order that names none. Of those that can take it now, it prefers, in this order:
+ * Selects a seller for an order that does not specify one.
+ *
+ * <p>The sellers that can currently accept the order are ranked by these criteria, most important first:
  *
  * <ol>
- *   <li>one without a recent setback of its account with this buyer;
- *   <li>one that promises a reply within an hour, unless the order sets a time frame, or an exact price by its coins;
- *   <li>the lowest price;
- *   <li>the best quality of service per open request;
- *   <li>the oldest offer.
+ *   <li>The seller's account has not recently failed this buyer.
+ *   <li>The seller promises to reply within an hour. This is ignored if the order sets a time frame, or fixes the price
+ *       by specifying coins.
+ *   <li>The lowest price.
+ *   <li>The best quality of service per open request.
+ *   <li>The oldest offer.
  * </ol>
  *
- * <p>A party can run many sellers, so an order tries each account once.
+ * <p>One organization can operate many sellers under the same account, so an order is routed to each account at most
+ * once.
  */
 final class Router {
     /** The cost of looking up one provider's sanction and load. A type with all offers still fits one command. */

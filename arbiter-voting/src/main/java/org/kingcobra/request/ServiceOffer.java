@@ -4,14 +4,14 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A provider's offer of one type, at a price that it has signed.
+ * A seller's (provider's) signed offer to answer requests of one type at a fixed price.
  *
  * @param price in the ledger's unit of value
  * @param timeFrameMicros how long the provider may take; 0 stands for the longest time frame
  * @param sinceSequence the sequence number of the batch that registered this quote
  * @param quote SHA-256 of the signed envelope that registered it
- * @param warranty the amount that each delivery locks
- * @param lossLeft the amount that the provider is still ready to lose
+ * @param warranty the amount that the provider locks for each delivery, and forfeits if it loses a dispute
+ * @param lossLeft the remainder of the provider's own limit on forfeited warranties
  */
 public record ServiceOffer(
         TypeId type,

@@ -15,7 +15,10 @@ import org.kingcobra.request.MarketCommands.MakeSuggestion;
 import org.kingcobra.request.MarketCommands.Suggestion;
 import org.kingcobra.request.MarketEvents.Removal;
 
-/** An inbox for people. Any client may make a suggestion, and the authority decides. */
+/**
+ * Implements a suggestion box. Any client may submit a suggestion, and the people who act as the authority decide on
+ * it.
+ */
 final class Suggestions {
 
     private final ServiceCell<Long> made;

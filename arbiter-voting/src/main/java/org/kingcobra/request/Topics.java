@@ -19,8 +19,10 @@ import org.kingcobra.request.MarketEvents.Removal;
 import org.kingcobra.request.MarketEvents.TopicMessage;
 
 /**
- * Publish and subscribe. A topic's messages are numbered in the group's order, so all subscribers see one sequence. A
- * subscription is to a name, and outlives the topic.
+ * Implements the market's publish-subscribe topics.
+ *
+ * <p>Messages are numbered in consensus order, so all subscribers see the same sequence. A subscription refers to the
+ * topic's name, so it remains valid after the topic is removed.
  */
 final class Topics {
     /** The cost of answering with one message, beside its bytes. */

@@ -1,15 +1,17 @@
 package org.kingcobra.request;
 
 /**
- * The terms on which a request type is traded. A seller accepts them by offering the type. Windows and values need a
- * court.
+ * The trading conditions of a request type, which a seller accepts by offering that type. Dispute windows and appraised
+ * values require a group with a court.
  *
  * @param disputeWindowMicros how long the price of a reply stays in escrow, so that the buyer can dispute it; at most 7
  *     days. With 0 the seller is paid at once, and nothing can be disputed
- * @param defectPermille the share of an honest seller's trades that may be conceded or upheld as poor, from 1 to 150.
- *     It must cover honest defects and the errors of panels. This is p0 of the sequential test
+ * @param defectPermille the share of trades in which even an honest seller may concede or lose a dispute, in
+ *     thousandths, from 1 to 150. It must allow for honest defects and wrong verdicts. It is the null hypothesis p0 of
+ *     the court's CUSUM test
  * @param priceMax the market refuses offers above this price
- * @param value the appraised worth of a reply, for the notes on parity and cycles; 0 if it is not appraised
+ * @param value the appraised value of a reply, which the court uses for advisory notes on overpricing; 0 if there is no
+ *     appraisal
  */
 public record TypeTerms(long disputeWindowMicros, int defectPermille, long priceMax, long value) {
     /** No dispute window, 2 % of defects, any price, no value. */

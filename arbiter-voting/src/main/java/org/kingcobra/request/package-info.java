@@ -1,8 +1,13 @@
 /**
- * A replicated market: offers of services, requests that are paid on reply, topics, queues and suggestions.
+ * A replicated market in which clients that do not trust each other buy and sell services.
  *
- * <p>Clients start with {@code TypedMarket} or {@code MarketClient}. {@code RequestService} is the service itself, and
- * uses no clock, thread, random number or file.
+ * <p>A seller publishes a {@link ServiceOffer}, and a buyer places a {@link PurchaseOrder}. The ledger holds the price
+ * in escrow, and refunds it unless the seller replies. The market also provides publish-subscribe topics, work queues
+ * and a suggestion box.
+ *
+ * <p>Clients start with {@link org.kingcobra.request.typed.TypedMarket} to trade Java records, or with
+ * {@link MarketClient} to trade raw bytes. Replicas mount {@link RequestService}, which is deterministic: it uses no
+ * local clock, threads, randomness or files. See {@code docs/how-to/sell-a-service.md}.
  */
 @NullMarked
 @Namespace("market")

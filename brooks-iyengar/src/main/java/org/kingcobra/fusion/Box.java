@@ -3,7 +3,10 @@ package org.kingcobra.fusion;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A closed axis-parallel box: one interval for each axis, at least one. */
+/**
+ * A multidimensional sensor reading: a closed, axis-parallel box with one {@link Interval} per dimension. A box has at
+ * least one dimension.
+ */
 public record Box(List<Interval> axes) {
     /**
      * Checks the values.

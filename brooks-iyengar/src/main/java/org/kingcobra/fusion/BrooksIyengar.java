@@ -14,14 +14,24 @@ import org.kingcobra.fusion.FusionResult.Region;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 
 /**
- * Fuses one round of sensor reports into guaranteed bounds, a point estimate and accusations.
+ * The Brooks-Iyengar algorithm, which fuses the intervals of N sensors into one result although up to tau sensors are
+ * faulty.
  *
- * <p>A point qualifies if at least N - tau readings cover it. The bounds are the hull of the qualifying points
- * (Marzullo, TOCS 1990). The published estimate averages their regions (Brooks and Iyengar, IEEE Computer, June 1996).
- * If at most tau sensors are faulty, the bounds contain the true value and no honest sensor is accused.
+ * <p>Every correct sensor's interval contains the true value, so at least N - tau intervals overlap there. The
+ * algorithm proceeds as follows:
  *
- * <p>{@link Region}, {@link Estimator} and {@link Estimate} define ties, isolated points and rounding. Results do not
- * depend on the order of the sensors, except that accusations use their indexes.
+ * <ol>
+ *   <li>It finds the regions that at least N - tau intervals cover. Their points are said to <i>qualify</i>.
+ *   <li>It returns the smallest interval that contains all these regions as the bounds (Marzullo, TOCS 1990).
+ *   <li>It computes a point estimate. The published estimator averages the regions' midpoints, weighted by the number
+ *       of intervals that cover each (Brooks and Iyengar, IEEE Computer, June 1996).
+ * </ol>
+ *
+ * <p>The result also accuses the sensors whose reports show them to be faulty. If at most tau sensors are faulty, the
+ * bounds contain the true value and no correct sensor is accused.
+ *
+ * <p>{@link Region}, {@link Estimator} and {@link Estimate} define how ties, isolated points and rounding are handled.
+ * The order of the sensors does not affect the result, except that accusations identify sensors by index.
  */
 public final class BrooksIyengar {
     private BrooksIyengar() {}

@@ -1,11 +1,13 @@
 package org.kingcobra.fusion;
 
 /**
- * Page's two-sided cumulative sum of one sensor's deviations from the others (Page 1954; docs/explanation/fusion.md, section 8). It finds a bias
- * that is too small to leave the regions. Both sums are in millionths of a half-width of the sensor's reading.
+ * Detects a sensor that consistently reads higher or lower than the others, with a two-sided CUSUM test (Page, 1954).
  *
- * <p>Drift is a hint for the channel's owner, not an offence. An interval may hold the true value anywhere, and a
- * sensor beside a window always reads lower.
+ * <p>The test accumulates deviations over many rounds, so it finds a bias that is too small to show in a single round.
+ * Both sums are measured in millionths of the half-width of the sensor's interval.
+ *
+ * <p>Drift is a maintenance hint, and is never punished. A correct interval need not be centered on the true value: a
+ * thermometer next to a window may always read low. See {@code docs/explanation/fusion.md}, section 8.
  */
 public record DriftCusum(long aboveMicros, long belowMicros) {
     /** k = 0.35 half-widths: half of the smallest bias worth finding. */

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** All endpoints of a set of readings from left to right, starts before ends, and the overlap at each. */
+/**
+ * Sweeps over the endpoints of a set of intervals in ascending order, and counts how many intervals overlap at each. At
+ * equal values, lower endpoints come first, so intervals that only touch count as overlapping.
+ */
 final class EdgeSweep {
     private final long[] lows;
     private final long[] highs;

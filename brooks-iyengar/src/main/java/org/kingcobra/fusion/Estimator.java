@@ -1,10 +1,11 @@
 package org.kingcobra.fusion;
 
 /**
- * The method that derives a point estimate from a round. No estimate is ever grounds for an accusation (docs/explanation/fusion.md, section 4.4).
+ * Selects how fusion reduces the sensors' intervals to a single value, the point estimate.
  *
- * <p>A machine that acts on the value should use {@link #BOUNDS_MIDPOINT}: faulty sensors cannot move it further from
- * the truth than an honest sensor may be. {@link #errorMax} has the limit of each estimator.
+ * <p>Use {@link #BOUNDS_MIDPOINT} if a machine acts on the value. Faulty sensors cannot make its error larger than the
+ * error that a correct sensor is allowed. {@link #errorMax} returns the worst-case error of each estimator. A sensor is
+ * never accused because of its distance from an estimate ({@code docs/explanation/fusion.md}, section 4.4).
  */
 public enum Estimator {
     /**

@@ -1,10 +1,11 @@
 package org.kingcobra.fusion;
 
 /**
- * How many sensors a channel has, and how many of them may be faulty ({@code tau}). This bound on sensors has nothing
- * to do with the bound on faulty replicas.
+ * The number of sensors that measure a quantity, and the maximum number {@code tau} of faulty sensors among them. The
+ * value of tau is independent of f, the number of faulty replicas that a group tolerates.
  *
- * <p>{@code 2 * tau < sensors} always holds: otherwise the fused bounds need not lie in any honest interval (docs/explanation/fusion.md, section 4).
+ * <p>A majority of the sensors must be correct: {@code 2 * tau < sensors}. Otherwise faulty sensors could move the
+ * fused bounds outside all correct intervals ({@code docs/explanation/fusion.md}, section 4).
  */
 public record FusionParameters(int sensors, int tau) {
     /** The most sensors of one channel, which keeps every weight and denominator well within a {@code long}. */

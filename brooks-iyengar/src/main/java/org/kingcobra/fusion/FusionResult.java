@@ -2,7 +2,10 @@ package org.kingcobra.fusion;
 
 import java.util.List;
 
-/** The result of one round. The outcomes are tested in the order of {@link Outcome}, and exactly one holds. */
+/**
+ * The result of fusing one round of sensor reports. Each result has exactly one {@link Outcome}: the first, in
+ * declaration order, whose condition is met.
+ */
 public sealed interface FusionResult {
     /** The name of each kind of result, in the order in which they are tested (docs/explanation/fusion.md, section 7). */
     enum Outcome {

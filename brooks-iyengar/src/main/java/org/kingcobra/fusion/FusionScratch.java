@@ -4,13 +4,15 @@ import java.util.Arrays;
 import org.kingcobra.fusion.FusionResult.Outcome;
 
 /**
- * A reusable workspace that fuses columns of readings without allocating, in O(N + tau log tau). It is not thread-safe.
+ * A reusable workspace for running Brooks-Iyengar fusion at high rates without allocating memory. It reads the
+ * intervals' endpoints from arrays, and takes O(N + tau log tau) time for N sensors with up to tau faults. This class
+ * is not thread-safe.
  *
- * <p>The accessors describe the last fusion, and are defined only if its outcome was {@link Outcome#FUSED}.
- * {@link #maxOverlap()} is also defined after {@link Outcome#NO_QUORUM}.
+ * <p>The accessors return the results of the most recent fusion, and are defined only if its outcome was
+ * {@link Outcome#FUSED}. {@link #maxOverlap} is also defined after {@link Outcome#NO_QUORUM}.
  *
- * <p>Two cases do allocate: {@link Estimator#LENGTH_WEIGHTED} if its numerator exceeds 128 bits, and the library's sort
- * of more than 4,000 selected endpoints.
+ * <p>Memory is allocated in two cases: when the numerator of {@link Estimator#LENGTH_WEIGHTED} exceeds 128 bits, and
+ * when the JDK sorts more than 4,000 selected endpoints.
  */
 public final class FusionScratch {
     private final int sensorsMax;

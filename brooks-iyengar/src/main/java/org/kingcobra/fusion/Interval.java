@@ -1,9 +1,11 @@
 package org.kingcobra.fusion;
 
 /**
- * A closed interval {@code [lo, hi]} in whole units of its channel, usually millionths.
+ * A closed interval {@code [lo, hi]} of fixed-point values, such as a sensor's measurement with its uncertainty. The
+ * unit is typically a millionth of the physical unit.
  *
- * <p>Both ends lie within {@link #LIMIT}, so that a sum of two ends and a difference of two ends are exact longs.
+ * <p>The magnitude of each endpoint is at most {@link #LIMIT}, so adding or subtracting two endpoints cannot overflow a
+ * {@code long}.
  */
 public record Interval(long lo, long hi) implements Comparable<Interval> {
     /** The largest magnitude of an end: a value and a half-width of 10^12 each, in units of 10^-6. */

@@ -3,8 +3,8 @@ package org.kingcobra.fusion;
 import java.math.BigInteger;
 
 /**
- * The two estimators that average over regions. Sums run over distances from the lower bound, which keeps every term
- * non-negative and no larger than the bounds require.
+ * Computes the two point estimates that are weighted averages over the regions in which enough intervals overlap. It
+ * sums offsets from the lower bound instead of absolute values, which keeps every term non-negative and small.
  */
 final class RegionEstimates {
     private final WideSum sum = new WideSum();

@@ -5,12 +5,15 @@ import java.util.List;
 import org.kingcobra.fusion.FusionResult.Region;
 
 /**
- * The elementary regions of one round, in reused arrays.
+ * Finds the regions that at least N - tau of the N sensors' intervals cover, which is the core step of Brooks-Iyengar.
  *
- * <p>Let {@code slack} be tau minus the missing readings. A point qualifies if and only if at most {@code slack}
- * endpoints exclude it (a low above it or a high below it), so the {@code slack + 1} largest lows and smallest highs
- * decide everything (docs/explanation/fusion.md, section 4.1), and no qualifying point lies outside
- * {@code F = [smallest of those lows, largest of those highs]}.
+ * <p>The sweep avoids sorting all endpoints, and reuses its arrays. Let {@code slack} be tau minus the number of
+ * missing readings. An interval excludes a point if its lower endpoint is above the point, or its upper endpoint is
+ * below it. A point qualifies exactly if at most {@code slack} intervals exclude it.
+ *
+ * <p>Only the {@code slack + 1} largest lower endpoints and the {@code slack + 1} smallest upper endpoints therefore
+ * matter. All qualifying points lie in the range {@code F}, from the smallest of those lower endpoints to the largest
+ * of those upper endpoints. See {@code docs/explanation/fusion.md}, section 4.1.
  */
 final class RegionSweep {
     private final long[] los;

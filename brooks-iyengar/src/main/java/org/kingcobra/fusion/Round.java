@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.fusion.FusionResult.Accused;
 
-/** The reports of one round, turned into columns. */
+/** The sensor reports of one round, converted to the parallel arrays on which the fusion algorithm works. */
 final class Round {
     private final long[] lows;
     private final long[] highs;

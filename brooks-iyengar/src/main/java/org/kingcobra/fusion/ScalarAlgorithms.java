@@ -3,8 +3,9 @@ package org.kingcobra.fusion;
 import java.util.List;
 
 /**
- * Marzullo's algorithm, for comparison with Brooks-Iyengar on the same readings. It can lose the true value
- * (docs/explanation/fusion.md, section 2). The library bases no decision on it.
+ * Marzullo's algorithm, provided for comparison with Brooks-Iyengar on the same readings. With faulty sensors, its
+ * result may exclude the true value ({@code docs/explanation/fusion.md}, section 2). The library therefore bases no
+ * decision on it.
  */
 public final class ScalarAlgorithms {
     private ScalarAlgorithms() {}

@@ -2,7 +2,10 @@ package org.kingcobra.fusion;
 
 import java.util.Locale;
 
-/** Halts the replica on a bug in this package. The group tolerates a crash, but not a wrong result. */
+/**
+ * Always-on assertions that halt the replica if they detect a bug in this package. A crash is safer than continuing
+ * with a wrong result.
+ */
 final class SelfCheck {
     private SelfCheck() {}
 

@@ -1,6 +1,9 @@
 package org.kingcobra.fusion;
 
-/** One sensor's contribution to one round. Any report but a {@link Reading} covers no point, and counts against tau. */
+/**
+ * What one sensor reported in one round. Only a {@link Reading} contributes an interval. Every other kind of report
+ * counts as one of the tau tolerated sensor faults.
+ */
 public sealed interface SensorReport {
     /** Calls the one method of {@code cases} that fits this value, and returns its result. */
     <R> R match(Cases<R> cases);

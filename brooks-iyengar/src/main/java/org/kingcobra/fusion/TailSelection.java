@@ -3,8 +3,8 @@ package org.kingcobra.fusion;
 import java.util.Arrays;
 
 /**
- * The smallest values of a column in ascending order, in place and without allocation. Faulty sensors choose the columns, so
- * the cost is bounded in the worst case too.
+ * A partial sort that finds the smallest values of an array in ascending order, in place and without allocation. Faulty
+ * sensors can supply adversarial input, so the running time is bounded in the worst case too.
  */
 final class TailSelection {
     /** Up to this many wanted values, keeping them sorted while reading is faster than partitioning. */

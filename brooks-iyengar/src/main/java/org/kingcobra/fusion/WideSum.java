@@ -1,8 +1,8 @@
 package org.kingcobra.fusion;
 
 /**
- * A non-negative 128-bit sum of products, and its quotient rounded half-even: two longs, no allocation. The caller
- * keeps the sum below 2^126 and the quotient below 2^62.
+ * Accumulates a non-negative sum of products in 128 bits, and divides it with half-even rounding. It uses two
+ * {@code long}s and allocates nothing. The caller must keep the sum below 2^126 and the quotient below 2^62.
  */
 final class WideSum {
     private static final long LOW_HALF = 0xFFFF_FFFFL;

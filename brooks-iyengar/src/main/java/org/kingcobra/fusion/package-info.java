@@ -1,10 +1,16 @@
 /**
- * Brooks-Iyengar sensor fusion on closed intervals of scaled longs. It gives guaranteed bounds, a point estimate, and
- * evidence against faulty sensors. All types are immutable, except the workspace
- * {@link org.kingcobra.fusion.FusionScratch}. The package uses only
- * {@code java.base}, and no clock, thread, random source or file.
+ * Brooks-Iyengar sensor fusion, which computes a reliable value from redundant sensors of which some may be faulty.
  *
- * <p>Start with {@link org.kingcobra.fusion.BrooksIyengar}. {@code docs/explanation/fusion.md} states and derives the guarantees.
+ * <p>Each of N sensors reports an {@link Interval} that should contain the true value. If at most tau sensors are
+ * faulty, the true value lies where at least N - tau intervals overlap. Start with {@link BrooksIyengar}, whose
+ * {@link FusionResult} contains guaranteed bounds, a point estimate and evidence against faulty sensors.
+ * {@link FusionParameters} specifies N and tau, and {@link BoxFusion} handles several dimensions.
+ * {@code docs/explanation/fusion.md} derives the guarantees.
+ *
+ * <p>Values are fixed-point {@code long}s, so every machine computes the same result. The package requires only
+ * {@code java.base}, and uses no clocks, threads, randomness or files. Its public types are immutable, except for the
+ * reusable workspace {@link FusionScratch}. To fuse readings in a replicated group, use
+ * {@link org.kingcobra.fusion.service}.
  */
 @NullMarked
 package org.kingcobra.fusion;

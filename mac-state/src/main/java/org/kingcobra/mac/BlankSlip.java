@@ -10,9 +10,10 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * Coins that the ledger has set aside for one payment slip, whose receiver is still open. The slip can be signed once,
- * and only in the program that set the coins aside. After a crash, or if nobody redeems the slip in time, the coins
- * return at the deadline.
+ * A reservation of coins for one {@link PaymentSlip} whose receiver has not been chosen yet, like a blank cheque.
+ *
+ * <p>It can be signed only once, and only in the process that reserved the coins. If that process crashes or nobody
+ * redeems the slip, the coins return to the payer at the deadline.
  */
 public final class BlankSlip {
     private final Digest group;

@@ -8,8 +8,8 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.internal.ledger.Participants;
 
 /**
- * Double-entry bookkeeping: separate calls write the balances and the totals. After every command, {@link #balance()}
- * checks in constant time that both still agree (invariant {@code money-is-conserved}).
+ * Checks by double-entry bookkeeping that the ledger conserves money. Account balances and supply totals are updated by
+ * separate calls. After every command, {@link #balance()} verifies in constant time that they still agree.
  */
 final class Books {
     private final Participants participants;

@@ -11,7 +11,8 @@ import org.kingcobra.mac.wire.Currency;
 import org.kingcobra.mac.wire.TypedCurrency;
 
 /**
- * A coin as it is shown outside the ledger: a UUID and a denomination, without a holder.
+ * The external representation of a coin, which consists of a UUID and a denomination. It does not identify the coin's
+ * holder.
  *
  * @param denomination from 1
  */

@@ -7,7 +7,7 @@ import org.kingcobra.bft.model.Decoded;
 import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
-/** Decodes slips, transactions and proofs, which travel as bytes also outside the group. */
+/** Decodes payment slips, joint transactions and proofs, which clients also exchange directly in serialized form. */
 final class Encodings {
     private Encodings() {}
 

@@ -8,14 +8,14 @@ import org.kingcobra.mac.internal.ledger.Places;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
- * Coins that are locked until they go to the payee or return to the payer.
+ * A set of coins that stay locked until they are released to the payee or refunded to the payer.
  *
  * @param payer the payer's participant number
- * @param payee the payer if the coins are set aside for payment slips
+ * @param payee the payee's participant number; equal to the payer if the coins are reserved for payment slips
  * @param coins serial numbers
  * @param deposit further coins that are locked meanwhile, and always return to the payer
  * @param isManaged whether only the service that opened it by {@link Money.Hold} may close it before its deadline
- * @param account the one that is charged for its place, once it is open
+ * @param account the account whose share of the escrow table this entry uses, once the escrow is open
  */
 record Escrow(
         int payer,

@@ -7,8 +7,8 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
 /**
- * A command's field number in {@code LedgerCommand}, and its bytes. The frame is parsed by hand, so that the columns
- * are read only once.
+ * A serialized {@code LedgerCommand}, split into the field number that identifies the command and the command's bytes.
+ * This outer message is parsed by hand, so that the large arrays of a bulk transfer are read only once.
  *
  * @param body the command's own message
  */

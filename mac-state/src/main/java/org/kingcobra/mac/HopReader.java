@@ -23,12 +23,14 @@ import org.kingcobra.mac.LedgerQueries.HopsAfter;
 import org.kingcobra.mac.ledger.HopKind;
 
 /**
- * Iterates over all hops that a ledger had when the reader was created, oldest first. The reader holds one page of
- * hops, and each coin's holder and value. So its memory does not grow with the hops, and replicas read their tile files
- * in order.
+ * Iterates over the ledger's history of coin transfers (<i>hops</i>), oldest first, up to the time when the reader was
+ * created.
  *
- * <p>It blocks while it fetches a page. If that throws, nothing is skipped, and the call may be repeated. It is not
- * thread-safe.
+ * <p>The reader keeps one page of hops in memory, plus the holder and value of each coin. Its memory therefore does not
+ * grow with the number of hops, and the replicas can read their files sequentially.
+ *
+ * <p>Calls block while a page is fetched. If a fetch throws, no hop is skipped, and the call can be retried. This class
+ * is not thread-safe.
  */
 public final class HopReader implements Iterator<HopReader.CoinMove> {
     /** The most hops in one answer. */

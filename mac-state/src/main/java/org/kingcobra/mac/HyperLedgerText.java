@@ -23,12 +23,14 @@ import org.kingcobra.bft.time.EventNetText.Refusal;
 import org.kingcobra.bft.time.NetEvent;
 
 /**
- * The HyperLedger text format of the design notes, read and written. It is unrelated to the Hyperledger projects.
+ * Reads and writes the legacy "HyperLedger" text format of the original KingCobra design notes. The format is unrelated
+ * to the Hyperledger projects.
  *
  * <pre>{@code commodity:buy:#uuid:denomination - buyer,seller - (buyer,seller)#}</pre>
  *
- * <p>Each line is one coin that went from the buyer to the seller, for {@code buy} and {@code sell} alike. The edges file
- * has one {@code (buyer,seller)} for each line. The text has no signatures, so it is never proof.
+ * <p>Each line records one coin that the buyer paid to the seller, whether the line says {@code buy} or {@code sell}.
+ * The accompanying edges file has one {@code (buyer,seller)} pair per line. The format has no signatures, so a file
+ * does not prove that a payment happened.
  *
  * @param entries the accepted lines, in the order of the file
  * @param refused all other lines that are not blank

@@ -23,12 +23,14 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.mac.wire.SignedTransaction;
 
 /**
- * The terms of a transaction among several parties, and their signatures so far. The ledger executes all parts or none, at most once.
- * It is an immutable value that travels between processes as {@link #encode bytes}. {@link MacTransaction} proposes and signs it, and
- * {@link MacClient#commit} executes it.
+ * An atomic multi-signature transaction, such as an exchange of coins for goods, with the signatures collected so far.
  *
- * <p>Each signature covers the group, the ledger and all parts. It is consent, not a promise: a signer may still spend its coins
- * elsewhere. That aborts the transaction and is never evidence of a double spend.
+ * <p>The ledger executes either all parts or none, and at most once. The value is immutable, and the signers pass it to
+ * each other as {@link #encode bytes}. Use {@link MacTransaction} to propose and sign it, and {@link MacClient#commit}
+ * to execute it.
+ *
+ * <p>Each signature covers the group, the ledger and all parts. Signing does not reserve any coins, so a signer may
+ * still spend them elsewhere. The transaction then fails, and the signer is not accused of a double spend.
  */
 public final class JointTransaction {
     public static final int SIGNERS_MAX = 16;

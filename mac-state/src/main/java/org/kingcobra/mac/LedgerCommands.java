@@ -13,8 +13,11 @@ import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
 /**
- * The ledger's commands. Transfers are payloads for {@link Ledger#TAG}, and all others
- * are records. {@link Money} has the payment by amount, the commands for services, and the release and refund of an escrow.
+ * The commands that change the ledger.
+ *
+ * <p>Transfers of specific coins use a packed binary format, and are submitted as payloads for {@link Ledger#TAG}. All
+ * other commands are typed records. See {@link Money} for payments by amount, for the commands that services call, and
+ * for releasing or refunding an escrow.
  */
 public final class LedgerCommands {
     private LedgerCommands() {}

@@ -4,7 +4,10 @@ import java.util.List;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Reason;
 
-/** The explanations of the ledger. Sentences may be reworded freely, but names and arguments are signed, and never change. */
+/**
+ * The explanatory messages of the ledger. The wording may change freely. The constants' names and arguments are part of
+ * signed replies, and must never change.
+ */
 enum LedgerReason implements Reason {
 
     // The subject of a status

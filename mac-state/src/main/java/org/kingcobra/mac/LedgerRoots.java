@@ -7,8 +7,8 @@ import org.kingcobra.mac.internal.ledger.HopHistory;
 import org.kingcobra.mac.internal.ledger.Participants;
 
 /**
- * The Merkle roots of two collections of the ledger's state: all hops, and all participants. Proofs are verified
- * against them.
+ * The Merkle roots of the ledger's two append-only logs: the coin transfers (hops) and the participants. Inclusion
+ * proofs, such as those in a {@link Trail}, are verified against these roots.
  */
 public record LedgerRoots(Digest hops, Digest participants) {
     /**

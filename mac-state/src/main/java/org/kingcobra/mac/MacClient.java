@@ -38,12 +38,14 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.wire.TransferReply;
 
 /**
- * One identity's access to a group's ledger. It is thread-safe. Futures complete as those of {@link Client} do, and a
- * refusal is an {@link Answer} too. Queries are linearizable reads.
+ * A client for making payments and querying the ledger under one identity.
  *
- * <p>All payments with named coins through one {@link Client} share its {@link Wallet}. A program that uses its coins only through this
- * class cannot be convicted of a double spend, even with two devices or after a crash. A method that throws has sent
- * nothing and never will. {@link #coins} then returns new handles for its coins.
+ * <p>Futures complete as described for {@link Client}. A refusal completes the future normally, with an {@link Answer}
+ * that carries the reason. Queries are linearizable reads. This class is thread-safe.
+ *
+ * <p>All payments with specific coins through one {@link Client} share a {@link Wallet}. A program that spends coins
+ * only through this class cannot be convicted of a double spend, even with two devices or after a crash. If a method
+ * throws, its command was not sent and never will be. Call {@link #coins} to obtain new handles for the coins involved.
  */
 public final class MacClient {
     private final Client client;

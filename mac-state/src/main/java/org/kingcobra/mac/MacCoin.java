@@ -8,9 +8,10 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.MacTransaction.Moves;
 
 /**
- * A handle for a coin that this client holds. Spending the coin uses up the handle, and a second attempt throws an
- * {@link IllegalStateException}. The ledger decides who holds a coin. The handle only keeps an honest program from
- * spending it twice.
+ * A single-use handle for a coin that this client holds.
+ *
+ * <p>Spending the coin consumes the handle, and a second attempt throws an {@link IllegalStateException}. The handle
+ * only protects an honest program from accidentally spending a coin twice. Ownership itself is enforced by the ledger.
  */
 public final class MacCoin {
     private final MacClient owner;

@@ -17,12 +17,19 @@ import org.kingcobra.mac.JointTransaction.Delivery;
 import org.kingcobra.mac.JointTransaction.Part;
 
 /**
- * One party's side of a transaction: what it gives, and what it expects in return. It is not thread-safe.
+ * Builds one participant's side of an atomic transaction: what the participant gives, and what it expects in return.
  *
- * <p>A party that only pays calls {@link #submit}. With goods or other signers, each party calls {@link #propose}. The
- * proposals are combined by {@link JointTransaction#and}, each party calls {@link #sign}, and one calls
- * {@link MacClient#commit}. Paying uses the coin's handle up. Nothing happens on the ledger before the transaction is
- * submitted or committed.
+ * <p>For a plain payment, call {@link #submit}. A transaction that involves goods or other signers takes four steps:
+ *
+ * <ol>
+ *   <li>Each participant calls {@link #propose}.
+ *   <li>The proposals are combined with {@link JointTransaction#and}.
+ *   <li>Each participant calls {@link #sign} on the combined transaction.
+ *   <li>One participant calls {@link MacClient#commit}.
+ * </ol>
+ *
+ * <p>Paying with a coin consumes its handle, but the ledger does not change until the transaction is submitted or
+ * committed. This class is not thread-safe.
  */
 public final class MacTransaction {
     private final MacClient owner;

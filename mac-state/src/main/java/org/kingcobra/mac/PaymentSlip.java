@@ -15,11 +15,13 @@ import org.kingcobra.mac.wire.SignedSlip;
 import org.kingcobra.mac.wire.Slip;
 
 /**
- * A signed payment that the payer hands to the receiver through any channel, without the group. The receiver gets the
- * coins by calling {@link MacClient#redeem} before the deadline. If the payer gave one of them to somebody else, the
- * slip proves a {@link DoubleSpend}, for at least two days.
+ * A signed payment that works like a cheque: the payer hands it directly to the receiver, without involving the group.
  *
- * <p>An honest payer gets its slips from {@link MacClient#setAside}, so that no coin can be promised twice.
+ * <p>The receiver collects the coins by calling {@link MacClient#redeem} before the deadline. If the payer has
+ * transferred one of them to someone else, the slip proves a {@link DoubleSpend}, for at least two days.
+ *
+ * <p>As a payer, create slips through {@link MacClient#setAside}. It reserves the coins, so that you cannot
+ * accidentally promise a coin twice.
  */
 public final class PaymentSlip {
     private static final ByteString DOMAIN = ByteString.copyFromUtf8("kingcobra payment slip 1");

@@ -13,7 +13,11 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.mac.LedgerCommands.CoinAt;
 import org.kingcobra.mac.LedgerCommands.Retire;
 
-/** Retires coins, and later reaps them in the same order, a bounded number at a time. */
+/**
+ * Removes coins from circulation in two stages. A coin is first <i>retired</i>, which makes it unspendable. It is later
+ * <i>reaped</i>, which allows its memory to be reclaimed. Coins are reaped in the order of their retirement, a bounded
+ * number at a time.
+ */
 final class Reaper {
     /** The most coins that one run reaps. */
     static final int COINS_PER_RUN_MAX = 10_000;

@@ -12,8 +12,11 @@ import org.kingcobra.mac.LedgerQueries.TrailOf;
 import org.kingcobra.mac.ledger.Hop;
 
 /**
- * The receiver's side of redeeming a slip. A dishonest payer can bury a double spend under more hops in files than one
- * command may read. The receiver then follows the trails page by page, and sends the number of that hop to the ledger.
+ * The client-side logic for redeeming a {@link PaymentSlip}.
+ *
+ * <p>A dishonest payer can hide a double spend by moving the coin so often that one command cannot search its history.
+ * The receiver then searches the coin's {@link Trail} itself, page by page, and sends the ledger the number of the
+ * conflicting transfer.
  */
 final class Redemption {
     private final Client client;

@@ -5,8 +5,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * The transfer of one coin at one hop to one receiver, as its holder signs it. It is a binding promise only in a
- * {@link PaymentSlip}.
+ * A holder's instruction to transfer one coin to one receiver.
+ *
+ * <p>It includes the coin's current transfer count, so it cannot be replayed after the coin has moved. A spend is a
+ * binding promise only as part of a {@link PaymentSlip}.
  *
  * @param hop how often the coin has moved so far
  */

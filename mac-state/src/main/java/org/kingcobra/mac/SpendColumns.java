@@ -16,8 +16,8 @@ import org.kingcobra.mac.Framed.MalformedCommandException;
 import org.kingcobra.mac.wire.Transfer;
 
 /**
- * The columns of a transfer, decoded without an object per coin. The arrays are reused for the next command, and may be
- * longer than the columns.
+ * Decodes a bulk transfer command into parallel arrays (columns), without allocating an object per coin. The arrays are
+ * reused for the next command, so they may be longer than the decoded data.
  */
 final class SpendColumns {
     /** The most coins in one command. */

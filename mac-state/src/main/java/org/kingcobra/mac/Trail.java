@@ -11,10 +11,13 @@ import org.kingcobra.mac.ledger.HopKind;
 import org.kingcobra.mac.ledger.RecordProof;
 
 /**
- * A coin's holders, newest first. Each step has a Merkle proof, so none can be altered. Each links to the one before,
- * so none can be omitted. The trail does not prove that its first step is the newest: f+1 replicas vouch for that.
+ * The verifiable chain of custody of a coin: its transfers (<i>hops</i>), newest first.
  *
- * <p>The trail of a coin that was first issued as change ends at a hop that links to a coin that was handed in for it.
+ * <p>Each step has a Merkle inclusion proof, so it cannot be altered. Each step also refers to its predecessor, so none
+ * can be omitted. The trail itself does not prove that its first step is the latest transfer. The client relies on f+1
+ * matching replies for that.
+ *
+ * <p>If the coin was created as change, its oldest hop refers to one of the coins that were exchanged for it.
  *
  * @param steps {@code steps[0]} is the newest
  * @param nextHop the number of the hop at which the trail continues, or 0 if it reaches the coin's origin

@@ -9,8 +9,8 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.SpaceRoots;
 
 /**
- * A coin's trail for a verifier that trusts only the root of the ledger's state. Replicas report that root, and a
- * checkpoint certifies it. The proof can be verified offline.
+ * A coin's {@link Trail} in a form that a third party can verify offline, given only the root hash of the ledger's
+ * state. Replicas report that root hash, and a checkpoint certifies it.
  *
  * @param opening the roots of the ledger's collections. The trail is verified against them, and the state root is
  *     recomputed from them

@@ -18,7 +18,10 @@ import org.kingcobra.mac.wire.SignedTransaction;
 import org.kingcobra.mac.wire.TransactionPart;
 import org.kingcobra.mac.wire.TransactionTerms;
 
-/** Joint transactions as their parties sign them. Decoders throw {@link IllegalArgumentException} for invalid values. */
+/**
+ * Converts joint transactions to and from the serialized form that their participants sign. The decoders throw
+ * {@link IllegalArgumentException} for invalid values.
+ */
 final class TransactionMessages {
     private TransactionMessages() {}
 

@@ -15,8 +15,10 @@ import org.kingcobra.mac.wire.LedgerCommand;
 import org.kingcobra.mac.wire.Transfer;
 
 /**
- * Builds one command of many transfers without an object for each. It writes the bytes that the generated code would.
- * For a few transfers, {@link LedgerCommands#transfer} is simpler. Not thread-safe.
+ * Builds a bulk command of many coin transfers without allocating an object per transfer.
+ *
+ * <p>The output is identical to that of the generated Protocol Buffers code. For a few transfers,
+ * {@link LedgerCommands#transfer} is simpler. This class is not thread-safe.
  */
 public final class TransferColumns {
     private final KeyNumbers numbers = new KeyNumbers();

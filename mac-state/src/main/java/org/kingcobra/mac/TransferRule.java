@@ -3,7 +3,10 @@ package org.kingcobra.mac;
 import org.kingcobra.mac.internal.ledger.CoinRun;
 import org.kingcobra.mac.internal.ledger.Coins;
 
-/** Checks whether a participant may spend a coin as signed: coin, hop and receiver. It changes no state. */
+/**
+ * Validates a single coin transfer without changing any state. It checks the coin, its transfer count (hop) and the
+ * receiver, as the sender has signed them.
+ */
 class TransferRule {
     /** The receiver of a transfer with an invalid receiver number. */
     static final int NOBODY = -1;

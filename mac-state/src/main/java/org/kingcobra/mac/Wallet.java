@@ -30,14 +30,14 @@ import org.kingcobra.bft.ResultForgottenException;
 import org.kingcobra.mac.wire.PurseEntry;
 
 /**
- * A client's payments and orders that have no answer yet. All payments through one {@link Client} share its wallet, so
- * no coin is used for two payments at a time. It is thread-safe.
+ * Tracks a client's payments and orders that are still in flight, so that no coin is used for two payments at once. All
+ * payments through one {@link Client} share a wallet. This class is thread-safe.
  *
- * <p>With a {@link ClientMemory}, each command is recorded before it is sent. A restarted program then finishes it with
- * {@link MacClient#settle} instead of paying twice.
+ * <p>With a {@link ClientMemory}, the wallet stores each command durably before sending it. After a crash, call
+ * {@link MacClient#settle} to complete those commands instead of paying a second time.
  *
- * <p>Each device of one owner has its own wallet. If two devices pay with the same coin, the ledger refuses the second
- * payment and accuses nobody.
+ * <p>Devices that share a key have separate wallets. If two of them spend the same coin, the ledger refuses the second
+ * payment but does not treat it as fraud.
  */
 public final class Wallet {
     /** The memory is compacted once it holds more than this many bytes of answered commands. */

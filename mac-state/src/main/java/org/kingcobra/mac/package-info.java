@@ -1,8 +1,20 @@
 /**
- * Message as currency (MAC): a replicated ledger of unique coins, with a mint, trails, escrows and payment slips.
+ * Message as currency (MAC): a replicated ledger of unique coins, which prevents double spending and records every
+ * transfer.
  *
- * <p>Clients start with {@link org.kingcobra.mac.MacClient}, and services with {@link org.kingcobra.mac.Money}.
- * {@link org.kingcobra.mac.Ledger} is the service itself.
+ * <p>A mint issues the coins, and each coin has exactly one holder. A transfer of a coin is called a <i>hop</i>, and a
+ * coin's hops form its verifiable {@link Trail}.
+ *
+ * <ul>
+ *   <li>Start with {@link Money}, whose commands let clients and services pay an amount or hold it in escrow.
+ *   <li>{@link MacClient} gives clients access to balances, individual coins and proofs.
+ *   <li>{@link PaymentSlip} is a signed payment that works like a cheque, and {@link JointTransaction} is an atomic
+ *       exchange among several signers.
+ *   <li>Replicas mount {@link Ledger} with a {@link LedgerConfiguration}.
+ * </ul>
+ *
+ * <p>The service is deterministic, and every command is atomic. {@link MacClient} is thread-safe. See
+ * {@code docs/how-to/take-payments.md} for usage, and {@code docs/explanation/ledger.md} for the design.
  */
 @NullMarked
 @Namespace("mac")

@@ -15,11 +15,12 @@ import org.kingcobra.fusion.service.FusionState.RoundKey;
 import org.kingcobra.fusion.service.FusionState.SensorKey;
 
 /**
- * A configuration with values that every reading needs, and that take long to derive from it.
+ * A channel's configuration, together with cached values that every reading requires and that are expensive to
+ * recompute.
  *
- * @param digest of the configuration
+ * @param digest the digest of the configuration
  * @param byKey the indexes of the sensors, in the order of their keys
- * @param byName the same in the order of their names
+ * @param byName the indexes of the sensors, in the order of their names
  */
 record Channel(FusionConfig config, Digest digest, List<Integer> byKey, List<Integer> byName) {
     static Channel of(FusionConfig config) {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.kingcobra.fusion.FusionResult;
 
 /**
- * A closed round with its result.
+ * The fusion result of a round that no longer accepts readings.
  *
  * @param time the start of its period, or the agreed time of its closing in a channel without a period
  * @param epoch the epoch of the configuration under which it was fused, which also maps indexes to sensors

@@ -6,11 +6,14 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.Interval;
 
 /**
- * The evidence of an alarm of the contract test. It is not a proof: it assumes at most tau faulty sensors, and the test
- * has an error rate ({@link ContractScore}).
+ * The data behind an alarm against a sensor whose readings have repeatedly disagreed with the other sensors.
+ *
+ * <p>This evidence is statistical, not a proof. It assumes that at most tau sensors are faulty, and the test has a
+ * false-alarm rate (see {@link ContractScore}).
  *
  * @param reading the sensor's reading in the round that raised the alarm
- * @param others the hull of the points on which enough reporting sensors agree; the reading meets none of these points
+ * @param others the smallest interval around all points on which enough sensors agree; the reading contains none of
+ *     those points
  * @param reported how many readings were compared in the round
  * @param score the test's score, in sixteenths of a bit
  */

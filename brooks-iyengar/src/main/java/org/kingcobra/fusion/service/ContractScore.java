@@ -7,12 +7,16 @@ import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
 
 /**
- * The sequential test of one sensor's contract (docs/explanation/fusion.md, section 8). A sensor misses in a round if its reading meets no
- * qualifying point. Four misses close together raise an alarm, and the alarm lasts until the score is 0 again.
+ * One sensor's score in a CUSUM test of its <i>contract</i>, which is the promise that its intervals contain the true
+ * value.
  *
- * <p>While at most tau sensors are faulty, a sensor whose interval holds the truth never misses. A sensor that misses
- * with a chance of at most 0.27 %, given any history, raises an alarm within n rounds with a chance of at most n /
- * 2^20. Real misses come in runs, so the intervals must cover the differences between the sensors' locations.
+ * <p>A sensor <i>misses</i> in a round if its interval contains no point on which enough sensors agree. Four misses in
+ * close succession raise an alarm, which stays active until the score returns to 0.
+ *
+ * <p>While at most tau sensors are faulty, an interval that contains the true value never misses. Suppose that a sensor
+ * misses with a probability of at most 0.27 %, regardless of earlier rounds. The probability of a false alarm within n
+ * rounds is then at most n / 2^20. Real misses are correlated, so intervals must be wide enough to cover the
+ * differences between the sensors' locations. See {@code docs/explanation/fusion.md}, section 8.
  *
  * @param score in sixteenths of a bit, from 0 to {@link Cusum#scoreMax()}
  * @param isAlarmed whether the score has reached {@link Cusum#alarmScore()} and has not been 0 since

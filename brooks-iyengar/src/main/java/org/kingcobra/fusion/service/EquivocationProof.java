@@ -8,15 +8,17 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * Proof that a sensor signed one interval to a receiver, while another one counted in the group (docs/explanation/fusion.md, section 7, class 1). A
- * second reading that only the group has seen is not such a proof. The group refuses it, and it harms nobody.
+ * Proves that a sensor equivocated: it signed one interval for a receiver, and submitted a different one to the group
+ * for the same round.
  *
- * <p>Anybody can verify the signature offline. Only the group vouches for the ordered reading, so the proof is valid
- * only if it comes from {@link FusionService}.
+ * <p>Submitting two readings to the group is not equivocation, because the group refuses the second and nobody is
+ * deceived. See {@code docs/explanation/fusion.md}, section 7, class 1.
  *
- * <p>The proof holds no envelope, so it does not matter how the ordered reading arrived. If another service or a timer
- * submitted it for the sensor, {@link FusionClient#sign} signs that very reading. So no proof against an honest sensor
- * arises.
+ * <p>Anyone can verify the signature on the receiver's reading offline. The submitted reading is attested only by the
+ * group, so trust a proof only if it comes from {@link FusionService}.
+ *
+ * <p>The proof does not depend on how the reading reached the group. If another service or a timer submitted it for the
+ * sensor, {@link FusionClient#sign} signs that same reading. An honest sensor therefore cannot incriminate itself.
  *
  * @param orderedLo the lower end of the reading that counted in the group
  * @param told the reading that the receiver got

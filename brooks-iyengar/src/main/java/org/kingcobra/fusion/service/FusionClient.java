@@ -14,8 +14,9 @@ import org.kingcobra.fusion.service.FusionRequests.GetReading;
 import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 
 /**
- * Signs the readings of a sensor to single receivers, and reports removed channels. For all else, send the
- * {@link FusionRequests} with {@link Client#call}.
+ * Client-side helpers for the fusion service. They sign a sensor's readings for direct delivery to a receiver, and
+ * report channels that have been removed. For all other operations, send the {@link FusionRequests} with
+ * {@link Client#call}.
  */
 public final class FusionClient {
     private final Client client;

@@ -9,8 +9,10 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.fusion.service.ChannelRules.Sensor;
 
 /**
- * A channel in one epoch. Sensors sign its {@link #digest()} with their readings, so a reading is judged by the rules
- * that it was signed under, or not at all.
+ * One version (<i>epoch</i>) of a channel's configuration.
+ *
+ * <p>Sensors include its {@link #digest()} in the readings that they sign. A reading is therefore never evaluated under
+ * settings that were changed after it was signed.
  *
  * @param epoch unique among all configurations of all channels of the group, ascending from {@link #FIRST_EPOCH}
  */

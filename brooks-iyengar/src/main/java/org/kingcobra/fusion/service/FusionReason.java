@@ -4,7 +4,10 @@ import java.util.List;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.Reason;
 
-/** The explanations of the fusion service. Sentences may be reworded freely, but names and arguments are signed, and never change. */
+/**
+ * The explanatory messages of the fusion service. The wording may change freely. The constants' names and arguments are
+ * part of signed replies, and must never change.
+ */
 enum FusionReason implements Reason {
     PERIOD_FIXED("the period numbers the rounds: delete the channel, and create it again"),
     ROUNDS_CLOSE_BY_TIME("the rounds of this channel close by themselves"),

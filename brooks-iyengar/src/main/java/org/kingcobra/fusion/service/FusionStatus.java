@@ -5,8 +5,8 @@ import java.util.List;
 import org.kingcobra.bft.RefusedException;
 
 /**
- * The reasons to refuse a fusion request, and the outcomes of its single readings and rounds. Answers hold the outcomes
- * by position, so a new constant goes last.
+ * The reasons why a fusion request is refused, and the outcomes of individual readings and rounds. Answers encode an
+ * outcome by its ordinal, so new constants must be added at the end.
  */
 public enum FusionStatus {
     /** The reading counts, or the round's result is in the answer. It is never a reason to refuse. */

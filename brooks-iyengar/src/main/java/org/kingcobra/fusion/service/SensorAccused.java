@@ -6,8 +6,10 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 
 /**
- * The fusion service accuses a sensor: once for each proof that a receiver shows, and once when an alarm begins. An
- * alarm accuses nobody if more than tau sensors of the channel are then alarmed.
+ * The event by which the fusion service reports a misbehaving sensor.
+ *
+ * <p>It is broadcast once for each proof of equivocation, and once when a statistical alarm begins. No alarm leads to
+ * an accusation while more than tau of the channel's sensors are alarmed, because the test assumes at most tau faults.
  *
  * @param owner the channel's owner, who chose its sensors and tau. An alarm is only as credible as this owner
  * @param evidence an encoded {@link EquivocationProof} or {@link ContractEvidence}, as the kind says

@@ -5,9 +5,10 @@ import java.util.Optional;
 import org.kingcobra.fusion.DriftCusum;
 
 /**
- * The history of one sensor in one channel. No count is derived from the others.
+ * The accumulated statistics of one sensor in one channel. Each count is maintained independently.
  *
- * @param lastCompared the measurement of a bridged sensor that was compared last. Its held copies are no new evidence
+ * @param lastCompared for a sensor behind a bridge, the measurement that was scored last; repeats of it are not scored
+ *     again
  */
 public record SensorRecord(
         Counts counts, ContractScore contract, DriftCusum drift, Optional<Measurement> lastCompared) {

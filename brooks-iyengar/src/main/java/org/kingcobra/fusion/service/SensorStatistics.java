@@ -20,17 +20,18 @@ import org.kingcobra.fusion.service.SensorEvidence.AccusationKind;
 import org.kingcobra.fusion.service.SensorRecord.Counts;
 
 /**
- * Scores the sensors of a channel in the rounds that one command closes. Only the contract test raises alarms.
+ * Updates each sensor's statistical scores when rounds close. Only the test of {@link ContractScore} raises alarms.
  *
- * <p>A sensor is compared with those that reported, alarmed or not: a point qualifies if at most tau of their readings exclude it.
- * So an alarm is sound whichever sensors are missing. An owner cannot cause one by closing a round early, or by setting limits that
- * honest sensors cannot keep.
+ * <p>A sensor is compared with all sensors that reported, including alarmed ones. A point can be the true value (it
+ * <i>qualifies</i>) if at most tau of their intervals exclude it. This holds regardless of which sensors are missing. A
+ * channel's owner therefore cannot frame a sensor by closing a round early, or by setting limits that honest sensors
+ * cannot meet.
  *
- * <p>A round in which no point qualifies proves that more than tau sensors are off, but not which. It changes no score.
+ * <p>If no point qualifies, more than tau sensors are wrong, but it is unknown which. Such a round changes no score.
  *
- * <p>A measurement takes part in one comparison at most, however long a bridge holds it. Afterwards it counts as missing here, so it
- * is evidence neither about its own sensor nor about another. Sensors that report out of step are compared once more than 2 tau of
- * them have a new measurement.
+ * <p>A bridge, such as the MQTT bridge, may repeat a device's last measurement in later rounds. Each measurement is
+ * compared at most once and then counts as missing, so one error is not scored repeatedly. Sensors that report at
+ * different times are compared once more than 2 tau of them have a new measurement.
  */
 final class SensorStatistics {
     private static final long PERMILLE = 1_000;

@@ -11,14 +11,16 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * A device's measurement. The channel's period gives its round, and the channel's half-width gives its interval.
+ * A measurement given as a single value instead of an interval. The service derives the round from the channel's
+ * period, and the interval from the channel's configured half-width.
  *
  * @param sensor its name in the channel
  * @param value in the channel's physical unit. It is rounded to the channel's scale
  * @param time when it was measured; the agreed time if empty
  * @param unit if present, the value counts only in a channel with this unit
  * @param signature of the sensor's key, so that any other client can submit the value: see {@link #signedBy}
- * @param heldSince when it was measured, if a bridge repeats it for the later round of {@code time}: see {@link #heldAt}
+ * @param heldSince when it was measured, if a bridge repeats it for the later round of {@code time}: see
+ *     {@link #heldAt}
  */
 public record SensorValue(
         String sensor,

@@ -9,8 +9,9 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * A reading that a sensor signed directly to one receiver, which cannot wait for the round to close. If the sensor
- * submits another reading to the group, the receiver can prove that with {@link FusionRequests.ShowReading}.
+ * A signed reading that a sensor sends directly to a receiver that cannot wait for the round to close. If the sensor
+ * submits a different reading to the group, the receiver can prove the equivocation with
+ * {@link FusionRequests.ShowReading}.
  *
  * @param rules the digest of the configuration under which it was read
  */

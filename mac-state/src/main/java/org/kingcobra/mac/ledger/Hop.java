@@ -18,7 +18,8 @@ import java.util.function.IntUnaryOperator;
 import org.kingcobra.mac.internal.format.HopFields;
 
 /**
- * One move of one coin, as the ledger records it.
+ * The ledger's permanent record of one transfer of one coin. Each hop refers to the coin's previous hop, so the hops
+ * form the coin's chain of custody.
  *
  * @param number its number in the log, from 1
  * @param position how often the coin had moved after this hop; 0 for its issue

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file descriptors of this process. A shortage is temporary and loses no data, so it does not count as a device
- * failure.
+ * Handles a process that runs out of file descriptors. Such a shortage is temporary and loses no data, so a replica
+ * must not treat it as a disk failure.
  */
 public final class FileDescriptors {
     private static final Logger LOG = LoggerFactory.getLogger(FileDescriptors.class);

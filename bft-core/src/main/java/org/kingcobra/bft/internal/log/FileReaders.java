@@ -10,7 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.kingcobra.bft.state.Journal;
 
-/** Reads pieces of the files in a folder, and keeps the last few open. They are no channels, because an interrupt would close one. */
+/**
+ * Reads byte ranges from the files in a folder, and keeps the most recently used files open. It avoids
+ * {@code FileChannel}, because interrupting a reading thread would close the channel.
+ */
 final class FileReaders {
     private static final int OPEN_MAX = 64;
 

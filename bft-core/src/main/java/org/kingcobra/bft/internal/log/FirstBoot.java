@@ -6,9 +6,12 @@ import org.kingcobra.bft.internal.log.Recovered.Damage;
 import org.kingcobra.bft.internal.log.Recovered.LoggedIncarnation;
 
 /**
- * Distinguishes a replica's first start from a start after it lost its files (rule 10). The setup writes a token, and
- * the first start removes it before the first message, in every {@link Durability}. A replica that has neither the
- * token nor its votes must not vote.
+ * Distinguishes a replica's first start from a restart after the loss of its files.
+ *
+ * <p>The log is empty in both cases, but a replica that has lost its log could contradict its earlier votes. Setup
+ * therefore writes a token file, which the first start deletes before sending any message, in every {@link Durability}
+ * mode. A replica that finds neither the token nor its votes must not vote. See rule 10 in
+ * {@code docs/explanation/protocol.md}.
  */
 public final class FirstBoot {
     /** The nonce of a replica's first incarnation. */

@@ -8,8 +8,11 @@ import java.util.zip.CRC32C;
 import org.kingcobra.bft.internal.util.ByteStrings;
 
 /**
- * The unit of all log files: magic, kind, length, position, the previous frame's checksum, its own checksum, and the
- * payload. The checksums form a chain, so a frame from another file or incarnation does not fit.
+ * The on-disk format of one entry in a log file.
+ *
+ * <p>A frame consists of a magic number, kind, length, position, the previous frame's checksum, its own checksum and
+ * the payload. The checksums form a chain, so recovery detects a frame that belongs to another file or to an earlier
+ * log.
  *
  * @param position counts the frames of a log
  * @param previous the checksum of the previous frame

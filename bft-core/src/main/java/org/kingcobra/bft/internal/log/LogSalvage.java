@@ -18,8 +18,10 @@ import org.kingcobra.bft.internal.message.LogRecordCodec;
 import org.kingcobra.bft.internal.message.MessageCodec;
 
 /**
- * Reads all that is left of a log, also after damaged parts. Unlike {@link Recovery} it does not judge whether votes are
- * missing, so only certificates make its results credible. It changes no file.
+ * Extracts every readable record from a damaged log, including those after the damage.
+ *
+ * <p>Unlike {@link Recovery}, it does not check whether votes are missing. The caller must therefore trust only results
+ * that a quorum certificate confirms. It modifies no file.
  */
 public final class LogSalvage {
     private final Storage storage;

@@ -12,11 +12,11 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
 /**
- * The contents of a replica's files after recovery.
+ * The result of crash recovery: the log records and the snapshot that a replica found on its disk, and any damage.
  *
- * @param reason the damage in words; empty if there is none
+ * @param reason a description of the damage; empty if there is none
  * @param incarnation the incarnation that cast these votes; empty if it is unknown
- * @param cut the checkpoint up to which records may be missing
+ * @param cut the checkpoint at which the log was truncated; earlier records may be missing
  * @param records in order. For a {@link Damage#DAMAGED} log, these are the records before the damage
  * @param snapshot the newest intact snapshot, or else one with {@link Snapshot#lostPages}
  */

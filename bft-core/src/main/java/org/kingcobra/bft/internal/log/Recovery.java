@@ -24,8 +24,11 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
- * Reads a replica's log, and judges whether it holds all votes. In doubt it reports damage. An amnesiac replica only
- * counts against f for a while, but one that has forgotten a vote can break agreement.
+ * Reads the write-ahead log at startup, and decides whether it still contains every vote that the replica has sent.
+ *
+ * <p>When in doubt, it reports the log as damaged. The replica then stops voting until it has rejoined, and temporarily
+ * counts as one of the f tolerated faults. The opposite mistake is worse: a replica that has forgotten a vote could
+ * contradict it and break agreement.
  */
 final class Recovery {
     private static final Comparator<ReadSegment> BY_AGE = Comparator.comparingLong(

@@ -23,7 +23,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.util.FolderLock;
 
-/** A replica's folder, locked while it is open. One thread writes. */
+/**
+ * Provides access to the files in a replica's data folder, and locks the folder while it is open. Only one thread may
+ * write.
+ */
 final class ReplicaFolder implements Closeable {
     static final String LOCK = "lock";
 

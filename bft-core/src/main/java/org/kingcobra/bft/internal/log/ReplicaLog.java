@@ -22,11 +22,19 @@ import org.kingcobra.bft.state.TileException;
 import org.kingcobra.bft.state.TileStore;
 
 /**
- * The durable log of one replica (rule 10). Writes go to the storage at once, but are durable only after a sync that
- * began later. For a sync, the caller calls {@link #beginSync()}, syncs the storage, and calls {@link #synced}.
+ * The write-ahead log of one replica.
  *
- * <p>A failed sync counts as a crash, because the contents of the disk are then unknown. Any write may be refused for
- * lack of space. That loses nothing, and the write can be repeated. The class is pure, and not thread-safe.
+ * <p><b>Problem.</b> After a crash, a replica must remember every vote that it has sent, or it could contradict itself.
+ * See rule 10 in {@code docs/explanation/protocol.md}.
+ *
+ * <p><b>Steps.</b> Records are written to the {@link Storage} immediately, but become durable only through a sync that
+ * starts after the write. To sync, the caller invokes {@link #beginSync}, syncs the storage, and then invokes
+ * {@link #synced}.
+ *
+ * <p><b>Invariants.</b> A failed sync must be treated as a crash, because the contents of the disk are then unknown.
+ * Any write may be refused because the disk is full. Such a refusal loses no data, and the write can be retried.
+ *
+ * <p><b>Threads.</b> This class is deterministic, starts no thread, and is not thread-safe.
  */
 public final class ReplicaLog {
     private static final int SNAPSHOTS_KEPT = 2;

@@ -5,8 +5,8 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.Slot;
 
 /**
- * Decides how long a record is needed: until a checkpoint covers its sequence, or until a newer record of its topic
- * replaces it.
+ * Decides when log compaction may discard a record. A record is obsolete once a checkpoint covers its sequence number,
+ * or once a newer record on the same subject (its <i>topic</i>) supersedes it.
  */
 final class Retention {
     /** A record is needed either up to a sequence or under a topic, never both. */

@@ -12,16 +12,18 @@ import org.kingcobra.bft.internal.wire.SegmentProto;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The first frame of a segment, which describes the segment and the log before it.
+ * The first frame of each log file (segment). It links the segment to its predecessors, so that recovery can detect
+ * missing data.
  *
- * @param begin the first segment of the log. Earlier ones are not needed any more
- * @param salt the magic of all other frames
+ * @param begin the oldest segment that still belongs to the log
+ * @param salt the magic number of all other frames in the segment
  * @param previousBytes the length of the valid part of the previous segment
  * @param marked the last frame that was synced when the segment began
- * @param start counts the replica's starts. If segments of two starts compete, the later start counts
- * @param cut the checkpoint up to which records may be missing before {@code begin}
- * @param carried the newest record of each topic. They are in this frame, so no segment replaces older ones without
- *     them
+ * @param start the number of the replica's start that wrote the segment; if two segments conflict, the later start wins
+ * @param cut the checkpoint at which the log was truncated; records up to it may have been deleted with the segments
+ *     before {@code begin}
+ * @param carried the newest record of each {@link Retention} topic, copied into the header so that deleting older
+ *     segments cannot lose it
  * @param format the number of its records' format version, which this release may not know
  */
 record SegmentHeader(

@@ -15,9 +15,11 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
- * Writes the segments of a log. It never appends to a segment that it found at the start, because that may end in a
- * torn frame. The first write begins a new segment, whose header says how much of the previous one is valid. A failed
- * write has the same effect.
+ * Appends frames to the files (segments) of the write-ahead log.
+ *
+ * <p>It never appends to a segment from before a restart, because a crash may have left a partly written frame at its
+ * end. Instead, the first write opens a new segment, whose header records the valid length of the previous segment. A
+ * failed write also leads to a new segment.
  */
 final class SegmentWriter {
     private final Storage storage;

@@ -23,9 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files that a replica has distrusted. Each incident has a subfolder {@code set-aside/N}, with a note that says
- * why. The subfolder is called {@code N.moving} until all files are in it, so a crash in between is finished at the
- * next start.
+ * Quarantines files that a replica can no longer trust, such as a damaged log, instead of deleting them.
+ *
+ * <p>Each incident gets a subfolder {@code set-aside/N} with a note that states the reason. The subfolder is named
+ * {@code N.moving} until all files have been moved, so the next start can finish a move that a crash interrupted.
  */
 public final class SetAsideFolder {
     /** The name within a replica's folder. */

@@ -5,8 +5,10 @@ import java.util.SortedSet;
 import org.kingcobra.bft.state.TileStore;
 
 /**
- * The files of a replica's log and snapshots, which grow only at their end. A write is durable only after a later sync
- * has been confirmed. The shell requests and confirms syncs.
+ * An abstraction of the append-only files that contain a replica's log and snapshots.
+ *
+ * <p>A write is durable only after a later sync has completed. The code that hosts the replica, which is the production
+ * runtime or the simulator, starts each sync and reports its completion.
  */
 public interface Storage {
     /** The outcome of a write. */

@@ -5,7 +5,10 @@ import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.state.TileStore;
 
-/** A tile store on a replica's storage. While the disk is full, new files stay in memory. */
+/**
+ * Stores tiles, which are the immutable files of a Merkle log, in a replica's {@link Storage}. While the disk is full,
+ * new tiles are kept in memory.
+ */
 final class TileFiles implements TileStore {
     private final Storage storage;
     private final TreeMap<Digest, ByteString> unwritten = new TreeMap<>();

@@ -14,7 +14,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.state.TileStore;
 
-/** The tile files of a {@link FileStorage}, in subfolders named by their first two characters. One thread writes. */
+/**
+ * Manages the tile files (immutable parts of Merkle logs) of a {@link FileStorage}. The first two characters of a
+ * file's name select its subfolder. Only one thread may write.
+ */
 final class TileFolder {
     private final Path path;
 

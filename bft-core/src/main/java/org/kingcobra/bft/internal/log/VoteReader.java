@@ -14,8 +14,10 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
- * Reads the locks, decisions and SYNCs of a log and its {@link VoteRing}. The files may hold any bytes, and nothing in them is
- * verified here. It reads on after damage, takes time linear in the bytes, and changes no file.
+ * Reads the certificates and SYNC messages in a replica's log and {@link VoteRing}, for the forensic audit of a fork.
+ *
+ * <p>The files are untrusted and may contain arbitrary bytes, and the caller must verify all results. The reader skips
+ * damaged parts, runs in linear time and modifies no file.
  */
 public final class VoteReader {
     /** The offset of the payload's length in a frame: after the magic and the kind. */

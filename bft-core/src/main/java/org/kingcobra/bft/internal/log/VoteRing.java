@@ -14,11 +14,15 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.message.LogRecordCodec;
 
 /**
- * A replica's newest locks, decisions and SYNCs, without batches, for the audit of a fork. They outlive the log's segments here.
- * The replica never relies on them.
+ * An on-disk ring buffer of recent votes, from which an audit can identify the faulty replicas after a fork.
  *
- * <p>Records gather in memory, and are written in bulk and before each cut of the log. So a record is always in the log or in
- * the ring, and no batch costs a further sync. A restart takes the unwritten records from the log again.
+ * <p>Log compaction discards votes long before an audit may need them. The ring therefore keeps the newest locks
+ * (prepared certificates), decisions and SYNC messages, without their batches. The protocol itself never relies on the
+ * ring.
+ *
+ * <p>Records are buffered in memory and written in bulk, at the latest before the log is truncated. Each recent record
+ * is thus in the log or in the ring, without an additional sync per batch. After a restart, unwritten records are
+ * copied from the log again.
  */
 public final class VoteRing {
     /**

@@ -12,14 +12,16 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.internal.order.Effect;
 
 /**
- * Holds back the effects of a step until the records before them are on disk (rule 10). An effect is released when a
- * sync that began after those records is confirmed. Effects keep their order.
+ * Enforces the write-ahead rule: a replica sends a message only after the log records that precede it are on disk.
  *
- * <p>If a record finds no space, it and everything after it wait. The shell then passes no event to the replica, so the
- * replica stops voting instead of forgetting a vote.
+ * <p>The barrier queues the protocol's effects, and releases them in order once a sync that started after those records
+ * has completed. See rule 10 in {@code docs/explanation/protocol.md}.
  *
- * <p>The files found at the start are synced before any effect is released. Data that is readable after a crash may not
- * be on disk yet.
+ * <p>If the disk is full, the record and all later effects wait, and the caller must stop passing events to the
+ * replica. The replica thus stops voting rather than sending a vote that it could forget.
+ *
+ * <p>The files found at startup are also synced before any effect is released. After a process crash, data can be
+ * readable from the operating system's cache without being on disk.
  */
 public final class WriteBarrier {
     private final ReplicaLog log;

@@ -4,12 +4,15 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 
 /**
- * A replica's response to a client's envelope. It is one replica's unordered claim, so it proves nothing and does not
- * count as one of the f+1 answers.
+ * One replica's report on whether it has accepted a client's request (envelope) for ordering.
+ *
+ * <p>The report does not go through consensus, so it proves nothing. It does not count towards the f+1 matching replies
+ * that the client waits for.
  *
  * @param reason an explanation for a person, or empty
- * @param displaced envelopes of other clients that the pool has dropped for this one. Those clients get BUSY
- * @param isOvertaken whether this is the first copy of an envelope to all, which a batch has executed before it arrived
+ * @param displaced other clients' envelopes that the pool evicted to make room; those clients receive BUSY
+ * @param isOvertaken whether the client sent the envelope to all replicas, and it was executed before its first copy
+ *     arrived here
  */
 public record Admission(Outcome outcome, String reason, List<ByteString> displaced, boolean isOvertaken) {
     public static final String DISPLACED = "a client with less pending took its place";

@@ -8,8 +8,11 @@ import java.util.function.IntPredicate;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Envelopes that are ordered together, as their clients signed them. The digest is over their digests, so it covers
- * every byte. Otherwise a relay could swap a client's signature and frame the leader (rule 4).
+ * The value that one consensus instance decides: a list of signed client requests (envelopes).
+ *
+ * <p>The batch's digest is computed from the digests of the complete envelopes, so it also covers the clients'
+ * signatures. Otherwise a replica that relays a proposal could corrupt a signature, and then accuse the leader of
+ * proposing a forged request. See rule 4 in {@code docs/explanation/protocol.md}.
  */
 public final class Batch {
     /** The batch that fills a sequence for which no value was certified. */

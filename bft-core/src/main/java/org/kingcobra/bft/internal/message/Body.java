@@ -3,7 +3,9 @@ package org.kingcobra.bft.internal.message;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Names a message that holds envelopes, in a HAVE or a WANT (rule 24).
+ * Identifies a large message without carrying its contents: a client request, a proposal, a batch or a range of
+ * decisions. A replica announces such a message with HAVE, and a peer requests it with WANT. See rule 24 in
+ * {@code docs/explanation/protocol.md}.
  *
  * @param first its first sequence; for an envelope, the next sequence that its holder will execute
  * @param last its last sequence

@@ -7,8 +7,16 @@ import java.util.TreeMap;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Signatures under one statement, at least Q of them valid. Anybody can check it offline. WRITEs prove that no other
- * batch is decided in their slot. ACCEPTs prove a decision. CHECKPOINTs prove the state after their sequence.
+ * A quorum certificate: signatures of distinct replicas on the same statement, of which at least a quorum are valid.
+ *
+ * <p>Anyone who knows the replicas' public keys can verify it offline. Its meaning depends on the kind of vote:
+ *
+ * <ul>
+ *   <li>WRITE votes prove that no other batch can be decided in their {@link Slot}. This is PBFT's prepared
+ *       certificate, called a <i>lock</i> here.
+ *   <li>ACCEPT votes prove that the batch is decided. This is PBFT's commit certificate.
+ *   <li>CHECKPOINT votes prove the digest of the state after their sequence number.
+ * </ul>
  */
 public record Certificate(SignedKind kind, Slot slot, Digest digest, SortedMap<Integer, ByteString> signatures) {
     public Certificate {

@@ -11,7 +11,8 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * The fields of a small envelope by which a replica routes and keeps its answer.
+ * The fields of a small client request (envelope) that determine which replicas send the reply, and how long they cache
+ * it.
  *
  * @param floor the lowest number of an operation whose reply the client still awaits
  */

@@ -5,8 +5,11 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Signed statements that no correct replica makes (rule 18). A third party can verify them. For a forged envelope it
- * also needs the group's rule for envelopes.
+ * A proof of misbehavior: signed statements that a correct replica would never make, such as two conflicting votes.
+ *
+ * <p>A third party can verify the proof without trusting the accuser. To confirm that a leader proposed a forged client
+ * request, the verifier also requires the group's validity check for requests. See rule 18 in
+ * {@code docs/explanation/protocol.md}.
  */
 public sealed interface Evidence {
     int accused();

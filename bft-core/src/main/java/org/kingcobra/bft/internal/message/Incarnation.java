@@ -6,8 +6,12 @@ import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The data that a replica starts from (rules 10 and 11). An incarnation lasts while the replica remembers all its
- * votes. An amnesiac replica draws a new nonce, and votes once a roster holds it.
+ * The voting identity and the recovered protocol state with which a replica starts.
+ *
+ * <p>A replica remains the same <i>incarnation</i> across restarts for as long as it remembers all its votes. A replica
+ * that has lost its log (an <i>amnesiac</i> replica) could contradict those votes. It therefore generates a new random
+ * nonce, and votes again only after the group has added that nonce to the {@link Roster}. See rules 10 and 11 in
+ * {@code docs/explanation/protocol.md}.
  *
  * @param nonce {@link Digest#ZERO} for the first incarnation
  * @param roster the roster that decides the next sequence

@@ -1,6 +1,10 @@
 package org.kingcobra.bft.internal.message;
 
-/** One replica's unsigned report of the regency that it has installed, and of that regency's leader (rule 23). */
+/**
+ * Informs a client of a replica's current regency (view) and leader, so that the client can send requests directly to
+ * the leader. The hint is unsigned, and a faulty replica may send a false one. See rule 23 in
+ * {@code docs/explanation/protocol.md}.
+ */
 public record LeaderHint(long membership, long regency, int leader) {
     /** Earlier than any regency. */
     public static final LeaderHint NONE = new LeaderHint(-1, -1, Routing.UNKNOWN);

@@ -5,7 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.model.Digest;
 
-/** A fact that a replica must remember across a restart (rule 10). */
+/**
+ * An entry in a replica's write-ahead log, such as a vote or a decision. A restarted replica reads these entries so
+ * that it never contradicts a message that it sent before the crash. See rule 10 in
+ * {@code docs/explanation/protocol.md}.
+ */
 public sealed interface LogRecord {
     /** The replica has signed a WRITE for this batch. */
     record Wrote(Vote write, Batch batch) implements LogRecord {}

@@ -13,8 +13,8 @@ import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * The replicas that vote, with their ids and keys. This class signs and verifies their votes, and names the leader of
- * each regency.
+ * The set of voting replicas, with their ids and public keys. This class signs and verifies their votes, and determines
+ * the leader of each regency (view).
  */
 public final class Membership {
     /** The id that votes cover while the replicas agree on a history. Each first start uses it, so such votes are no evidence. */

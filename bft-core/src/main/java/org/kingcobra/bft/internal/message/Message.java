@@ -6,8 +6,11 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A message of the ordering protocol. The link authenticates its sender. A message that must convince a third party is
- * signed.
+ * A message that replicas exchange in the ordering protocol.
+ *
+ * <p>PROPOSE, WRITE and ACCEPT correspond to PBFT's PRE-PREPARE, PREPARE and COMMIT. STOP and STOPDATA correspond to
+ * VIEW-CHANGE, and SYNC to NEW-VIEW. The connection authenticates the sender of every message. Messages that a third
+ * party must be able to verify, such as votes, are also signed.
  */
 public sealed interface Message {
     /** Whether the message only requests missing data or measures a link. An amnesiac replica may send no other kind (rule 11). */

@@ -8,8 +8,11 @@ import org.kingcobra.bft.internal.wire.OrderMessage;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * The most bytes and fields that a correct replica's message of each kind has, by the group's rules. They apply before
- * anything is parsed or hashed. They allow for the largest group, because a lagging replica may not know the present size.
+ * Upper bounds on the size and the number of fields of each kind of message, as a defense against denial of service.
+ *
+ * <p>The bounds follow from the group's settings, and a correct replica never exceeds them. They are checked before a
+ * message is parsed or hashed. They assume the largest supported group, because a lagging replica may not know the
+ * current group size.
  *
  * @param batchBytesMax the most bytes of a batch's envelopes, and of a single envelope
  * @param stopDataCertificatesMax the most certificates in one STOPDATA

@@ -1,6 +1,9 @@
 package org.kingcobra.bft.internal.message;
 
-/** The reason why a replica did not use a message. A refusal is local: it is never sent, and it is no evidence. */
+/**
+ * The reason why a replica discarded a protocol message. It is local information: it is never sent to a peer, and does
+ * not prove that the sender is faulty.
+ */
 public enum Refusal {
     /** The sequence is at or below the stable checkpoint, or beyond the end of the log. */
     OUTSIDE_THE_LOG(false),

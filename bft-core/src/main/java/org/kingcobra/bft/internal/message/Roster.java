@@ -7,7 +7,11 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The incarnation of each replica that votes in a membership (rules 11 and 17).
+ * Records which {@link Incarnation} of each replica may vote on a range of sequence numbers.
+ *
+ * <p>The roster is part of the replicated state. A replica that has lost its log returns as a new incarnation in a
+ * later roster. It therefore never votes twice on the same sequence number. See rules 11 and 17 in
+ * {@code docs/explanation/protocol.md}.
  *
  * @param membership the id of the membership, from 0
  * @param firstSequence the first sequence that it decides; it ends where the next one begins

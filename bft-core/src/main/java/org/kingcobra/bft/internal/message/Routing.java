@@ -6,10 +6,13 @@ import java.util.Optional;
 import org.kingcobra.bft.model.ClientInstance;
 
 /**
- * The route of a small envelope (rule 23). The client signs it with the operations, so no leader can change it. It
- * affects which replicas get the envelope and which answer, and never the execution.
+ * Specifies which replica receives a small client request (envelope), and which replicas reply to it.
  *
- * @param leader the replica that the client takes for the leader, or {@link #UNKNOWN}
+ * <p>Sending to the leader alone and naming f+1 repliers saves messages in the normal case. The client signs the
+ * routing together with its operations, so a faulty leader cannot change it. Routing never affects the result of
+ * execution. See rule 23 in {@code docs/explanation/protocol.md}.
+ *
+ * @param leader the replica that the client believes to be the leader, or {@link #UNKNOWN}
  * @param repliers one bit for each replica that is to answer, lowest bit first. If it is empty, the envelope went to
  *     all replicas, and all answer
  */

@@ -4,7 +4,10 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.ImmutableList;
 
-/** The kind of a signed statement. The signature covers the kind, so it is not valid for any other kind. */
+/**
+ * The type of a signed protocol statement. Every signature covers this type (domain separation), so an attacker cannot
+ * present a WRITE vote as an ACCEPT vote, for example.
+ */
 public enum SignedKind {
     PROPOSE(1),
     WRITE(2),

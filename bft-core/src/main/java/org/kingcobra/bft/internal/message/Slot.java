@@ -1,7 +1,8 @@
 package org.kingcobra.bft.internal.message;
 
 /**
- * The subject of a vote: one sequence, in one regency of one membership.
+ * The position that a vote refers to. It is PBFT's pair of view (here: regency) and sequence number, extended by the
+ * membership because the set of voters can change.
  *
  * @param membership the id of the set of voters, from 0
  * @param regency the number that selects the leader, from 0 in each membership

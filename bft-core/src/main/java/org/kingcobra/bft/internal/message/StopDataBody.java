@@ -6,8 +6,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The content of a STOPDATA (rule 5): proof of how far its sender has executed, and the sender's later decisions and
- * locks.
+ * The state that a replica reports to the new leader in a STOPDATA message, like the contents of PBFT's VIEW-CHANGE.
+ *
+ * <p>It proves how far the sender has executed, and lists the sender's decisions and locks (prepared certificates)
+ * beyond that point. W below is the number of consensus instances that may run concurrently. See rule 5 in
+ * {@code docs/explanation/protocol.md}.
  *
  * @param stable its stable checkpoint's certificate
  * @param executed the decisions of the last W executed sequences, ascending, without those at or below the checkpoint

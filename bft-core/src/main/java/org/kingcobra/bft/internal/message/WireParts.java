@@ -17,8 +17,8 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * The parts of messages and log records as Protocol Buffers. A malformed part causes an {@link
- * IllegalArgumentException}.
+ * Converts the values that messages and log records share to and from Protocol Buffers. The decoders throw
+ * {@link IllegalArgumentException} for malformed input.
  */
 final class WireParts {
     /** The size of an Ed25519 signature. */

@@ -18,8 +18,14 @@ import org.kingcobra.bft.internal.pool.RequestPool.Request;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Requests and FORWARD: only valid envelopes enter the {@link RequestPool}, and only valid batches leave it (rules 7 and
- * 9). Sources: Sousa and Bessani, EDCC 2012; Castro and Liskov, OSDI 1999, section 4.1.
+ * Validates incoming client requests and queues them for ordering.
+ *
+ * <p>A signed request (an envelope) arrives from its client, or from another replica in a FORWARD message. Only valid
+ * envelopes enter the {@link RequestPool}, and the leader takes only valid batches out of it. A faulty client therefore
+ * cannot trick a correct leader into an invalid proposal.
+ *
+ * <p>Sources: Sousa and Bessani, EDCC 2012; Castro and Liskov, OSDI 1999, section 4.1. See rules 7 and 9 in
+ * {@code docs/explanation/protocol.md}.
  */
 public final class Admitting {
     /**

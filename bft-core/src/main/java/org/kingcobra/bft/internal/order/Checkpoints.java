@@ -12,8 +12,13 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * CHECKPOINT: replicas compare their states and cut their logs (rule 13). Source: Castro and Liskov, OSDI 1999, section
- * 4.3.
+ * Implements PBFT's checkpoint protocol, which bounds the log and detects a replica whose state has diverged.
+ *
+ * <p>At each checkpoint, every replica signs the digest of its state and broadcasts it in a CHECKPOINT message. Once a
+ * quorum has signed the same digest, the checkpoint is <i>stable</i>, and the log before it can be discarded. A replica
+ * whose own digest differs from the quorum's has diverged, and stops voting.
+ *
+ * <p>Source: Castro and Liskov, OSDI 1999, section 4.3. See rule 13 in {@code docs/explanation/protocol.md}.
  */
 final class Checkpoints {
     private final OrderState state;

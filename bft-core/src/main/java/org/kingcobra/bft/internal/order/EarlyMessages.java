@@ -13,8 +13,11 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.membership.Configuration;
 
 /**
- * Messages that have overtaken the start of their regency or membership. They are handled again when it starts.
- * Otherwise the group would pause until they are repeated. This is safe, because a link may delay any message.
+ * Buffers messages for a regency (view) or a membership that has not started at this replica yet.
+ *
+ * <p>Replicas finish a leader change at different times, so a fast peer's votes can arrive too early. Dropping them
+ * would stall the group until they are retransmitted. They are handled again once their regency or membership starts.
+ * This is safe, because the network could have delayed them just as long.
  */
 final class EarlyMessages {
     /** The capacity for each peer. Beyond it, the peer's oldest messages are dropped. */

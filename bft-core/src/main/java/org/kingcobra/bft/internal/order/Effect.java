@@ -8,8 +8,11 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * An action that a step requests. Effects are performed in order. A message after an awaited {@link Append} leaves once
- * that record is on disk. A CHECKPOINT waits for every earlier record (rule 10).
+ * An output of the ordering protocol, such as sending a message, appending a log record or delivering a batch.
+ *
+ * <p>The protocol does no I/O itself. Its caller must perform the effects in order, and must respect the write-ahead
+ * rule. A message that follows an awaited {@link Append} is sent only after that record is on disk. A CHECKPOINT is
+ * sent only after all earlier records are on disk. See rule 10 in {@code docs/explanation/protocol.md}.
  */
 public sealed interface Effect {
     /** Whether others rely on this replica to remember all earlier decisions after a crash. */

@@ -8,7 +8,7 @@ import org.kingcobra.bft.internal.message.Roster;
 import org.kingcobra.bft.internal.pool.EnvelopeWork;
 import org.kingcobra.bft.model.Digest;
 
-/** An input of the ordering protocol. */
+/** An input to the ordering protocol's state machine, which {@link OrderingReplica#step} turns into {@link Effect}s. */
 public sealed interface Event {
     /** A message from an authenticated peer. */
     record Received(int from, Message message) implements Event {}

@@ -11,9 +11,29 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Slot;
 
 /**
- * PING, PONG, SUSPECT and the leader timeout: they decide when the group leaves its leader (rule 7, docs/explanation/failover.md).
- * A suspicion is no promise, so a replica may send it early and be wrong. Only Q suspicions lead to STOP. Sources: the
- * pre-vote of Ongaro, 2014, section 9.6; the echo of Bracha, 1987; the growing timeout of Chandra and Toueg, JACM 1996.
+ * Decides when to start a leader change because the leader appears to have failed.
+ *
+ * <p><b>Problem.</b> A replica that sends STOP (PBFT's VIEW-CHANGE) may no longer vote under the current leader.
+ * Sending it after a short timeout could exclude correct replicas, whereas a long timeout makes failover slow.
+ *
+ * <p><b>Steps.</b> A non-binding round therefore precedes the STOP, like Raft's pre-vote:
+ *
+ * <ol>
+ *   <li>A replica that waits for progress sends PING to the leader.
+ *   <li>If no PONG arrives, the link closes or the {@link LeaderTimeout} expires, the replica broadcasts SUSPECT and
+ *       keeps voting.
+ *   <li>A follower that receives SUSPECT from f+1 other voters also suspects the leader, because one of them is
+ *       correct.
+ *   <li>Once a quorum suspects the leader, the replica sends STOP.
+ * </ol>
+ *
+ * <p><b>Invariants.</b> This class only chooses when to send STOP, so a false suspicion cannot violate safety.
+ *
+ * <p><b>Threads.</b> Only the thread that drives the {@link OrderingReplica} calls it.
+ *
+ * <p>Sources: the pre-vote of Ongaro, 2014, section 9.6; the echo of Bracha, 1987; the growing timeout of Chandra and
+ * Toueg, JACM 1996. See rule 7 in {@code docs/explanation/protocol.md}. {@code docs/explanation/failover.md} explains
+ * the timing.
  */
 final class FailureDetector {
     private static final long NEVER = Long.MAX_VALUE;

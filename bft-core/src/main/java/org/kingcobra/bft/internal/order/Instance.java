@@ -14,8 +14,8 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * One consensus instance: the proposal, votes and decision of one sequence. The rules that act on it are in {@link
- * Voting}.
+ * The state of one consensus instance, which decides the batch for one sequence number. It stores the leader's
+ * proposal, the votes received and the decision. {@link Voting} contains the rules that act on this state.
  */
 final class Instance {
     /**

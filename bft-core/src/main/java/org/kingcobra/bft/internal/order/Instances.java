@@ -10,8 +10,8 @@ import org.kingcobra.bft.internal.message.Certificate;
 import org.kingcobra.bft.internal.message.LogRecord;
 
 /**
- * The consensus instances between the stable checkpoint and the end of the log, and this replica's progress through
- * them.
+ * The in-memory log of consensus instances, together with this replica's progress through them. It spans the sequence
+ * numbers from the stable checkpoint to the end of the log, which are PBFT's low and high water marks.
  */
 final class Instances {
     /** The instances are ascending by sequence, and mostly without gaps. */

@@ -4,8 +4,13 @@ import java.util.OptionalLong;
 import org.kingcobra.bft.internal.message.Slot;
 
 /**
- * The current leader's term, by this replica's clock (rule 22). Leaders take turns, so a faulty one has only its share of
- * the time, however slow it is. Source: the rotating primary of Veronese et al., Spinning, SRDS 2009.
+ * Measures how long the current leader has served, so that leadership rotates at regular intervals.
+ *
+ * <p>A Byzantine leader can slow the group down while staying just within every timeout. Rotation limits that damage to
+ * the faulty leader's own terms. Each replica measures the term on its local clock.
+ *
+ * <p>Source: the rotating primary of Veronese et al., Spinning, SRDS 2009. See rule 22 in
+ * {@code docs/explanation/protocol.md}.
  */
 final class LeaderTerm {
     private static final long NEVER = Long.MAX_VALUE;

@@ -5,8 +5,12 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
 /**
- * How long this replica waits for its leader (rule 7). The timeout doubles after each late leader, and is halved again while
- * the group makes progress. Source: Castro and Liskov, OSDI 1999, section 4.5.2.
+ * The view-change timeout: how long this replica waits for progress before it suspects the leader.
+ *
+ * <p>The network delay is unknown, so the timeout doubles each time a leader is replaced for being late. A correct
+ * leader therefore eventually gets enough time. The timeout is halved again while the group makes progress.
+ *
+ * <p>Source: Castro and Liskov, OSDI 1999, section 4.5.2. See rule 7 in {@code docs/explanation/protocol.md}.
  */
 final class LeaderTimeout {
     private static final int DOUBLINGS_MAX = 6;

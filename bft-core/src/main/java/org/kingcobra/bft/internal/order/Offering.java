@@ -9,9 +9,14 @@ import org.kingcobra.bft.internal.message.Message;
 import org.kingcobra.bft.internal.message.Refusal;
 
 /**
- * HAVE and WANT at the holder of a body (rule 24). A peer gets a few small bodies again without a WANT, which saves it a round
- * trip. Of all others it gets the name, and may {@link Pulling pull} them. So repeats cannot fill a link, however slow it is.
- * Source: the lazy push of Leitao, Pereira and Rodrigues, SRDS 2007.
+ * Announces large messages to peers that may have missed them, and sends them on request.
+ *
+ * <p>Retransmitting whole requests and batches (<i>bodies</i>) could saturate a slow link. This class sends a short
+ * HAVE message instead, and a peer that needs the body replies with WANT. A few small bodies are resent directly, which
+ * saves a round trip. {@link Pulling} is the receiving side.
+ *
+ * <p>Source: the lazy push of Leitao, Pereira and Rodrigues, SRDS 2007. See rule 24 in
+ * {@code docs/explanation/protocol.md}.
  */
 final class Offering {
     /** The most decisions in one body. */

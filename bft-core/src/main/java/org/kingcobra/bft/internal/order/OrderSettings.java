@@ -6,13 +6,14 @@ import java.util.function.Consumer;
 import org.kingcobra.bft.internal.message.MessageLimits;
 
 /**
- * The parameters of the ordering protocol: limits that all replicas of a group share, and timeouts.
+ * The limits and timeouts of the ordering protocol. All replicas of a group must use the same limits. The letters and
+ * rule numbers below are those of {@code docs/explanation/protocol.md}.
  *
- * @param window W: instances in flight (rule 6)
- * @param checkpointInterval K: checkpoints lie at multiples of this sequence (rule 13)
- * @param batchEnvelopesMax the most envelopes in a batch
- * @param batchBytesMax the most bytes of envelopes in a batch, unless it holds a single one
- * @param pendingEnvelopesMax the most pending envelopes at one replica
+ * @param window W, the maximum number of concurrent consensus instances (rule 6)
+ * @param checkpointInterval K; checkpoints are taken only at sequence numbers that are multiples of K (rule 13)
+ * @param batchEnvelopesMax the maximum number of envelopes (signed client requests) in a batch
+ * @param batchBytesMax the maximum total size of a batch's envelopes; a batch of one envelope may be larger
+ * @param pendingEnvelopesMax the maximum number of envelopes that wait to be ordered at one replica
  * @param leaderTimeoutMicros how long a request may be pending before the leader is suspected; doubles after each late
  *     leader
  * @param statusMicros the period of STATUS messages at a replica with unfinished work

@@ -28,7 +28,10 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** The state of one replica's ordering protocol, which all its rules share. */
+/**
+ * The mutable state of the ordering protocol at one replica. The classes that implement the protocol's phases, such as
+ * {@link Proposing}, {@link Voting} and {@link LeaderChange}, all share one instance.
+ */
 final class OrderState {
     final int me;
     final OrderSettings settings;

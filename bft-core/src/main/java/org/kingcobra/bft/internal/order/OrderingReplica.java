@@ -22,8 +22,14 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * One replica's ordering protocol: {@code step(event) -> effects}. Equal events at equal times give equal effects, in a
- * simulation and in production. This class is not thread-safe.
+ * The entry point of the consensus protocol at one replica.
+ *
+ * <p>The protocol is a deterministic state machine. {@link #step} receives an {@link Event}, such as a peer's message,
+ * and dispatches it to the class for that phase. It returns the {@link Effect}s that the caller must perform, such as
+ * sending a vote or executing a decided batch.
+ *
+ * <p>The same events at the same times always produce the same effects, in the simulator and in production. This class
+ * is not thread-safe.
  */
 public final class OrderingReplica {
     private final OrderState state;

@@ -7,8 +7,11 @@ import org.kingcobra.bft.internal.message.Slot;
 import org.kingcobra.bft.internal.message.Vote;
 
 /**
- * This incarnation's promises in each membership: the regencies that it entered, stopped and led. They bind it after a
- * restart, and after its state was set back (rule 10).
+ * Records, for each membership, which regencies (views) this replica has entered, led or promised to leave.
+ *
+ * <p>A replica that forgot these facts could vote in an old regency or propose twice, and so behave like a Byzantine
+ * one. They therefore remain binding after a restart, and after the replica's state is reset to an earlier checkpoint.
+ * See rule 10 in {@code docs/explanation/protocol.md}.
  */
 final class PastVotes {
     private final TreeMap<Long, Vote> stops = new TreeMap<>();

@@ -2,7 +2,10 @@ package org.kingcobra.bft.internal.order;
 
 import java.util.TreeMap;
 
-/** Limits the answers that each peer gets in a period, so that no peer can keep a replica busy with requests. */
+/**
+ * Limits how many responses a replica sends to each peer in one period. Without this limit, a faulty peer could cause a
+ * denial of service by flooding the replica with requests.
+ */
 public final class PeerRateLimit {
     private static final class Usage {
         long sinceMicros;

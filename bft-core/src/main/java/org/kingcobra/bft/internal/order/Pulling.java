@@ -16,27 +16,32 @@ import org.kingcobra.bft.internal.message.Refusal;
 import org.kingcobra.bft.internal.pool.RequestPool;
 
 /**
- * Fetches the large messages that this replica lacks, by HAVE and WANT (rule 24).
+ * Fetches large messages that this replica has missed from the peers that announce them.
  *
- * <p><b>Problem.</b> Several peers may hold the same <i>body</i>: a client's request, a proposal, a batch or a run of decisions. If all
- * sent it, the copies would fill a slow link. If we asked only one, a faulty one could withhold it.
+ * <p><b>Problem.</b> Several peers may have the same <i>body</i>: a client request, a proposal, a batch or a range of
+ * decisions. If all of them sent it, the copies would saturate a slow link. If the replica relied on a single peer, a
+ * faulty peer could withhold it.
  *
- * <p><b>Steps.</b>
+ * <p><b>Steps.</b> Each peer has a back-off period, called its <i>rest</i>, during which other peers are preferred.
  *
  * <ol>
- *   <li>A holder sends HAVE. We note that as an <i>offer</i> if we need the body.
- *   <li>We wait briefly if a first copy may still be on its way, from the client or the leader.
- *   <li>We send WANT to the holder whose <i>rest</i> ends first. That opens a <i>pull</i>, whose time limit grows with the size.
- *   <li>If the body arrives, its holder rests for twice the time that it took. A resting holder is asked after the others.
- *   <li>If the limit passes, the holder rests for eight times our wait, and we ask the next one. Meanwhile it is <i>doubted</i>:
- *       a pull from it does not keep us from asking a holder that is less in doubt.
+ *   <li>A peer announces a body with HAVE. If the replica needs the body, it records an <i>offer</i>.
+ *   <li>The replica waits briefly if the original copy from the client or the leader may still be in transit.
+ *   <li>It sends WANT to the peer whose rest ends first. The timeout of this <i>pull</i> grows with the size of the
+ *       body.
+ *   <li>If the body arrives, that peer rests for twice the duration of the transfer.
+ *   <li>If the pull times out, that peer rests for eight times the time waited, and the next peer is asked. The failed
+ *       peer is <i>doubted</i> meanwhile.
  * </ol>
  *
- * <p><b>Invariants.</b> We ask one holder for a body at a time, with two exceptions: the pull from a holder that has failed does
- * not keep a better holder waiting, and a leader asks all holders of an overdue request. Only a holder's own failures raise its
- * time limit beyond the leader timeout. This class never accepts a body, so its choices affect only speed.
+ * <p><b>Invariants.</b> A body is requested from one peer at a time, with two exceptions. A pull from a doubted peer
+ * does not block a pull from a more reliable peer. A leader requests an overdue client request from all peers that have
+ * it. Only a peer's own failures raise its timeout above the leader timeout. This class never accepts a body itself, so
+ * its choices affect performance but not safety.
  *
- * <p><b>Threads.</b> It is part of the pure ordering step, which one thread calls.
+ * <p><b>Threads.</b> Only the thread that drives the {@link OrderingReplica} calls it.
+ *
+ * <p>{@link Offering} is the sending side. See rule 24 in {@code docs/explanation/protocol.md}.
  */
 final class Pulling {
     /** The round trips that a body may take beside its bytes, because TCP starts slowly. */

@@ -15,8 +15,14 @@ import org.kingcobra.bft.internal.message.Vote;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * STATUS, FETCH and DECIDED: peers resend the messages that a replica has missed, so any message may get lost (rules 7
- * and 8). Source: Castro and Liskov, TOCS 2002, retransmission. Whole states have a protocol of their own.
+ * Resends protocol messages that a peer has missed, so that consensus tolerates the loss of any message.
+ *
+ * <p>Each replica periodically reports its progress in a STATUS message, from which its peers infer what to resend.
+ * FETCH requests a missing batch, and DECIDED carries a decision with its certificate. A replica that lags too far
+ * behind uses the separate state transfer protocol instead.
+ *
+ * <p>Source: the retransmission scheme of Castro and Liskov, TOCS 2002. See rules 7 and 8 in
+ * {@code docs/explanation/protocol.md}.
  */
 final class Retransmission {
 

@@ -10,9 +10,11 @@ import org.kingcobra.bft.internal.message.Membership;
 import org.kingcobra.bft.internal.message.Message;
 
 /**
- * PROBE and ECHO: the round trips from one replica to its peers, from which its timers follow (rule 25).
- * A round trip is the least of the latest samples, so queues do not count (Cardwell et al., BBR, ACM Queue 2016).
- * A faulty peer chooses only its own value. This class is not thread-safe.
+ * Measures the round-trip time to each peer with PROBE and ECHO messages, so that timeouts adapt to the network.
+ *
+ * <p>The estimate is the minimum of the recent samples, which filters out queueing delay (Cardwell et al., BBR, ACM
+ * Queue 2016). A faulty peer can distort only its own estimate. This class is not thread-safe. See rule 25 in
+ * {@code docs/explanation/protocol.md}.
  */
 public final class RoundTrips {
     private static final int SAMPLES = 8;

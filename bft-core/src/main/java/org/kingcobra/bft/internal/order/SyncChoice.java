@@ -10,10 +10,16 @@ import org.kingcobra.bft.internal.message.SignedKind;
 import org.kingcobra.bft.internal.message.StopDataBody;
 
 /**
- * The first values of a new regency: a pure function of Q STOPDATAs (rule 5; Castro and Liskov, OSDI 1999, 4.4). For
- * each value that may have been decided, one of them holds a certificate.
+ * Determines which batches must be proposed again after a leader change, like the set O in PBFT's NEW-VIEW message.
  *
- * @param executed the highest sequence that a sender has executed; nothing is chosen up to there
+ * <p>The choice is a pure function of a quorum of STOPDATA messages, so every replica recomputes it instead of trusting
+ * the leader. For each sequence number it selects the decided batch, or else the lock (prepared certificate) of the
+ * highest regency, or else an empty batch. Any two quorums share a correct replica, so no batch that may have been
+ * decided is missed.
+ *
+ * <p>Source: Castro and Liskov, OSDI 1999, section 4.4. See rule 5 in {@code docs/explanation/protocol.md}.
+ *
+ * @param executed the highest sequence number that any sender has executed; the choice starts after it
  * @param values the chosen certificate for each later sequence; empty stands for the empty batch
  */
 record SyncChoice(long executed, SortedMap<Long, Optional<Certificate>> values) {

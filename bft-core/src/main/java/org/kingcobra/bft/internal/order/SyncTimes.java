@@ -6,11 +6,14 @@ import java.util.function.Supplier;
 import org.kingcobra.bft.internal.message.Membership;
 
 /**
- * How long the disks of the replicas take for a sync (docs/explanation/failover.md).
+ * Tracks the fsync latency of each replica, so that the group can avoid a leader with a slow disk.
  *
- * <p>Every proposal waits for its leader's disk, whereas a vote is needed only from the fastest quorum. So each replica times its own
- * disk, and reports that in its ECHOs. A disk is <i>slow</i> only in comparison with a quorum, which holds for n-Q voters at most.
- * A faulty replica chooses only its own value, and no timer depends on these values. This class is not thread-safe.
+ * <p>Every proposal waits for the leader's disk, whereas votes are required only from the fastest quorum. Each replica
+ * therefore times its own disk, and reports the result in its ECHO messages. A disk counts as <i>slow</i> only relative
+ * to a quorum of Q replicas, so at most n-Q voters can be slow.
+ *
+ * <p>A faulty replica can falsify only its own latency, and no timer depends on these values. This class is not
+ * thread-safe. See {@code docs/explanation/failover.md}.
  */
 public final class SyncTimes {
     private static final int SAMPLES = 5;

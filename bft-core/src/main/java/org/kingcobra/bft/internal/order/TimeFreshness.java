@@ -6,11 +6,16 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Whether agreed time is fresh enough for a client's command (rule 12, docs/explanation/time.md).
+ * Prevents a client's command from executing with a stale timestamp.
  *
- * <p>A replica votes for a command only if agreed time, or its own latest ordered reading, has reached what its clock
- * showed one <em>age limit</em> ago. A quorum holds f+1 correct voters, so agreed time then has reached that value of
- * some correct clock. No replica compares its clock with a peer's, so clocks that differ delay nobody.
+ * <p>Services see <i>agreed time</i>, which is derived from clock readings that the replicas submit for ordering. A
+ * faulty leader could hold that time back by withholding the readings. A replica therefore votes for a command only if
+ * agreed time, or its own latest ordered reading, is recent. Recent means at most one <i>age limit</i> behind the
+ * replica's local clock.
+ *
+ * <p>A quorum contains f+1 correct voters, so agreed time is then within the age limit of some correct clock. No
+ * replica compares its clock with a peer's, so clock skew delays no command. See rule 12 in
+ * {@code docs/explanation/protocol.md}. {@code docs/explanation/time.md} derives the bound.
  */
 public final class TimeFreshness {
     /** The age limit, in periods of the clock readings. */

@@ -7,7 +7,11 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * External validity (rule 2). The methods are pure functions of their arguments and the state. They accept any bytes.
+ * The external validity predicate of consensus, which decides whether a request or a proposed batch may be ordered.
+ *
+ * <p>All correct replicas must reach the same result, so the methods are pure functions of their arguments and the
+ * replicated state. Their input is untrusted, and they must handle arbitrary bytes. See rule 2 in
+ * {@code docs/explanation/protocol.md}.
  */
 public interface Validation {
     /** The result of validating a batch. */

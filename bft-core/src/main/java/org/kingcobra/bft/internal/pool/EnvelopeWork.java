@@ -4,10 +4,11 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The work that one batch has done for an envelope. A step is about 20 ns of computing.
+ * The cost of executing one envelope (a signed client request) in one batch, as input for fair scheduling. Work is
+ * counted in <i>steps</i>, each of which stands for about 20 ns of computation.
  *
  * @param bytes the size of the envelope
- * @param steps the metered steps, including those of an operation that was taken back
+ * @param steps the metered steps, including those of an operation that was rolled back
  * @param hasProgressed whether one of its operations was executed for the first time
  * @param isFinished false if the batch had no capacity for some operations, so that the envelope stays pending
  */

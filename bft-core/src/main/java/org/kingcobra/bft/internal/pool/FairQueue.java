@@ -12,9 +12,11 @@ import org.kingcobra.bft.internal.pool.RequestPool.Pending;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * One FIFO for each account, of the envelopes that are not proposed. Accounts are served by self-clocked fair queueing
- * (Golestani, INFOCOM 1994). On overflow the longest queue drops an envelope (McKenney, INFOCOM 1990). Each call takes
- * logarithmic time.
+ * Chooses which pending request the leader proposes next, so that all accounts get a fair share of the throughput.
+ *
+ * <p>Each account has a FIFO queue of the envelopes that have not been proposed yet. The queues are served by
+ * self-clocked fair queueing (Golestani, INFOCOM 1994). On overflow, an envelope is dropped from the longest queue
+ * (McKenney, INFOCOM 1990). Each operation takes logarithmic time.
  */
 final class FairQueue {
     private static final class Fifo {

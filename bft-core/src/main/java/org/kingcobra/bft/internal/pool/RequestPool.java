@@ -15,9 +15,13 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The valid envelopes that are pending at one replica (rules 7 and 9). A leader serves the accounts fairly and the peers in
- * turn. A follower times only its oldest envelope, as in Castro and Liskov, TOCS 2002, section 4.5. This class is not
- * thread-safe.
+ * Stores the validated client requests (envelopes) that wait to be ordered at one replica.
+ *
+ * <p>The leader builds its batches from the pool. It serves client accounts by fair queueing, and other replicas
+ * round-robin. A follower uses its pool to detect a leader that ignores requests. It runs a timer only for the oldest
+ * envelope, as in Castro and Liskov, TOCS 2002, section 4.5.
+ *
+ * <p>This class is not thread-safe. See rules 7 and 9 in {@code docs/explanation/protocol.md}.
  */
 public final class RequestPool {
     /** A valid envelope with the account of its signer. Those that a replica has signed are dropped last. */

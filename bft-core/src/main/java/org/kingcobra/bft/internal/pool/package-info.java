@@ -1,6 +1,12 @@
 /**
- * Admission by progress: the pending envelopes, and the order in which they are served (docs/explanation/admission.md).
- * The package knows no message, no membership and no clock. {@code RequestPool} is its only entry point.
+ * Queues the client requests that wait to be ordered, and schedules them fairly so that one busy client cannot starve
+ * the others.
+ *
+ * <p>{@link RequestPool} is the entry point. It uses a {@link FairQueue}, and learns the cost of each executed request
+ * from {@link EnvelopeWork}. {@code docs/explanation/admission.md} explains the policy.
+ *
+ * <p>The code is deterministic and not thread-safe. It is independent of protocol messages, memberships and clocks.
+ * This package is internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.bft.internal.pool;

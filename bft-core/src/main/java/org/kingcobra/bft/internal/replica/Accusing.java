@@ -14,8 +14,11 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * A replica's part in convictions (rules 20 and 21). It submits its proofs and confirms the list of convicted keys. A
- * standby also asks to take over. Each command is repeated in each status period until the state shows its effect.
+ * Submits the commands by which this replica helps to convict and replace faulty replicas.
+ *
+ * <p>The replica submits the proofs of misbehavior that it has collected, and confirms the list of convicted keys. A
+ * standby replica also asks to replace a convicted voter. Each command is resubmitted once per status period until the
+ * replicated state shows its effect. See rules 20 and 21 in {@code docs/explanation/protocol.md}.
  */
 final class Accusing {
     /** A standby waits this number of leader timeouts for each standby that ranks before it. */

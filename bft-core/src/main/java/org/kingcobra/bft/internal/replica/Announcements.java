@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.Digest;
 
-/** The histories that a replica's peers announce, and the counts that {@link Startup} acts on. Only voters are counted. */
+/**
+ * Records which history each peer claims to belong to, and counts these claims for {@link Startup}. A <i>history</i> is
+ * everything that a group has ordered since it was bootstrapped. Only the claims of voting replicas are counted.
+ */
 final class Announcements {
     /** @param proof only a valid one, of that history */
     record Announcement(Digest historyId, Optional<FoundingProof> proof) {}

@@ -6,7 +6,11 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.order.OrderingReplica;
 import org.kingcobra.bft.model.ClientId;
 
-/** A replica's part in upgrades: it announces its mounts until the group has recorded them (rule 19). */
+/**
+ * Reports to the group which services and versions this replica can run. During a rolling upgrade, the group uses these
+ * announcements to decide when to activate a new version. The replica resubmits its announcement until the replicated
+ * state contains it. See rule 19 in {@code docs/explanation/protocol.md}.
+ */
 final class Announcing {
     private static final int WARNINGS_MAX = 32;
 

@@ -14,11 +14,11 @@ import org.kingcobra.bft.internal.message.LogRecord;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Keeps a new release from changing the past.
+ * Detects changed service code that would produce different results when the log is replayed.
  *
- * <p>A replica that starts executes the batches since its last checkpoint again. If its code has changed, it would sign second
- * answers, or store other values than its clients have seen. So this class logs the chain head, the work and the checksums of the
- * writes of each batch, and stops a replay that differs.
+ * <p>A restarting replica re-executes the batches since its last checkpoint. With changed code, it could sign replies
+ * that contradict its earlier ones, or store values that its clients never saw. This class therefore logs each batch's
+ * hash chain head, metered work and write checksums, and aborts a replay that does not match them.
  */
 final class AnswerLog {
     private final WriteBarrier barrier;

@@ -9,10 +9,11 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The latest reads that a replica has answered, so that a repeated request does not run its query again.
+ * Remembers the most recently answered reads, so that a retransmitted request does not run its query again.
  *
- * <p>Almost no request is a repeat, and a hash map would cost each one several cache misses. A client's numbers ascend, so a number
- * above all its earlier ones needs no search. Any other request scans one array of {@value #CAPACITY} numbers.
+ * <p>Retransmissions are rare, and a hash map would cost every request several cache misses. Each client numbers its
+ * requests in ascending order, so a number above all its earlier ones requires no lookup. Any other request scans one
+ * array of {@value #CAPACITY} numbers.
  */
 final class AnsweredReads {
     /** Each read takes about 300 bytes. */

@@ -1,9 +1,10 @@
 package org.kingcobra.bft.internal.replica;
 
 /**
- * A replica's monotonic clock, without the time in which its process was paused or its thread got no processor. That
- * time must not count against the leader. Otherwise one busy moment of a machine would make all replicas on it leave a
- * correct leader.
+ * A monotonic clock that excludes the time during which the replica's process was paused or starved of CPU.
+ *
+ * <p>Local pauses must not count towards the leader timeout. Otherwise a brief overload of one machine would make all
+ * replicas on that machine suspect a correct leader.
  */
 final class AwakeClock {
     private final long stepMicros;

@@ -30,10 +30,12 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 
 /**
- * The state that a replica starts from: the verified content of its storage (rule 10).
+ * The state from which a replica starts, after the log and the snapshot on its disk have been read and verified. See
+ * rule 10 in {@code docs/explanation/protocol.md}.
  *
- * @param snapshot the state of the checkpoint that it starts at, to be served to peers
- * @param repairs its actions on damaged files, each as a predicate that follows the replica's name
+ * @param snapshot the state at the starting checkpoint, which the replica serves to its peers
+ * @param repairs descriptions of how damaged files were handled, each worded to follow the replica's name in a log
+ *     message
  */
 public record Boot(
         Incarnation incarnation,

@@ -12,12 +12,16 @@ import org.kingcobra.bft.internal.wire.LinkWitness;
 import org.kingcobra.bft.model.GroupSize;
 
 /**
- * Distinguishes a first boot from a lost folder by the answers of the peers (docs/explanation/network.md). It is pure, and not
- * thread-safe.
+ * Asks the peers whether a replica with an empty data folder is new, or has lost its data and must not vote yet.
  *
- * <p>Each new folder draws and signs a token. Each replica stores the first token that it sees of every peer. A boot is
- * the first if Q-1 peers confirm its token. Two such sets share f peers. One of them is correct, since a replica that
- * has lost its folder counts against f itself. A different token with the replica's signature proves an earlier boot.
+ * <p>A replica generates and signs a random token for each new folder, and its peers store the first token that they
+ * see from it. The boot counts as the first if Q-1 peers confirm the current token, where Q is the quorum size. A peer
+ * that presents a different token with the replica's signature proves an earlier boot.
+ *
+ * <p>Two tokens of one replica cannot both be confirmed, because two sets of Q-1 peers share f peers. One of those is
+ * correct, since the replica that lost its folder is itself one of the f faults.
+ *
+ * <p>This class is deterministic and not thread-safe. See {@code docs/explanation/network.md}.
  */
 final class BootPoll {
     private final GroupSize voters;

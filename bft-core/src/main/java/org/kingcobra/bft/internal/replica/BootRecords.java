@@ -7,7 +7,10 @@ import org.kingcobra.bft.internal.wire.BootRecord;
 import org.kingcobra.bft.internal.wire.BootRecord.Verdict;
 import org.kingcobra.bft.model.Digest;
 
-/** The record that a replica's {@link Startup} begins with, and the fields of a record. */
+/**
+ * Creates and reads the boot record, which is the state that {@link Startup} keeps in a replica's folder between
+ * starts.
+ */
 public final class BootRecords {
     /**
      * The contents of a folder of this replica.

@@ -7,7 +7,10 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
-/** A nonce that a replica draws for each new folder, with its signature. */
+/**
+ * A signed random nonce that identifies one data folder of a replica. Two different tokens from the same replica reveal
+ * that it has started from an empty folder twice. See {@link BootPoll}.
+ */
 public final class BootToken {
     public static final int BYTES = Digest.BYTES + 64;
 

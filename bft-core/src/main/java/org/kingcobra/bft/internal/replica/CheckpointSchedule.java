@@ -4,11 +4,15 @@ import java.util.function.LongSupplier;
 import org.kingcobra.bft.internal.order.OrderSettings;
 
 /**
- * Decides after which batches a replica takes a checkpoint (rule 13). A checkpoint costs up to the size of the state, so it
- * is deferred until the log has grown in proportion. Source: Ongaro, 2014, section 5.1.2.
+ * Decides after which batches a replica takes a checkpoint.
  *
- * <p>The decision depends on the last checkpoint's number of pages and on the batches since. Both are agreed. So all
- * replicas decide alike, whether they have executed that checkpoint, read it from disk or fetched it.
+ * <p>A checkpoint may have to write the whole state, so it is deferred until the log has grown in proportion to the
+ * state. This is Raft's snapshot policy (Ongaro, 2014, section 5.1.2). See rule 13 in
+ * {@code docs/explanation/protocol.md}.
+ *
+ * <p>All replicas must take checkpoints at the same sequence numbers. The decision therefore uses only agreed values:
+ * the page count of the last checkpoint, and the batches since. It does not matter whether a replica computed that
+ * checkpoint, loaded it from disk or fetched it.
  */
 final class CheckpointSchedule {
     /** A checkpoint is due when the log has grown by the size of the state divided by this number. */

@@ -17,7 +17,9 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.StateImage;
 
-/** This replica's states at checkpoints that are not stable yet. */
+/**
+ * Keeps this replica's state at each recent checkpoint until a quorum has signed that checkpoint and so made it stable.
+ */
 final class CheckpointStates {
     /** One step digests a page for each 4 KiB of the chunk size: 16 pages of the usual size, in about 1 ms. */
     private static final int CHUNK_BYTES_A_PAGE = 4096;

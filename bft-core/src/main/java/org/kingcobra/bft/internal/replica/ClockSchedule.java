@@ -3,7 +3,11 @@ package org.kingcobra.bft.internal.replica;
 import com.google.common.math.LongMath;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 
-/** When a replica reports its clock (rule 12). The shell asks once a period. */
+/**
+ * Decides when a replica submits a reading of its local clock for ordering. The group derives the agreed time that
+ * services see from these readings. The replica's host consults the schedule once per clock period. See rule 12 in
+ * {@code docs/explanation/protocol.md}.
+ */
 public final class ClockSchedule {
     /** An idle group reads its clocks this many periods apart. */
     public static final int IDLE_PERIODS = 10;

@@ -14,9 +14,11 @@ import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Chooses the subscribers that get a batch's events. A command pays for its event once, but a party can subscribe thousands of
- * times. So the first copy for each party is free, and further ones share a rate of about an eighth of the replica's thread. Beyond
- * that rate they are dropped, and their subscribers see a gap. This class is not thread-safe.
+ * Selects the subscribers that receive a batch's events, and limits the cost of delivering them.
+ *
+ * <p>A command is charged once for an event, but one party (organization) could open thousands of subscriptions to it.
+ * The first copy for each party is therefore exempt, and all further copies share about an eighth of the replica
+ * thread's time. Copies beyond that rate are dropped, and their subscribers see a gap. This class is not thread-safe.
  *
  * @param <S> a subscriber
  */

@@ -1,6 +1,9 @@
 package org.kingcobra.bft.internal.replica;
 
-/** A quorum has certified a state that does not continue this replica's. The replica stops, and keeps its files. */
+/**
+ * Signals a fork: a quorum has certified a state that conflicts with this replica's own history. The replica stops and
+ * leaves its files intact.
+ */
 public final class ForkException extends RuntimeException {
     ForkException(long fork, long executed) {
         super(

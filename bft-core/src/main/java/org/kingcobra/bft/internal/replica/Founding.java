@@ -22,8 +22,12 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * One replica's part in founding a history: a single instance of the ordering protocol, which decides on Q boot tokens.
- * So a first start tolerates f faulty replicas, like all later operation. This class is pure, and not thread-safe.
+ * Runs the consensus that bootstraps a new group, at one replica.
+ *
+ * <p>The replicas must agree on a unique id for their history, so that signatures from an earlier deployment with the
+ * same keys cannot be replayed. They run a single instance of the ordering protocol, which decides on the
+ * {@link BootToken}s of a quorum. Bootstrapping therefore tolerates f faulty replicas, like normal operation. This
+ * class is deterministic and not thread-safe.
  */
 final class Founding {
     /** The effects of the founding. */

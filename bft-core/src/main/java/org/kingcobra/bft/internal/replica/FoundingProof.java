@@ -17,9 +17,10 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
 /**
- * The proof of a history's origin: a quorum of the genesis has decided on Q boot tokens. A replica draws a token for
- * each new folder, so two first starts of one group have different tokens, and hence different histories. Anybody can
- * check the proof.
+ * Proves how a group was bootstrapped: a quorum of its initial replicas has decided on a quorum's {@link BootToken}s.
+ *
+ * <p>Each new data folder gets a random token. Bootstrapping the same group twice therefore yields different proofs,
+ * and hence distinguishable histories. Anyone can verify the proof.
  *
  * @param tokens Q times a replica id (1 byte) and its {@link BootToken}, by ascending id
  */

@@ -18,8 +18,10 @@ import org.kingcobra.bft.model.ClientInstance;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The answers that a client may still ask for. An answer holds its whole batch in memory. Acknowledged answers leave early,
- * because the garbage collector would copy them in each pause. This class is not thread-safe.
+ * Caches recent replies for clients that may still request them.
+ *
+ * <p>A cached reply keeps its whole batch in memory, which the garbage collector would copy in every pause. Replies
+ * that the client has acknowledged are therefore evicted early. This class is not thread-safe.
  */
 final class KeptAnswers {
     /** The newest batch is kept whatever its size. */

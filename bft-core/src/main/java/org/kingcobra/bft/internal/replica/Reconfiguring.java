@@ -19,7 +19,10 @@ import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** A replica's part in changes of the configuration: it learns the chain, knows its peers, endorses, and retires. */
+/**
+ * Handles membership changes at one replica. It follows the signed chain of configurations, and derives the replica's
+ * peers from it. It also signs (endorses) each new configuration, and retires the replica once it has been removed.
+ */
 final class Reconfiguring {
     /** The least weight of a request or response. A peer's limit is one page in a status period. */
     private static final int MESSAGE_BYTES_MIN = ConfigurationChain.PAGE_BYTES_MAX / 8;

@@ -21,9 +21,11 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * The envelopes that clients have offered to relay to one replica. An answer is routed by the envelope's digest, which only a
- * holder of the signed bytes knows. It is sent once, by the batch that executes the envelope, so an old envelope gets none.
- * All methods are thread-safe.
+ * Tracks the signed requests (envelopes) that a relay, such as the HTTP gateway, is about to submit for other clients.
+ *
+ * <p>The relay registers an envelope by its digest, which only someone who has the signed bytes can know. The replica
+ * sends the reply to that relay once, when it executes the envelope. Registering an envelope that was already executed
+ * therefore reveals no reply. All methods are thread-safe.
  */
 public final class RelayOffers {
     /** Beyond either limit the oldest offer is dropped. A relay that still waits repeats its offer. */

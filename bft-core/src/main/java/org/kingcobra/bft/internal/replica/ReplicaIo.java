@@ -14,7 +14,10 @@ import org.kingcobra.bft.membership.Configuration.Member;
 import org.kingcobra.bft.membership.ConfigurationChain;
 import org.kingcobra.bft.model.Digest;
 
-/** The effects of a replica on its environment. Only {@link #execute} returns a result. */
+/**
+ * The interface through which a {@link ReplicaNode} acts on the outside world, for example to send a message. The
+ * production runtime and the simulator each implement it. Only {@link #execute} returns a result.
+ */
 public interface ReplicaIo {
     /** Sends a message to one other replica. It may get lost. */
     void send(int to, Message message);

@@ -42,28 +42,40 @@ import org.kingcobra.bft.state.Page;
 import org.kingcobra.bft.state.TileException;
 
 /**
- * One whole replica, without a thread, a socket or a clock.
+ * A complete replica, written as a deterministic state machine without threads, sockets or clocks.
  *
- * <p><b>Problem.</b> Ordering, execution, checkpoints, state transfer and the log are separate parts, and many faults show only where
- * they meet. This class joins them, so the simulator runs the same wiring as a server. A <i>shell</i> passes each event and its time
- * to a method here, and performs the effects that leave through {@link ReplicaIo}.
+ * <p><b>Problem.</b> Consensus, execution, checkpoints, state transfer and the log are separate components, and many
+ * bugs appear only in their interaction. This class connects them, so that the simulator tests the same wiring that a
+ * server runs. The host, called the <i>shell</i>, passes in each event with the current time, and performs all I/O
+ * through {@link ReplicaIo}.
  *
  * <p><b>Steps.</b>
  *
  * <ol>
- *   <li>An event goes to the {@link OrderingReplica}, which returns effects: records for the log, messages and decisions.
- *   <li>The {@link WriteBarrier} appends the records, and holds back later effects until the shell confirms a sync.
- *   <li>Released messages are sent. Released decisions go to the {@link BatchExecutor}, and its answers to the shell.
- *   <li>If a checkpoint is due, the state is frozen, and digested in slices. Once a quorum has signed it, it is stored as a snapshot.
- *   <li>If this replica is far behind or has diverged, {@link StateTransfer} fetches a certified state, which replaces the executor.
+ *   <li>The {@link OrderingReplica} handles the event, and returns effects: log records, messages and decided batches.
+ *   <li>The {@link WriteBarrier} appends the records to the write-ahead log, and delays later effects until the shell
+ *       confirms a sync.
+ *   <li>Released messages are sent. The {@link BatchExecutor} executes released batches, and the shell receives the
+ *       replies.
+ *   <li>When a checkpoint is due, the state is frozen and hashed incrementally. Once a quorum has signed its digest, it
+ *       is stored as a snapshot.
+ *   <li>If the replica lags far behind or has diverged, {@link StateTransfer} fetches a certified state, from which a
+ *       new executor is built.
  * </ol>
  *
- * <p><b>Invariants.</b> With the default durability, no vote leaves before its record is on disk. Batches execute in sequence, and
- * wait while a file of the state is missing. The results of steps 3 to 5 return to ordering as queued events, so its step is never
- * entered twice. While the log or the history cannot be written, the replica takes no message, and only retries its writes.
- * No snapshot replaces a batch in the log before the history has that batch on disk.
+ * <p><b>Invariants.</b>
  *
- * <p><b>Threads.</b> It is not thread-safe. The shell calls {@link #start}, and then one method at a time.
+ * <ul>
+ *   <li>With the default durability, no vote is sent before its log record is on disk.
+ *   <li>Batches execute in order, and execution pauses while a file of the state is missing.
+ *   <li>Steps 3 to 5 report their results as queued events, so the ordering protocol is never called reentrantly.
+ *   <li>While the log or the history (the archive of all batches) cannot be written, the replica handles no message and
+ *       only retries its writes.
+ *   <li>A snapshot replaces a batch in the log only after the history has stored that batch on disk.
+ * </ul>
+ *
+ * <p><b>Threads.</b> This class is not thread-safe. The shell calls {@link #start} first, and then one method at a
+ * time.
  */
 public final class ReplicaNode {
     /** The period in which a write to a full disk is retried. */

@@ -20,8 +20,11 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * Decides which answers and leader hints a replica sends to clients (rule 23). It keeps the latest batches, so that a
- * client that asks later still gets an answer with the batch's signature. This class is not thread-safe.
+ * Decides whether this replica sends a client a reply, or a hint about the current leader.
+ *
+ * <p>Normally only the f+1 replicas that the client has selected reply. Every replica caches its latest batches, so it
+ * can still supply a signed reply if the client asks later. This class is not thread-safe. See rule 23 in
+ * {@code docs/explanation/protocol.md}.
  */
 public final class ReplyRouter {
     /** Beyond this, the oldest request is forgotten. Its client gets the answer when it asks again. */

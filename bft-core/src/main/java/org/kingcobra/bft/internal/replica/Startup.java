@@ -33,9 +33,17 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * The start of a replica on the network (docs/explanation/network.md). It decides whether a boot is the first, which
- * history the replica joins, whether its folder is outdated, and whether it must stop. Events come in through its methods,
- * and effects leave through its {@link Io}. This class is pure, and not thread-safe.
+ * Decides how a replica on the network joins its group when its process starts.
+ *
+ * <p><b>Problem.</b> The data folder may be new, lost, restored from an old copy, or left over from an earlier
+ * deployment. A replica that trusted it blindly could contradict its own earlier votes.
+ *
+ * <p><b>Steps.</b> The replica compares its folder with what its peers report. From that it determines whether this is
+ * its first boot ({@link BootPoll}), and which history it joins or bootstraps ({@link Founding}). It also detects an
+ * outdated folder, and decides whether it must stop. {@code docs/explanation/network.md} lists the rules.
+ *
+ * <p><b>Threads.</b> This class is a deterministic state machine, and is not thread-safe. Events arrive as method
+ * calls, and all output goes through {@link Io}.
  */
 public final class Startup {
     /**

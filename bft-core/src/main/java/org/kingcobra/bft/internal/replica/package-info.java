@@ -1,7 +1,14 @@
 /**
- * A whole replica as one pure step: ordering, state transfer and execution, without threads, clocks, links and disks.
- * Simulations and production run the same code. Rule numbers are those of docs/explanation/protocol.md. Open {@link
- * org.kingcobra.bft.internal.replica.ReplicaNode} first.
+ * Combines consensus, the write-ahead log, execution and state transfer into one complete replica.
+ *
+ * <p>Start reading at {@link ReplicaNode}, which connects these parts. {@link Boot} restores a replica from its disk,
+ * and {@link Startup} decides how a replica on the network joins its group. {@link PendingReads} and
+ * {@link ReplyRouter} serve clients.
+ *
+ * <p>The classes are deterministic state machines without threads, clocks, sockets or files. A host, called the
+ * <i>shell</i>, supplies those through {@link ReplicaIo}, so production and the simulator run the same code. Comments
+ * cite the rule numbers of {@code docs/explanation/protocol.md}. This package is internal and may change in any
+ * release.
  */
 @NullMarked
 package org.kingcobra.bft.internal.replica;

@@ -4,7 +4,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.kingcobra.bft.internal.message.Certificate;
 
-/** A poll of the peers' newest checkpoints. Only the latest answer of each peer counts. */
+/**
+ * Collects the peers' reports of their newest checkpoints, from which state transfer selects the snapshot to download.
+ * Only the latest report of each peer counts.
+ */
 final class CheckpointPoll {
     private final TreeMap<Integer, Optional<Certificate>> answers = new TreeMap<>();
 

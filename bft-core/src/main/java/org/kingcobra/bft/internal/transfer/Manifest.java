@@ -8,9 +8,11 @@ import java.util.List;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The top of a hash tree over a state. A CHECKPOINT signs its digest. It lists the digests of the pages, or for a large
- * state the digests of index chunks, which list those of the pages. So each chunk can be verified alone, and the
- * manifest of 100 GB takes 25 KB.
+ * The root node of the hash tree over a snapshot, whose digest replicas sign in their CHECKPOINT messages.
+ *
+ * <p>For a small state, the manifest lists the digest of every page. For a large state, it lists the digests of
+ * <i>index chunks</i>, which in turn list the digests of the pages. A receiver can thus verify each chunk
+ * independently, and the manifest of a 100 GB state is only 25 KB.
  *
  * @param summary the other certified facts about the state: the digests of its parts, and the head of the chain of
  *     commands

@@ -15,8 +15,8 @@ import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.TileException;
 
 /**
- * Serves the states of stable checkpoints. It keeps the newest ones and those that peers are fetching, at most {@link
- * TransferSettings#snapshotsMax}.
+ * Serves snapshots of stable checkpoints to peers that are catching up. It retains the newest snapshots and those that
+ * peers are still downloading, up to {@link TransferSettings#snapshotsMax} in total.
  */
 final class SnapshotServer {
     /** The most chunks that one peer gets in the timeout of one answer. */

@@ -18,9 +18,14 @@ import org.kingcobra.bft.state.PageStore;
 import org.kingcobra.bft.state.StoredTiles;
 
 /**
- * One replica's part in serving and fetching states: {@code step(event) -> effects}. The target is the highest
- * checkpoint in the answers of Q replicas. Chunks come from all peers, and each is verified against the digest
- * that a quorum has signed (rule 14). This class is not thread-safe.
+ * The state transfer protocol at one replica, which both downloads snapshots and serves them to peers.
+ *
+ * <p>A replica that cannot catch up from its peers' logs asks for their checkpoints, and selects the highest among a
+ * quorum's answers. It downloads that snapshot in chunks from all peers, and verifies each chunk against the digest
+ * that a quorum has signed. See rule 14 in {@code docs/explanation/protocol.md}.
+ *
+ * <p>Like the ordering protocol, this class is a deterministic state machine that turns events into effects. It is not
+ * thread-safe.
  */
 public final class StateTransfer {
     private static final int DOUBLINGS_MAX = 6;

@@ -16,8 +16,11 @@ import org.kingcobra.bft.state.StoredTiles;
 import org.kingcobra.bft.state.StoredTiles.FileId;
 
 /**
- * Finds the tile files that a replica's state names and its storage lacks, and fetches them from its peers (rule 14).
- * Each file proves itself against a root in the state, so any peer will do.
+ * Detects tile files that are missing from a replica's disk, and fetches them from its peers.
+ *
+ * <p>Tiles are the immutable older parts of a Merkle log, and a snapshot contains only their root hashes. Each fetched
+ * file is verified against such a root, so the peer that supplies it need not be trusted. See rule 14 in
+ * {@code docs/explanation/protocol.md}.
  */
 final class TileRepair {
     /**

@@ -2,7 +2,10 @@ package org.kingcobra.bft.internal.transfer;
 
 import org.kingcobra.bft.internal.message.Certificate;
 
-/** An action that a step of state transfer requests. */
+/**
+ * An output of {@link StateTransfer}, such as a message to send. The protocol does no I/O itself, so its caller
+ * performs these actions.
+ */
 public sealed interface TransferEffect {
     /** Sends a message to one other replica. It may get lost. */
     record Send(int to, TransferMessage message) implements TransferEffect {}
