@@ -32,7 +32,7 @@ public record Reservations(ReplicatedMap<String, Long> until) implements Service
     }
 
     public static void main(String[] arguments) {
-        var clock = new java.util.concurrent.atomic.AtomicLong(9 * HOUR_MICROS);
+        var clock = new java.util.concurrent.atomic.AtomicReference<>(java.time.Instant.parse("1970-01-01T09:00:00Z"));
         Mount mount = new Mount(1, "rooms", space -> new Reservations(space.map("until", Codec.STRING, Codec.LONG)));
         try (ReplicaGroup group = Replicas.embedded(4, GroupOptions.DEFAULT.withManualClock(clock::get), mount)) {
             Client alice = group.client(Identities.generate());
@@ -40,7 +40,7 @@ public record Reservations(ReplicatedMap<String, Long> until) implements Service
             System.out.println(alice.execute("attic").text()); // prints: attic is yours
             System.out.println(bob.execute("attic").is(Refusal.ROOM_TAKEN)); // prints: true
             System.out.println(bob.read("attic").text()); // prints: free from hour 10
-            clock.addAndGet(HOUR_MICROS);
+            clock.updateAndGet(now -> now.plusSeconds(3_600));
             group.syncClocks();
             System.out.println(bob.execute("attic").text()); // prints: attic is yours
         }

@@ -28,7 +28,7 @@ public class LoopbackGroup implements AutoCloseable {
     /** Only a failing test waits this long. */
     public static final Duration WAIT = Duration.ofMinutes(2);
 
-    public static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT.toMillis());
+    public static final ClientOptions PATIENT = ClientOptions.DEFAULT.withTimeout(WAIT);
 
     public final GroupConfig config;
     private final Map<Integer, ReplicaServer> servers = new ConcurrentSkipListMap<>();

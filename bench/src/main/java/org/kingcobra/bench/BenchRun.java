@@ -1,5 +1,6 @@
 package org.kingcobra.bench;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,12 @@ final class BenchRun {
     static final Pipeline.Shape PIPELINED = new Pipeline.Shape(CLIENTS, IN_FLIGHT, 1);
 
     /** Each operation is signed alone. The timeouts are so long that a busy machine causes no retransmission. */
-    static final ClientOptions CLIENT = new ClientOptions(IN_FLIGHT, 1, 2 << 20, 0, 10_000, 60_000);
+    static final ClientOptions CLIENT = ClientOptions.DEFAULT
+            .withEnvelopesInFlight(IN_FLIGHT)
+            .withEnvelopeOperations(1)
+            .withEnvelopeBytes(2 << 20)
+            .withRetryInterval(Duration.ofSeconds(10))
+            .withTimeout(Duration.ofMinutes(1));
 
     /** This is so long that a busy machine causes no leader change during a measurement. */
     private static final int LEADER_TIMEOUT_MILLIS = 60_000;
@@ -100,7 +106,7 @@ final class BenchRun {
     GroupOptions options(ClientOptions client) {
         return GroupOptions.DEFAULT
                 .withEngine(engine)
-                .withSettings(EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
+                .withSettings(EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMillis(LEADER_TIMEOUT_MILLIS)))
                 .withClient(client);
     }
 }

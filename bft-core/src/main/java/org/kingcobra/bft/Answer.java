@@ -42,6 +42,7 @@ public record Answer<T>(
      *
      * @throws IllegalStateException if the codec cannot read the result: this program's types do not match the service's
      */
+    @API(status = API.Status.INTERNAL)
     public static <T> Answer<T> of(Reply reply, RecordCodec<T> codec) {
         return reply.isDone() ? done(decode(reply.result(), codec)) : notDone(reply);
     }

@@ -220,6 +220,11 @@ public interface Client extends AutoCloseable {
      */
     CompletableFuture<Reply> retry(OperationId operation);
 
+    /** Retries a typed command. */
+    default <R> CompletableFuture<Answer<R>> retry(OperationId operation, Command<R> command) {
+        return retry(operation).thenApply(reply -> NamedRequest.answer(command, reply));
+    }
+
     /**
      * Subscribes to the events of a topic from now on, in order; each was signed by f+1 replicas. The listener is called by one thread
      * at a time and may block. The events that wait for listeners share a 32nd of the heap; beyond that, the oldest is dropped.
@@ -242,6 +247,7 @@ public interface Client extends AutoCloseable {
      * replicas have reported. Each is {@linkplain ReplicaFault#isProof() proved}, or only a suspicion. The client keeps
      * the first 100 of each kind and replica. The group's own verdicts are in its {@link FaultRecord}.
      */
+    @API(status = API.Status.EXPERIMENTAL)
     List<ReplicaFault> faults();
 
     /**

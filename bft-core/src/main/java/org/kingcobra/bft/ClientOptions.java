@@ -2,147 +2,270 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableMap;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * The settings for batching a client's operations into signed envelopes, and its timeouts.
+ * The timeouts and batching settings of a {@link Client}.
  *
- * @param envelopesInFlight further operations wait and are batched while this many envelopes are unanswered. While a
- *     client sends full envelopes, they also wait after one partial envelope
- * @param envelopeOperations an envelope with this many operations is full
- * @param envelopeBytes an envelope with this many bytes of payload is full
- * @param lingerMicros the time that a first operation waits for others before its envelope is sent; 0 sends at once
- * @param retryMillis the time until an unanswered envelope is resent; it doubles with each retry
- * @param timeoutMillis the longest time from a call to its outcome: see {@link #withTimeout}
- * @param verifiesEveryAnswer whether the client checks the signature of each answer, asks every replica, and orders
- *     its reads. Then even f+1 faulty replicas must sign a false answer, and the client then has them
- *     convicted. Otherwise the client accepts f+1 equal answers on authenticated links, and checks a random share. Both
- *     are safe with f faulty replicas. The option costs n answers and up to f+1 signature checks an envelope. Only
- *     {@link Describe} stays an unordered, unsigned read
+ * <p>A client packs its operations into <i>envelopes</i>, which are messages with one signature each. Larger envelopes
+ * spread the cost of that signature over more operations. Most applications only need to set the timeout:
+ *
+ * <pre>{@code
+ * ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(30));
+ * try (Client client = Clients.connect(config, identity, options)) {
+ *     client.call(new Buy("Hamlet", 2));
+ * }
+ * }</pre>
+ *
+ * <p>Instances are immutable and thread-safe. Start from {@link #DEFAULT}; each {@code with} method returns a modified
+ * copy.
  */
 @API(status = API.Status.STABLE)
-public record ClientOptions(
-        int envelopesInFlight,
-        int envelopeOperations,
-        int envelopeBytes,
-        int lingerMicros,
-        int retryMillis,
-        int timeoutMillis,
-        boolean verifiesEveryAnswer) {
-    public static final ClientOptions DEFAULT = new ClientOptions(8, 1_024, 256 << 10, 0, 1_000, 15_000);
+public final class ClientOptions {
+    /** The default options. Each {@code with} method documents its default value. */
+    public static final ClientOptions DEFAULT = new ClientOptions(new Draft());
+
+    private final Duration timeout;
+    private final Duration retryInterval;
+    private final Duration linger;
+    private final int envelopesInFlight;
+    private final int envelopeOperations;
+    private final int envelopeBytes;
+    private final boolean verifiesEveryAnswer;
+
+    private ClientOptions(Draft draft) {
+        timeout = draft.timeout;
+        retryInterval = draft.retryInterval;
+        linger = draft.linger;
+        envelopesInFlight = draft.envelopesInFlight;
+        envelopeOperations = draft.envelopeOperations;
+        envelopeBytes = draft.envelopeBytes;
+        verifiesEveryAnswer = draft.verifiesEveryAnswer;
+    }
 
     /**
-     * Checks the values.
+     * Returns the maximum time that a call may take.
      *
-     * @throws IllegalArgumentException if the linger is negative, another number is below 1, or an envelope would have
-     *     more than 8,192 operations or 2 MiB
+     * @return the value set by {@link #withTimeout}, or its default
      */
-    public ClientOptions {
-        checkArgument(envelopesInFlight >= 1, "expected at least 1 envelope in flight, got %s", envelopesInFlight);
+    public Duration timeout() {
+        return timeout;
+    }
+
+    /**
+     * Returns how long the client waits before it first resends an unanswered envelope.
+     *
+     * @return the value set by {@link #withRetryInterval}, or its default
+     */
+    public Duration retryInterval() {
+        return retryInterval;
+    }
+
+    /**
+     * Returns how long the first operation of an envelope waits for more operations to join it.
+     *
+     * @return the value set by {@link #withLinger}, or its default
+     */
+    public Duration linger() {
+        return linger;
+    }
+
+    /**
+     * Returns the maximum number of envelopes that may be unanswered at the same time.
+     *
+     * @return the value set by {@link #withEnvelopesInFlight}, or its default
+     */
+    public int envelopesInFlight() {
+        return envelopesInFlight;
+    }
+
+    /**
+     * Returns the maximum number of operations in one envelope.
+     *
+     * @return the value set by {@link #withEnvelopeOperations}, or its default
+     */
+    public int envelopeOperations() {
+        return envelopeOperations;
+    }
+
+    /**
+     * Returns the payload size, in bytes, at which an envelope counts as full.
+     *
+     * @return the value set by {@link #withEnvelopeBytes}, or its default
+     */
+    public int envelopeBytes() {
+        return envelopeBytes;
+    }
+
+    /**
+     * Returns whether the client verifies the signature of every answer.
+     *
+     * @return the value set by {@link #withEveryAnswerVerified}, or its default
+     */
+    public boolean verifiesEveryAnswer() {
+        return verifiesEveryAnswer;
+    }
+
+    /**
+     * Sets the maximum time that a call may take. The default is 15 seconds.
+     *
+     * <p>The timeout starts when the call is made. It covers all waiting: for a connection, for memory, in the client's
+     * queue, for the answer and for a receipt. The client checks for expired calls every 50 ms.
+     *
+     * @param duration the timeout, from 1 ms to 24 days; rounded down to milliseconds
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the value is out of range
+     */
+    public ClientOptions withTimeout(Duration duration) {
+        return changed(draft -> draft.timeout = OptionTimes.wholeMillis(duration, 1, "a timeout"));
+    }
+
+    /**
+     * Sets how long the client waits before it first resends an unanswered envelope. The default is 1 second. The
+     * interval doubles with each retry (exponential backoff). Resending never executes a command twice.
+     *
+     * @param interval the initial interval, from 1 ms to 24 days; rounded down to milliseconds
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the value is out of range
+     */
+    public ClientOptions withRetryInterval(Duration interval) {
+        return changed(draft -> draft.retryInterval = OptionTimes.wholeMillis(interval, 1, "a retry interval"));
+    }
+
+    /**
+     * Sets how long the first operation of an envelope waits for more operations to join it. Lingering adds latency,
+     * but saves signatures. The default is zero, which sends the operation immediately.
+     *
+     * @param duration the delay, from zero to 24 days; rounded down to microseconds
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the value is out of range
+     */
+    public ClientOptions withLinger(Duration duration) {
+        return changed(draft ->
+                draft.linger = OptionTimes.checked(duration, 0, "a linger").truncatedTo(ChronoUnit.MICROS));
+    }
+
+    /**
+     * Sets the maximum number of envelopes that may be unanswered at the same time. The default is 8. At this limit,
+     * new operations wait in the client and are batched. A client that is sending full envelopes also waits once one
+     * partly filled envelope is unanswered.
+     *
+     * @param count the number of envelopes, at least 1
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the value is out of range
+     */
+    public ClientOptions withEnvelopesInFlight(int count) {
+        checkArgument(count >= 1, "expected at least 1 envelope in flight, got %s", count);
+        return changed(draft -> draft.envelopesInFlight = count);
+    }
+
+    /**
+     * Sets the maximum number of operations in one envelope. The default is 1,024. With a value of 1, the client signs
+     * each operation separately.
+     *
+     * @param count the number of operations, from 1 to 8,192
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the value is out of range
+     */
+    public ClientOptions withEnvelopeOperations(int count) {
         checkArgument(
-                envelopeOperations >= 1 && envelopeOperations <= Limits.ENVELOPE_OPERATIONS_MAX,
-                "expected 1 to %s operations an envelope, got %s",
+                count >= 1 && count <= Limits.ENVELOPE_OPERATIONS_MAX,
+                "expected 1 to %s operations per envelope, got %s",
                 Limits.ENVELOPE_OPERATIONS_MAX,
-                envelopeOperations);
-        checkArgument(
-                envelopeBytes >= 1 && envelopeBytes <= Limits.ENVELOPE_BYTES_MAX / 2,
-                "expected 1 to %s bytes an envelope, got %s",
-                Limits.ENVELOPE_BYTES_MAX / 2,
-                envelopeBytes);
-        checkArgument(lingerMicros >= 0, "expected a linger of at least 0 us, got %s", lingerMicros);
-        checkArgument(retryMillis >= 1, "expected a retry after at least 1 ms, got %s", retryMillis);
-        checkArgument(timeoutMillis >= 1, "expected a timeout of at least 1 ms, got %s", timeoutMillis);
-    }
-
-    /** Options of a client that accepts f+1 equal answers on authenticated links. */
-    public ClientOptions(
-            int envelopesInFlight,
-            int envelopeOperations,
-            int envelopeBytes,
-            int lingerMicros,
-            int retryMillis,
-            int timeoutMillis) {
-        this(envelopesInFlight, envelopeOperations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, false);
-    }
-
-    /** A copy that checks the signature of every answer: see {@link #verifiesEveryAnswer}. */
-    public ClientOptions withEveryAnswerVerified() {
-        return new ClientOptions(
-                envelopesInFlight, envelopeOperations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, true);
+                count);
+        return changed(draft -> draft.envelopeOperations = count);
     }
 
     /**
-     * A copy with these values of {@link #envelopesInFlight} and {@link #envelopeOperations}.
+     * Sets the payload size, in bytes, at which an envelope counts as full. The default is 256 KiB.
      *
-     * @throws IllegalArgumentException if one is below 1, or there are more than 8,192 operations
-     */
-    public ClientOptions withEnvelopes(int inFlight, int operations) {
-        return new ClientOptions(
-                inFlight, operations, envelopeBytes, lingerMicros, retryMillis, timeoutMillis, verifiesEveryAnswer);
-    }
-
-    /**
-     * A copy in which a first operation waits this long for others; 0 sends it at once.
-     *
-     * @throws IllegalArgumentException if the time is negative
-     */
-    public ClientOptions withLingerMicros(int micros) {
-        return new ClientOptions(
-                envelopesInFlight,
-                envelopeOperations,
-                envelopeBytes,
-                micros,
-                retryMillis,
-                timeoutMillis,
-                verifiesEveryAnswer);
-    }
-
-    /**
-     * A copy with another timeout; the default is 15 seconds. It counts from the call, and includes the waits for a connection, for
-     * memory, in the client's queue, for the answer and for a receipt. The client checks it every 50 ms.
-     *
-     * @param timeout it is rounded down to milliseconds
-     * @throws IllegalArgumentException unless it is between 1 ms and 24 days
-     */
-    public ClientOptions withTimeout(Duration timeout) {
-        checkArgument(
-                timeout.compareTo(Duration.ofMillis(1)) >= 0 && timeout.compareTo(Duration.ofDays(24)) <= 0,
-                "expected a timeout of 1 ms to 24 days, got %s",
-                timeout);
-        return withTimeouts(retryMillis, (int) timeout.toMillis());
-    }
-
-    /**
-     * A copy with these values of {@link #retryMillis} and {@link #timeoutMillis}.
-     *
-     * @throws IllegalArgumentException if one is below 1 ms
-     */
-    public ClientOptions withTimeouts(int newRetryMillis, int newTimeoutMillis) {
-        return new ClientOptions(
-                envelopesInFlight,
-                envelopeOperations,
-                envelopeBytes,
-                lingerMicros,
-                newRetryMillis,
-                newTimeoutMillis,
-                verifiesEveryAnswer);
-    }
-
-    /**
-     * A copy with another {@link #envelopeBytes}.
-     *
-     * @throws IllegalArgumentException if the size is out of range
+     * @param bytes the size, from 1 byte to 2 MiB
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the value is out of range
      */
     public ClientOptions withEnvelopeBytes(int bytes) {
-        return new ClientOptions(
-                envelopesInFlight,
-                envelopeOperations,
-                bytes,
-                lingerMicros,
-                retryMillis,
-                timeoutMillis,
-                verifiesEveryAnswer);
+        checkArgument(
+                bytes >= 1 && bytes <= Limits.ENVELOPE_BYTES_MAX / 2,
+                "expected 1 to %s bytes per envelope, got %s",
+                Limits.ENVELOPE_BYTES_MAX / 2,
+                bytes);
+        return changed(draft -> draft.envelopeBytes = bytes);
+    }
+
+    /**
+     * Makes the client verify the signature of every answer. By default, a client accepts f+1 matching answers from
+     * authenticated connections, and verifies only a random sample of signatures. Both modes are safe with up to f
+     * faulty replicas.
+     *
+     * <p>This option adds accountability beyond that limit. Even f+1 colluding replicas must then sign a false answer,
+     * and the client can use their signatures to have them convicted. The client asks every replica for its answer, and
+     * sends queries through consensus. Only the schema query {@link Describe} remains unordered and unsigned. Each
+     * envelope costs up to f+1 signature checks.
+     *
+     * @return a copy with the new value
+     */
+    public ClientOptions withEveryAnswerVerified() {
+        return changed(draft -> draft.verifiesEveryAnswer = true);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClientOptions that && values().equals(that.values());
+    }
+
+    @Override
+    public int hashCode() {
+        return values().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "ClientOptions" + values();
+    }
+
+    private ImmutableMap<String, Object> values() {
+        return ImmutableMap.of(
+                "timeout", timeout,
+                "retryInterval", retryInterval,
+                "linger", linger,
+                "envelopesInFlight", envelopesInFlight,
+                "envelopeOperations", envelopeOperations,
+                "envelopeBytes", envelopeBytes,
+                "verifiesEveryAnswer", verifiesEveryAnswer);
+    }
+
+    private ClientOptions changed(Consumer<Draft> change) {
+        Draft draft = new Draft(this);
+        change.accept(draft);
+        return new ClientOptions(draft);
+    }
+
+    /** The mutable values of the next copy, initialized to the defaults. */
+    private static final class Draft {
+        private Duration timeout = Duration.ofSeconds(15);
+        private Duration retryInterval = Duration.ofSeconds(1);
+        private Duration linger = Duration.ZERO;
+        private int envelopesInFlight = 8;
+        private int envelopeOperations = 1_024;
+        private int envelopeBytes = 256 << 10;
+        private boolean verifiesEveryAnswer;
+
+        private Draft() {}
+
+        private Draft(ClientOptions original) {
+            timeout = original.timeout;
+            retryInterval = original.retryInterval;
+            linger = original.linger;
+            envelopesInFlight = original.envelopesInFlight;
+            envelopeOperations = original.envelopeOperations;
+            envelopeBytes = original.envelopeBytes;
+            verifiesEveryAnswer = original.verifiesEveryAnswer;
+        }
     }
 }

@@ -36,6 +36,7 @@ public final class Clients {
      *
      * <p>Delays of this process, such as slow TLS handshakes, do not count towards the timeout. So the call can take longer.
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public static GroupStatus status(GroupConfig config, Duration timeout) {
         return Replicas.network().status(config, timeout);
     }

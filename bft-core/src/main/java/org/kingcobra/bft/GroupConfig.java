@@ -36,15 +36,15 @@ import org.kingcobra.bft.model.Identity;
  */
 @API(status = API.Status.STABLE)
 public record GroupConfig(
-        Genesis genesis,
-        ConfigurationChain chain,
+        @API(status = API.Status.EXPERIMENTAL) Genesis genesis,
+        @API(status = API.Status.EXPERIMENTAL) ConfigurationChain chain,
         Rules rules,
         SortedMap<Integer, Address> addresses,
 
         SortedMap<String, String> services,
         Path keyFolder,
         Optional<Digest> historyId,
-        Optional<Succession> succession) {
+        @API(status = API.Status.EXPERIMENTAL) Optional<Succession> succession) {
     /** The usual name of the configuration file. */
     public static final String FILE_NAME = "group.yaml";
 
@@ -76,13 +76,18 @@ public record GroupConfig(
             int batchEnvelopesMax,
             int envelopeBytesMax,
             int storedMebibytesMax) {
+
+        /** Creates rules. */
+        @API(status = API.Status.INTERNAL)
+        public Rules {}
+
         /** The rules for replicas with a Java heap of at least {@code heapBytes} each. */
         public static Rules forHeap(long heapBytes) {
             return Replicas.network().rules(heapBytes);
         }
 
         /** The rules for replicas with a heap of at least 2 GiB. */
-        public static Rules usual() {
+        public static Rules defaults() {
             return forHeap(2L << 30);
         }
 
@@ -108,6 +113,7 @@ public record GroupConfig(
         }
 
         /** Replaces the second half of a genesis nonce by a digest of these rules. So the group id covers them. */
+        @API(status = API.Status.INTERNAL)
         public ByteString commitIn(ByteString nonce) {
             Digest digest = Digest.hasher()
                     .add(window)
@@ -130,6 +136,7 @@ public record GroupConfig(
      * @throws IllegalArgumentException if the rules, chain, settings or succession do not belong to the genesis, or the addresses are
      *     empty, repeated, or under an invalid replica id
      */
+    @API(status = API.Status.INTERNAL)
     public GroupConfig {
         checkArgument(
                 rules.commitIn(genesis.nonce()).equals(genesis.nonce()),
@@ -169,6 +176,7 @@ public record GroupConfig(
     }
 
     /** A group that may begin any history. */
+    @API(status = API.Status.INTERNAL)
     public GroupConfig(
             Genesis genesis,
             ConfigurationChain chain,
@@ -181,7 +189,7 @@ public record GroupConfig(
 
     /** As {@link #create(Path, List, Rules)}, for replicas with a heap of at least 2 GiB. */
     public static GroupConfig create(Path folder, List<Address> replicas) {
-        return create(folder, replicas, Rules.usual());
+        return create(folder, replicas, Rules.defaults());
     }
 
     /**
@@ -237,6 +245,7 @@ public record GroupConfig(
     }
 
     /** The keys in the key folder. */
+    @API(status = API.Status.EXPERIMENTAL)
     public KeyFolder keys() {
         return new KeyFolder(keyFolder);
     }
@@ -255,6 +264,7 @@ public record GroupConfig(
     }
 
     /** A copy with another chain of this group's configurations. */
+    @API(status = API.Status.EXPERIMENTAL)
     public GroupConfig withChain(ConfigurationChain known) {
         return new GroupConfig(genesis, known, rules, addresses, services, keyFolder, historyId, succession);
     }

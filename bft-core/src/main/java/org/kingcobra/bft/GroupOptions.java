@@ -2,13 +2,18 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
@@ -24,8 +29,8 @@ public final class GroupOptions {
 
     private final Optional<String> engine;
     private final EngineSettings settings;
-    private final LongSupplier clock;
-    private final int clockPeriodMillis;
+    private final InstantSource clock;
+    private final Duration clockPeriod;
     private final ClientOptions client;
     private final Optional<ByteString> nonce;
     private final List<Identity> replicas;
@@ -37,7 +42,7 @@ public final class GroupOptions {
         engine = draft.engine;
         settings = draft.settings;
         clock = draft.clock;
-        clockPeriodMillis = draft.clockPeriodMillis;
+        clockPeriod = draft.clockPeriod;
         client = draft.client;
         nonce = draft.nonce;
         replicas = draft.replicas;
@@ -65,13 +70,13 @@ public final class GroupOptions {
     }
 
     /** The clock of all replicas, in microseconds since the epoch. */
-    public LongSupplier clock() {
+    public InstantSource clock() {
         return clock;
     }
 
     /** The time between two reports of a busy replica's clock; 0 if replicas report only on request. */
-    public int clockPeriodMillis() {
-        return clockPeriodMillis;
+    public Duration clockPeriod() {
+        return clockPeriod;
     }
 
     /** The options of the group's clients. */
@@ -118,19 +123,19 @@ public final class GroupOptions {
      * Sets the clock of all replicas, in microseconds since the epoch. The default is the system clock.
      * Delays assume that it runs, and can end up to 5 s late. Use {@link #withManualClock} for a clock that a test moves in steps.
      */
-    public GroupOptions withClock(LongSupplier epochMicros) {
-        return changed(draft -> draft.clock = epochMicros);
+    public GroupOptions withClock(InstantSource source) {
+        return changed(draft -> draft.clock = source);
     }
 
     /**
      * Sets how often replicas report their clocks while the group is busy.
      *
-     * @param millis the default is 200. With 0, they report only on {@link ReplicaGroup#syncClocks}
+     * @param period the default is 200. With 0, they report only on {@link ReplicaGroup#syncClocks}
      * @throws IllegalArgumentException if it is negative
      */
-    public GroupOptions withClockPeriodMillis(int millis) {
-        checkArgument(millis >= 0, "expected a clock period of at least 0 ms, got %s", millis);
-        return changed(draft -> draft.clockPeriodMillis = millis);
+    public GroupOptions withClockPeriod(Duration period) {
+        return changed(draft ->
+                draft.clockPeriod = period.isZero() ? period : OptionTimes.wholeMillis(period, 1, "a clock period"));
     }
 
     /** Sets the options of each client that {@link ReplicaGroup#client} opens. */
@@ -180,8 +185,8 @@ public final class GroupOptions {
     }
 
     /** Makes the replicas read this clock, in microseconds since the epoch, and report it only on {@link ReplicaGroup#syncClocks}. */
-    public GroupOptions withManualClock(LongSupplier epochMicros) {
-        return withClock(epochMicros).withClockPeriodMillis(0);
+    public GroupOptions withManualClock(InstantSource source) {
+        return withClock(source).withClockPeriod(Duration.ZERO);
     }
 
     private GroupOptions changed(Consumer<Draft> change) {
@@ -194,8 +199,8 @@ public final class GroupOptions {
     private static final class Draft {
         private Optional<String> engine = Optional.empty();
         private EngineSettings settings = EngineSettings.DEFAULT;
-        private LongSupplier clock = () -> Math.multiplyExact(System.currentTimeMillis(), 1_000L);
-        private int clockPeriodMillis = 200;
+        private InstantSource clock = () -> Instant.ofEpochMilli(System.currentTimeMillis());
+        private Duration clockPeriod = Duration.ofMillis(200);
         private ClientOptions client = ClientOptions.DEFAULT;
         private Optional<ByteString> nonce = Optional.empty();
         private List<Identity> replicas = List.of();
@@ -209,7 +214,7 @@ public final class GroupOptions {
             engine = options.engine;
             settings = options.settings;
             clock = options.clock;
-            clockPeriodMillis = options.clockPeriodMillis;
+            clockPeriod = options.clockPeriod;
             client = options.client;
             nonce = options.nonce;
             replicas = options.replicas;
@@ -230,150 +235,245 @@ public final class GroupOptions {
          *
          * @throws IllegalArgumentException for {@link Durability#MEMORY}
          */
+        @API(status = API.Status.INTERNAL)
         public Folder {
             checkArgument(durability != Durability.MEMORY, "expected a mode that writes files, got %s", durability);
         }
     }
 
     /**
-     * The timeouts and sizes of an ordering engine. The constructors throw {@link IllegalArgumentException} for a value out of range.
+     * The timeouts and size limits of the consensus engine. Pass them to {@link GroupOptions#withSettings} or
+     * {@link ReplicaOptions#withSettings}.
      *
-     * @param leaderTimeoutMillis how long a pending command may wait before its leader is suspected
-     * @param batchEnvelopesMax the most envelopes ordered as one batch
-     * @param envelopeBytesMax the largest envelope that is accepted
-     * @param formatVersion the newest format that a replica of the engine {@code smart} sends, logs and reads. Replicas may differ in
-     *     it. A replica refuses to start on a log of a newer format (docs/reference/formats.md)
-     * @param confirmedEpochMicros a time that the operator knows to have passed, or 0: see {@link #withConfirmedEpochMicros}
-     * @param leaderTermMillis how long each leader serves: see {@link #withLeaderTermMillis}
+     * <pre>{@code
+     * var settings = GroupOptions.EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofSeconds(3));
+     * GroupOptions options = GroupOptions.DEFAULT.withSettings(settings);
+     * }</pre>
+     *
+     * <p>Instances are immutable and thread-safe. Start from {@link #DEFAULT}; each {@code with} method returns a
+     * modified copy.
      */
-    public record EngineSettings(
-            int leaderTimeoutMillis,
-            int batchEnvelopesMax,
-            int envelopeBytesMax,
-            FormatVersion formatVersion,
-            long confirmedEpochMicros,
-            int leaderTermMillis) {
-        /** The largest jump of agreed time that needs no consent. It is shorter than any month. */
+    public static final class EngineSettings {
+        /** The default settings. Each {@code with} method documents its default value. */
+        public static final EngineSettings DEFAULT = new EngineSettings(new Draft());
+
+        /** The largest forward jump of agreed time, in days, that does not require {@link #withConfirmedTime}. */
         public static final int CLOCK_JUMP_DAYS_MAX = 21;
 
-        private static final int TERM_MILLIS = 5_000;
         private static final int TERM_MILLIS_MAX = 600_000;
 
-        public static final EngineSettings DEFAULT = new EngineSettings(1_000, 400, 4 << 20);
+        private final Duration leaderTimeout;
+        private final Duration leaderTerm;
+        private final int batchEnvelopesMax;
+        private final int envelopeBytesMax;
+        private final FormatVersion formatVersion;
+        private final Instant confirmedTime;
+
+        private EngineSettings(Draft draft) {
+            leaderTimeout = draft.leaderTimeout;
+            leaderTerm = draft.leaderTerm;
+            batchEnvelopesMax = draft.batchEnvelopesMax;
+            envelopeBytesMax = draft.envelopeBytesMax;
+            formatVersion = draft.formatVersion;
+            confirmedTime = draft.confirmedTime;
+        }
 
         /**
-         * Checks the values.
+         * Returns how long a command may stay pending before a replica suspects the leader.
          *
-         * @throws IllegalArgumentException if the timeout is below 10 ms, the term is not from 10 to 600,000 ms, a
-         *     batch holds no envelope, an envelope has fewer than 1,024 bytes, or the confirmed time is negative
+         * @return the value set by {@link #withLeaderTimeout}, or its default
          */
-        public EngineSettings {
+        public Duration leaderTimeout() {
+            return leaderTimeout;
+        }
+
+        /**
+         * Returns how long each leader serves before leadership rotates to the next voting replica.
+         *
+         * @return the value set by {@link #withLeaderTerm}, or its default
+         */
+        public Duration leaderTerm() {
+            return leaderTerm;
+        }
+
+        /**
+         * Returns the maximum number of envelopes (signed client messages) that are ordered as one batch.
+         *
+         * @return the value set by {@link #withBatchEnvelopesMax}, or its default
+         */
+        public int batchEnvelopesMax() {
+            return batchEnvelopesMax;
+        }
+
+        /**
+         * Returns the size, in bytes, of the largest envelope (signed client message) that replicas accept.
+         *
+         * @return the value set by {@link #withEnvelopeBytesMax}, or its default
+         */
+        public int envelopeBytesMax() {
+            return envelopeBytesMax;
+        }
+
+        /**
+         * Returns the newest message and log format that a replica of the default engine writes and reads.
+         *
+         * @return the value set by {@link #withFormatVersion}, or its default
+         */
+        @API(status = API.Status.EXPERIMENTAL)
+        public FormatVersion formatVersion() {
+            return formatVersion;
+        }
+
+        /**
+         * Returns a point in time that an operator has confirmed to be in the past.
+         *
+         * @return the value set by {@link #withConfirmedTime}, or its default
+         */
+        public Instant confirmedTime() {
+            return confirmedTime;
+        }
+
+        /**
+         * Sets how long a command may stay pending before a replica suspects the leader. The default is 1 second. A
+         * shorter timeout replaces a failed leader sooner, but risks needless leader changes on a slow network.
+         *
+         * @param timeout the timeout, from 10 ms to 24 days; rounded down to milliseconds
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
+         */
+        public EngineSettings withLeaderTimeout(Duration timeout) {
+            return changed(draft -> draft.leaderTimeout = OptionTimes.wholeMillis(timeout, 10, "a leader timeout"));
+        }
+
+        /**
+         * Sets how long each leader serves before leadership rotates to the next voting replica. The default is 5
+         * seconds.
+         *
+         * <p>Rotation limits the harm of a slow or censoring leader to one term at a time. Each handover pauses the
+         * group for about four message delays (see docs/explanation/failover.md). A term lasts at least as long as the
+         * leader timeout. Use the same value on all replicas. The {@code bftsmart} engine does not rotate leaders.
+         *
+         * @param term the length of a term, from 10 ms to 10 minutes; rounded down to milliseconds
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
+         */
+        public EngineSettings withLeaderTerm(Duration term) {
+            long millis = TimeUnit.MILLISECONDS.convert(term);
             checkArgument(
-                    leaderTimeoutMillis >= 10,
-                    "expected a leader timeout of at least 10 ms, got %s",
-                    leaderTimeoutMillis);
-            checkArgument(
-                    leaderTermMillis >= 10 && leaderTermMillis <= TERM_MILLIS_MAX,
+                    millis >= 10 && millis <= TERM_MILLIS_MAX,
                     "expected a leader's term of 10 to %s ms, got %s",
                     TERM_MILLIS_MAX,
-                    leaderTermMillis);
-            checkArgument(batchEnvelopesMax >= 1, "expected batches of at least 1 envelope, got %s", batchEnvelopesMax);
-            checkArgument(
-                    envelopeBytesMax >= 1_024, "expected envelopes of at least 1,024 bytes, got %s", envelopeBytesMax);
-            checkArgument(
-                    confirmedEpochMicros >= 0,
-                    "expected a confirmed time from 1970 on, got %s us",
-                    confirmedEpochMicros);
-        }
-
-        /** With the newest format and the default term. */
-        public EngineSettings(int leaderTimeoutMillis, int batchEnvelopesMax, int envelopeBytesMax) {
-            this(leaderTimeoutMillis, batchEnvelopesMax, envelopeBytesMax, FormatVersion.NEWEST, 0, TERM_MILLIS);
+                    millis);
+            return changed(draft -> draft.leaderTerm = Duration.ofMillis(millis));
         }
 
         /**
-         * A copy that orders at most this many envelopes as one batch.
+         * Sets the maximum number of envelopes (signed client messages) that are ordered as one batch. The default is
+         * 400.
          *
-         * @throws IllegalArgumentException if the count is below 1
+         * @param count the number of envelopes, at least 1
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
          */
         public EngineSettings withBatchEnvelopesMax(int count) {
-            return new EngineSettings(
-                    leaderTimeoutMillis,
-                    count,
-                    envelopeBytesMax,
-                    formatVersion,
-                    confirmedEpochMicros,
-                    leaderTermMillis);
+            checkArgument(count >= 1, "expected batches of at least 1 envelope, got %s", count);
+            return changed(draft -> draft.batchEnvelopesMax = count);
         }
 
         /**
-         * A copy that accepts envelopes up to this size.
+         * Sets the size, in bytes, of the largest envelope (signed client message) that replicas accept. The default is
+         * 4 MiB.
          *
-         * @throws IllegalArgumentException if the size is below 1,024 bytes
+         * @param bytes the size, at least 1,024
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
          */
         public EngineSettings withEnvelopeBytesMax(int bytes) {
-            return new EngineSettings(
-                    leaderTimeoutMillis,
-                    batchEnvelopesMax,
-                    bytes,
-                    formatVersion,
-                    confirmedEpochMicros,
-                    leaderTermMillis);
+            checkArgument(bytes >= 1_024, "expected envelopes of at least 1,024 bytes, got %s", bytes);
+            return changed(draft -> draft.envelopeBytesMax = bytes);
         }
 
-        /** A copy whose replicas write and read no newer format than this one. */
+        /**
+         * Sets the newest message and log format that a replica of the default engine writes and reads. The default is
+         * the newest format of this release. Replicas of one group may use different values. A replica refuses to start
+         * if its log has a newer format (see docs/reference/formats.md).
+         *
+         * @param version the newest format to use
+         * @return a copy with the new value
+         */
+        @API(status = API.Status.EXPERIMENTAL)
         public EngineSettings withFormatVersion(FormatVersion version) {
-            return new EngineSettings(
-                    leaderTimeoutMillis,
-                    batchEnvelopesMax,
-                    envelopeBytesMax,
-                    version,
-                    confirmedEpochMicros,
-                    leaderTermMillis);
+            return changed(draft -> draft.formatVersion = version);
         }
 
         /**
-         * A copy in which a command may be pending this long before its leader is suspected.
+         * Sets a point in time that an operator has confirmed to be in the past. Use it to resume a group after a long
+         * outage. The default is {@link Instant#EPOCH}, which confirms nothing.
          *
-         * @throws IllegalArgumentException if the timeout is below 10 ms
+         * <p>The time on which the replicas agree never moves backward, so a jump caused by a wrong clock cannot be
+         * undone. A replica therefore reports its clock only up to {@link #CLOCK_JUMP_DAYS_MAX} days after the agreed
+         * time or the confirmed time. See docs/how-to/monitor.md.
+         *
+         * @param time the current date, not before 1970. Obtain it from a person, because reading the clock would
+         *     defeat the check
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
          */
-        public EngineSettings withLeaderTimeoutMillis(int millis) {
-            return new EngineSettings(
-                    millis, batchEnvelopesMax, envelopeBytesMax, formatVersion, confirmedEpochMicros, leaderTermMillis);
+        public EngineSettings withConfirmedTime(Instant time) {
+            checkArgument(!time.isBefore(Instant.EPOCH), "expected a confirmed time from 1970 on, got %s", time);
+            return changed(draft -> draft.confirmedTime = time);
         }
 
-        /**
-         * Sets how long each leader serves before the next voter takes over. A slow or censoring leader does harm for one
-         * term at a time, and each hand-over pauses the group for about four message delays (docs/explanation/failover.md). A term lasts at
-         * least the leader timeout. Give all replicas the same value. The engine {@code bftsmart} has no terms.
-         *
-         * @param millis 10 to 600,000; the default is 5,000
-         * @throws IllegalArgumentException outside that range
-         */
-        public EngineSettings withLeaderTermMillis(int millis) {
-            return new EngineSettings(
-                    leaderTimeoutMillis,
-                    batchEnvelopesMax,
-                    envelopeBytesMax,
-                    formatVersion,
-                    confirmedEpochMicros,
-                    millis);
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof EngineSettings that && values().equals(that.values());
         }
 
-        /**
-         * Consents to a jump of agreed time, which can never be undone. A replica reports its clock only if the reading is at
-         * most {@link #CLOCK_JUMP_DAYS_MAX} days after agreed time or after this moment (docs/how-to/monitor.md).
-         *
-         * @param epochMicros today's date, in microseconds since the epoch. Take it from a person, never from the clock
-         */
-        public EngineSettings withConfirmedEpochMicros(long epochMicros) {
-            return new EngineSettings(
-                    leaderTimeoutMillis,
-                    batchEnvelopesMax,
-                    envelopeBytesMax,
-                    formatVersion,
-                    epochMicros,
-                    leaderTermMillis);
+        @Override
+        public int hashCode() {
+            return values().hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return "EngineSettings" + values();
+        }
+
+        private ImmutableMap<String, Object> values() {
+            return ImmutableMap.of(
+                    "leaderTimeout", leaderTimeout,
+                    "leaderTerm", leaderTerm,
+                    "batchEnvelopesMax", batchEnvelopesMax,
+                    "envelopeBytesMax", envelopeBytesMax,
+                    "formatVersion", formatVersion,
+                    "confirmedTime", confirmedTime);
+        }
+
+        private EngineSettings changed(Consumer<Draft> change) {
+            Draft draft = new Draft(this);
+            change.accept(draft);
+            return new EngineSettings(draft);
+        }
+
+        /** The mutable values of the next copy, initialized to the defaults. */
+        private static final class Draft {
+            private Duration leaderTimeout = Duration.ofSeconds(1);
+            private Duration leaderTerm = Duration.ofSeconds(5);
+            private int batchEnvelopesMax = 400;
+            private int envelopeBytesMax = 4 << 20;
+            private FormatVersion formatVersion = FormatVersion.NEWEST;
+            private Instant confirmedTime = Instant.EPOCH;
+
+            private Draft() {}
+
+            private Draft(EngineSettings original) {
+                leaderTimeout = original.leaderTimeout;
+                leaderTerm = original.leaderTerm;
+                batchEnvelopesMax = original.batchEnvelopesMax;
+                envelopeBytesMax = original.envelopeBytesMax;
+                formatVersion = original.formatVersion;
+                confirmedTime = original.confirmedTime;
+            }
         }
     }
 }

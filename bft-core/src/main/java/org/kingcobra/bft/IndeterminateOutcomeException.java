@@ -16,6 +16,7 @@ public final class IndeterminateOutcomeException extends ClientException {
     }
 
     /** The operation had no answer in time. It may still be ordered. */
+    @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException unanswered(OperationId operation, long waitedMillis) {
         return new IndeterminateOutcomeException(
                 operation,
@@ -24,6 +25,7 @@ public final class IndeterminateOutcomeException extends ClientException {
     }
 
     /** f+1 replicas answered BUSY until the timeout. The operation may still be ordered. */
+    @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException overloaded(OperationId operation, long waitedMillis) {
         return new IndeterminateOutcomeException(
                 operation,
@@ -32,6 +34,7 @@ public final class IndeterminateOutcomeException extends ClientException {
     }
 
     /** The caller's thread was interrupted while it waited. The operation may still be ordered. */
+    @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException interrupted(OperationId operation) {
         return new IndeterminateOutcomeException(
                 operation,
@@ -40,6 +43,7 @@ public final class IndeterminateOutcomeException extends ClientException {
     }
 
     /** The caller has cancelled the call after the operation was sent. It may still be ordered. */
+    @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException cancelled(OperationId operation) {
         return new IndeterminateOutcomeException(
                 operation,
@@ -48,6 +52,7 @@ public final class IndeterminateOutcomeException extends ClientException {
     }
 
     /** The client was closed after the operation was sent. It may still be ordered, but a closed client cannot retry it. */
+    @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException closed(OperationId operation) {
         return new IndeterminateOutcomeException(
                 operation,
@@ -56,6 +61,7 @@ public final class IndeterminateOutcomeException extends ClientException {
     }
 
     /** The operation may have been executed. The group has forgotten it, and will not execute it again. */
+    @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException forgotten(OperationId operation) {
         return new IndeterminateOutcomeException(
                 operation,

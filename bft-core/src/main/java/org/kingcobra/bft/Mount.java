@@ -32,7 +32,7 @@ import org.kingcobra.bft.state.StateSpace;
 public record Mount(
         int tag,
         String name,
-        Function<StateSpace, Service> factory,
+        @API(status = API.Status.EXPERIMENTAL) Function<StateSpace, Service> factory,
         ByteString configuration,
         int oldestVersion,
         int newestVersion) {
@@ -51,6 +51,7 @@ public record Mount(
      * @throws IllegalArgumentException if the tag is reserved, the name is not lower-case, or the versions do not
      *     ascend from 1
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public Mount {
         checkArgument(tag >= FIRST_TAG, "expected a tag of at least %s for %s, got %s", FIRST_TAG, name, tag);
         checkArgument(tag != NamedRequest.TAG, "expected another tag for %s than that of named requests", name);
@@ -64,11 +65,13 @@ public record Mount(
     }
 
     /** A service of the first version. */
+    @API(status = API.Status.EXPERIMENTAL)
     public Mount(int tag, String name, Function<StateSpace, Service> factory, ByteString configuration) {
         this(tag, name, factory, configuration, FIRST_VERSION, FIRST_VERSION);
     }
 
     /** A service of the first version, without a recorded configuration. */
+    @API(status = API.Status.EXPERIMENTAL)
     public Mount(int tag, String name, Function<StateSpace, Service> factory) {
         this(tag, name, factory, ByteString.EMPTY);
     }
@@ -99,6 +102,7 @@ public record Mount(
      *
      * @throws IllegalArgumentException with the names that no service reads
      */
+    @API(status = API.Status.INTERNAL)
     public static void checkSettings(List<Mount> mounts, Map<String, String> settings) {
         Set<String> unread = new TreeSet<>(Sets.filter(settings.keySet(), name -> name.contains(".")));
         if (!unread.isEmpty()) {

@@ -98,7 +98,7 @@ public record NamedRequest(String name, ByteString body, ByteString requestHashe
         return ANSWERS.get(request);
     }
 
-    /** The typed form of the reply to a request, such as one from {@link Client#retry}. */
+    /** The typed form of the reply to a request. */
     @SuppressWarnings("unchecked") // The codec is that of R.
     public static <R> Answer<R> answer(Request<R> request, Reply reply) {
         return answer(request, (RecordCodec<R>) answerCodec(request.getClass()), reply);

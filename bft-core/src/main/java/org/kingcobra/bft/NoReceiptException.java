@@ -1,6 +1,9 @@
 package org.kingcobra.bft;
 
+import org.apiguardian.api.API;
+
 /** The operation was answered, but no quorum has signed that answer in time. Do not repeat a command: its reply stands. */
+@API(status = API.Status.STABLE)
 public final class NoReceiptException extends ClientException {
     private final transient Reply reply;
 
@@ -10,6 +13,7 @@ public final class NoReceiptException extends ClientException {
      * @param signers the number of replicas that have signed the same entry
      * @param quorum the number of signatures that a receipt needs
      */
+    @API(status = API.Status.INTERNAL)
     public NoReceiptException(Reply reply, int signers, int quorum) {
         super("the group has answered " + reply.statusName() + ", but only " + signers + " of the " + quorum
                 + " signatures for a receipt came in time. The answer stands, so do not repeat a command."

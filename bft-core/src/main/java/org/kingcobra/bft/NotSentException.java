@@ -18,6 +18,7 @@ public final class NotSentException extends ClientException {
     }
 
     /** A query has ended without an answer. Replicas may have run it, which changes nothing. */
+    @API(status = API.Status.INTERNAL)
     public static NotSentException ofQuery(String reason) {
         return new NotSentException(reason, "a query has no effect, so it is safe to repeat");
     }

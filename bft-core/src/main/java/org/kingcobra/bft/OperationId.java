@@ -24,6 +24,7 @@ public record OperationId(ClientId client, long instance, long number) implement
     }
 
     /** An operation of this client instance. */
+    @API(status = API.Status.INTERNAL)
     public OperationId(ClientInstance sender, long number) {
         this(sender.client(), sender.id(), number);
     }
@@ -34,6 +35,7 @@ public record OperationId(ClientId client, long instance, long number) implement
     }
 
     /** The client instance that sent the operation. */
+    @API(status = API.Status.INTERNAL)
     public ClientInstance sender() {
         return new ClientInstance(client, instance);
     }

@@ -1,6 +1,8 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 
@@ -23,7 +25,18 @@ public record Ordered(
         return operation.client();
     }
 
+    /**
+     * Returns the time on which the replicas have agreed for this command. Use it instead of the system clock, which
+     * differs between replicas.
+     *
+     * @return {@link #agreedTimeMicros} as an instant
+     */
+    public Instant agreedTime() {
+        return Instant.EPOCH.plus(agreedTimeMicros, ChronoUnit.MICROS);
+    }
+
     /** A copy with another client, for work that a service does on that client's behalf, such as firing its timer. */
+    @API(status = API.Status.INTERNAL)
     public Ordered as(ClientId client) {
         return new Ordered(
                 sequence,

@@ -14,6 +14,7 @@ import org.apiguardian.api.API;
 @API(status = API.Status.STABLE)
 public record Receipt<R>(Answer<R> answer, Reply reply, long sequence, ByteString file) {
     /** The receipt of an untyped call, whose answer is the bytes of the result. */
+    @API(status = API.Status.INTERNAL)
     public static Receipt<ByteString> of(Reply reply, long sequence, ByteString file) {
         Answer<ByteString> answer = reply.isDone() ? Answer.done(reply.result()) : Answer.notDone(reply);
         return new Receipt<>(answer, reply, sequence, file);

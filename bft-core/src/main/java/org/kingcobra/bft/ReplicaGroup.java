@@ -16,15 +16,19 @@ import org.kingcobra.bft.state.StateImage;
 @API(status = API.Status.STABLE)
 public interface ReplicaGroup extends AutoCloseable {
     /** The group's first replicas and its nonce, from which its id follows. */
+    @API(status = API.Status.EXPERIMENTAL)
     Genesis genesis();
 
     /** The promises of the group's ordering engine, and the crashes that its state survives. */
+    @API(status = API.Status.EXPERIMENTAL)
     EngineGuarantees guarantees();
 
     /** The configurations so far. Only a group {@link GroupOptions#withAuthority with an authority} has more than one. */
+    @API(status = API.Status.EXPERIMENTAL)
     ConfigurationChain configurations();
 
     /** The size of the newest configuration. */
+    @API(status = API.Status.EXPERIMENTAL)
     default GroupSize size() {
         return configurations().newest().size();
     }
@@ -40,6 +44,7 @@ public interface ReplicaGroup extends AutoCloseable {
     ReplicaStatus status(int replica);
 
     /** The versions of the replica's services, by ascending tag. */
+    @API(status = API.Status.EXPERIMENTAL)
     List<ServiceStatus> services(int replica);
 
     /**
@@ -47,15 +52,18 @@ public interface ReplicaGroup extends AutoCloseable {
      *
      * @throws IllegalStateException on the engine {@code bftsmart}
      */
+    @API(status = API.Status.EXPERIMENTAL)
     ReplicaMetrics metrics(int replica);
 
     /**
      * Applies a function to a service of one replica between two batches. The function must neither change nor keep the
      * service.
      */
+    @API(status = API.Status.EXPERIMENTAL)
     <S extends Service, R> R inspect(int replica, Class<S> type, Function<S, R> view);
 
     /** The state of one replica, page by page. Of its tile files it holds only the roots. */
+    @API(status = API.Status.EXPERIMENTAL)
     StateImage snapshot(int replica);
 
     /**
@@ -69,7 +77,7 @@ public interface ReplicaGroup extends AutoCloseable {
      *
      * @throws GroupStoppedException if it has stopped
      * @throws IllegalStateException if the clock is so far ahead that the jump needs {@linkplain
-     *     GroupOptions.EngineSettings#withConfirmedEpochMicros consent}
+     *     GroupOptions.EngineSettings#withConfirmedTime consent}
      * @throws java.util.concurrent.CancellationException if the thread is interrupted
      */
     void syncClocks();

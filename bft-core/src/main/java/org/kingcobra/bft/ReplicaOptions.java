@@ -2,12 +2,14 @@ package org.kingcobra.bft;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ImmutableMap;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apiguardian.api.API;
+import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.model.Identity;
 
@@ -206,46 +208,186 @@ public final class ReplicaOptions {
     }
 
     /**
-     * The quotas of a replica for incoming connections. Established links to other replicas count against no quota.
-     * A replica lowers the quotas to what its process may open: see {@link #within}.
+     * The quotas for incoming connections, which protect a replica against denial of service. Established connections
+     * to other replicas do not count against any quota. A replica lowers the quotas if they would use more than half of
+     * its free file descriptors.
      *
-     * @param deadlineMillis how long a handshake may take, and how long a connection may go without a complete frame
-     * @param handshakesPerAddress unfinished handshakes from one IP address. It may begin four times as many each second.
-     *     All addresses together may have eight times as many. As many status connections are kept
-     * @param clientsPerAddress client connections from one IP address
-     * @param clients client connections in all
+     * <pre>{@code
+     * var limits = ReplicaOptions.ConnectionLimits.DEFAULT.withClientsPerAddress(100);
+     * ReplicaOptions options = ReplicaOptions.DEFAULT.withLimits(limits);
+     * }</pre>
+     *
+     * <p>Instances are immutable and thread-safe. Start from {@link #DEFAULT}; each {@code with} method returns a
+     * modified copy.
      */
-    public record ConnectionLimits(int deadlineMillis, int handshakesPerAddress, int clientsPerAddress, int clients) {
-        public static final ConnectionLimits DEFAULT = new ConnectionLimits(10_000, 32, 1_024, 4_096);
+    public static final class ConnectionLimits {
+        /** The default limits. Each {@code with} method documents its default value. */
+        public static final ConnectionLimits DEFAULT = new ConnectionLimits(new Draft());
 
         /** Eight addresses with unfinished handshakes, and the status connections. */
         private static final int HANDSHAKE_QUOTAS = 9;
 
-        /**
-         * Checks the values.
-         *
-         * @throws IllegalArgumentException if the deadline is below 2,000 ms, or a quota is below 1
-         */
-        public ConnectionLimits {
-            checkArgument(deadlineMillis >= 2_000, "expected a deadline of at least 2000 ms, got %s", deadlineMillis);
-            checkArgument(
-                    handshakesPerAddress >= 1 && clientsPerAddress >= 1 && clients >= 1,
-                    "expected quotas of at least 1, got %s, %s and %s",
-                    handshakesPerAddress,
-                    clientsPerAddress,
-                    clients);
+        private final Duration deadline;
+        private final int handshakesPerAddress;
+        private final int clientsPerAddress;
+        private final int clients;
+
+        private ConnectionLimits(Draft draft) {
+            deadline = draft.deadline;
+            handshakesPerAddress = draft.handshakesPerAddress;
+            clientsPerAddress = draft.clientsPerAddress;
+            clients = draft.clients;
         }
 
         /**
-         * These limits, lowered so that incoming connections take at most half of the free file descriptors. The other half
-         * stays for the log, the links to other replicas and the program.
+         * Returns how long a handshake may take, and how long a connection may go without a complete frame.
+         *
+         * @return the value set by {@link #withDeadline}, or its default
          */
+        public Duration deadline() {
+            return deadline;
+        }
+
+        /**
+         * Returns the maximum number of unfinished handshakes from one IP address.
+         *
+         * @return the value set by {@link #withHandshakesPerAddress}, or its default
+         */
+        public int handshakesPerAddress() {
+            return handshakesPerAddress;
+        }
+
+        /**
+         * Returns the maximum number of client connections from one IP address.
+         *
+         * @return the value set by {@link #withClientsPerAddress}, or its default
+         */
+        public int clientsPerAddress() {
+            return clientsPerAddress;
+        }
+
+        /**
+         * Returns the maximum number of client connections from all addresses together.
+         *
+         * @return the value set by {@link #withClients}, or its default
+         */
+        public int clients() {
+            return clients;
+        }
+
+        /**
+         * Sets how long a handshake may take, and how long a connection may go without a complete frame. The replica
+         * closes a connection that exceeds this time. The default is 10 seconds.
+         *
+         * @param duration the time limit, from 2 seconds to 24 days; rounded down to milliseconds
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
+         */
+        public ConnectionLimits withDeadline(Duration duration) {
+            return changed(draft -> draft.deadline = OptionTimes.wholeMillis(duration, 2_000, "a deadline"));
+        }
+
+        /**
+         * Sets the maximum number of unfinished handshakes from one IP address. The default is 32.
+         *
+         * <p>Three other limits derive from this value. One address may start {@code 4 * count} handshakes per second.
+         * All addresses together may have {@code 8 * count} unfinished handshakes. The replica keeps up to
+         * {@code count} connections for status requests.
+         *
+         * @param count the number of handshakes, at least 1
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
+         */
+        public ConnectionLimits withHandshakesPerAddress(int count) {
+            checkArgument(count >= 1, "expected a quota of at least 1, got %s", count);
+            return changed(draft -> draft.handshakesPerAddress = count);
+        }
+
+        /**
+         * Sets the maximum number of client connections from one IP address. The default is 1,024.
+         *
+         * @param count the number of connections, at least 1
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
+         */
+        public ConnectionLimits withClientsPerAddress(int count) {
+            checkArgument(count >= 1, "expected a quota of at least 1, got %s", count);
+            return changed(draft -> draft.clientsPerAddress = count);
+        }
+
+        /**
+         * Sets the maximum number of client connections from all addresses together. The default is 4,096.
+         *
+         * @param count the number of connections, at least 1
+         * @return a copy with the new value
+         * @throws IllegalArgumentException if the value is out of range
+         */
+        public ConnectionLimits withClients(int count) {
+            checkArgument(count >= 1, "expected a quota of at least 1, got %s", count);
+            return changed(draft -> draft.clients = count);
+        }
+
+        /**
+         * Lowers these limits so that incoming connections use at most half of the free file descriptors. The other
+         * half remains for the log, the connections to other replicas and the application.
+         *
+         * @param freeDescriptors the number of file descriptors that the process can still open
+         * @return the lowered limits
+         */
+        @API(status = API.Status.INTERNAL)
         public ConnectionLimits within(long freeDescriptors) {
             long incoming = freeDescriptors / 2;
             int handshakes = (int) Math.max(4, Math.min(handshakesPerAddress, incoming / (3 * HANDSHAKE_QUOTAS)));
             int all = (int) Math.max(1, Math.min(clients, incoming - (long) HANDSHAKE_QUOTAS * handshakes));
-            return new ConnectionLimits(
-                    deadlineMillis, Math.min(handshakesPerAddress, handshakes), Math.min(clientsPerAddress, all), all);
+            return withHandshakesPerAddress(Math.min(handshakesPerAddress, handshakes))
+                    .withClientsPerAddress(Math.min(clientsPerAddress, all))
+                    .withClients(all);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof ConnectionLimits that && values().equals(that.values());
+        }
+
+        @Override
+        public int hashCode() {
+            return values().hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return "ConnectionLimits" + values();
+        }
+
+        private ImmutableMap<String, Object> values() {
+            return ImmutableMap.of(
+                    "deadline", deadline,
+                    "handshakesPerAddress", handshakesPerAddress,
+                    "clientsPerAddress", clientsPerAddress,
+                    "clients", clients);
+        }
+
+        private ConnectionLimits changed(Consumer<Draft> change) {
+            Draft draft = new Draft(this);
+            change.accept(draft);
+            return new ConnectionLimits(draft);
+        }
+
+        /** The mutable values of the next copy, initialized to the defaults. */
+        private static final class Draft {
+            private Duration deadline = Duration.ofSeconds(10);
+            private int handshakesPerAddress = 32;
+            private int clientsPerAddress = 1_024;
+            private int clients = 4_096;
+
+            private Draft() {}
+
+            private Draft(ConnectionLimits original) {
+                deadline = original.deadline;
+                handshakesPerAddress = original.handshakesPerAddress;
+                clientsPerAddress = original.clientsPerAddress;
+                clients = original.clients;
+            }
         }
     }
 }

@@ -13,6 +13,7 @@ public interface ReplicaServer extends AutoCloseable {
     int id();
 
     /** The replica's health and counters. */
+    @API(status = API.Status.EXPERIMENTAL)
     ReplicaMetrics metrics();
 
     /**
@@ -35,6 +36,7 @@ public interface ReplicaServer extends AutoCloseable {
      *
      * @throws IllegalStateException if the replica has an empty folder and still waits for its peers
      */
+    @API(status = API.Status.EXPERIMENTAL)
     <S extends Service, R> R inspect(Class<S> type, Function<S, R> view);
 
     /**
@@ -47,6 +49,7 @@ public interface ReplicaServer extends AutoCloseable {
     <R> R readLocal(Query<R> query, Duration timeout);
 
     /** The replica's state between two batches, as {@link ReplicaGroup#snapshot} gives it. */
+    @API(status = API.Status.EXPERIMENTAL)
     StateImage snapshot();
 
     /** Renews the replica's TLS certificate now, and replaces its links without a gap. It also does so by itself. */

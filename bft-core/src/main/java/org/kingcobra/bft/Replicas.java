@@ -77,6 +77,7 @@ public final class Replicas {
     }
 
     /** The library's implementation of this class. It is looked up as a service, so the API imports no internals. */
+    @API(status = API.Status.INTERNAL)
     public interface Launcher {
         /** Implements {@link Replicas#embedded(int, GroupOptions, Mount...)}. */
         ReplicaGroup embedded(int n, GroupOptions options, Mount... mounts);
@@ -86,6 +87,7 @@ public final class Replicas {
     }
 
     /** As {@link Launcher}, for groups on several machines. */
+    @API(status = API.Status.INTERNAL)
     public interface Networking {
         /** Implements {@link GroupConfig.Rules#forHeap}. */
         GroupConfig.Rules rules(long heapBytes);

@@ -1,12 +1,14 @@
 package org.kingcobra.bft;
 
 import com.google.protobuf.ByteString;
+import org.apiguardian.api.API;
 
 /**
  * One operation as a client asks for it: the arguments of {@link Client#submit(int, ByteString)}.
  *
  * @param service the tag of a {@link Mount}, or {@link NamedRequest#TAG}
  */
+@API(status = API.Status.STABLE)
 public record RequestedOperation(int service, ByteString payload) {
     /**
      * The operation of a {@link Request} or of a generated protobuf message.

@@ -1,6 +1,8 @@
 package org.kingcobra.cli.client;
 
 import com.google.common.collect.Maps;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -9,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Client;
@@ -52,10 +53,13 @@ final class TextGroup implements AutoCloseable {
             };
         }));
         GroupOptions options = GroupOptions.DEFAULT
-                .withManualClock(() -> 1_000 * NOW_MILLIS)
-                .withGenesis(genesis.nonce(), replicas).withAuthority(Identities.wellKnown("authority").id())
-                .withClient(ClientOptions.DEFAULT.withTimeouts(60_000, 60_000))
-                .withSettings(GroupOptions.EngineSettings.DEFAULT.withLeaderTimeoutMillis(60_000));
+                .withManualClock(() -> Instant.ofEpochMilli(NOW_MILLIS))
+                .withGenesis(genesis.nonce(), replicas)
+                .withAuthority(Identities.wellKnown("authority").id())
+                .withClient(ClientOptions.DEFAULT
+                        .withRetryInterval(Duration.ofMinutes(1))
+                        .withTimeout(Duration.ofMinutes(1)))
+                .withSettings(GroupOptions.EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMinutes(1)));
         group = Replicas.embedded(4, options, mounts.toArray(Mount[]::new));
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -37,8 +38,10 @@ class TiledLedgerIT {
 
     /** The allowance for large envelopes makes checkpoints frequent. */
     private ReplicaGroup start() {
-        GroupOptions options =
-                GroupOptions.in(folder).withSettings(new GroupOptions.EngineSettings(30_000, 400, 64 << 20));
+        GroupOptions options = GroupOptions.in(folder)
+                .withSettings(GroupOptions.EngineSettings.DEFAULT
+                        .withLeaderTimeout(Duration.ofSeconds(30))
+                        .withEnvelopeBytesMax(64 << 20));
         return Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE)));
     }
 

@@ -36,8 +36,7 @@ final class KingCobraGroup implements MeasuredGroup {
     private static final Duration TIME_BEFORE_CRASH = Duration.ofMillis(300);
 
     /** Each operation is signed alone. The long timeout is for large groups on few cores. */
-    static final ClientOptions CLIENT =
-            ClientOptions.DEFAULT.withEnvelopes(IN_FLIGHT, 1).withTimeouts(ClientOptions.DEFAULT.retryMillis(), 60_000);
+    static final ClientOptions CLIENT = PortableOptions.oneOperationPerEnvelope(IN_FLIGHT, Duration.ofMinutes(1));
 
     /** The deployment of the replicas. */
     interface Hosting {

@@ -23,16 +23,11 @@ record WholeTerms(ClosedLoop loop, LongSupplier changes, int count, Duration ter
 
     /** The default term; empty in a build whose leaders have no terms. */
     static Optional<Duration> usual() {
-        try {
-            return Optional.of(Duration.ofMillis(
-                    (Integer) EngineSettings.class.getMethod("leaderTermMillis").invoke(EngineSettings.DEFAULT)));
-        } catch (ReflectiveOperationException e) {
-            return Optional.empty();
-        }
+        return PortableOptions.defaultLeaderTerm();
     }
 
     static EngineSettings endless() {
-        return EngineSettings.DEFAULT.withLeaderTermMillis(LONGEST_TERM_MILLIS);
+        return PortableOptions.withLeaderTerm(Duration.ofMillis(LONGEST_TERM_MILLIS));
     }
 
     @Override

@@ -65,7 +65,7 @@ public final class LoadOptions {
             paramLabel = "TIME",
             converter = TimeConverter.class,
             description = "how long to wait for the group, and for each call (default: 15s)")
-    Duration timeout = Duration.ofMillis(ClientOptions.DEFAULT.timeoutMillis());
+    Duration timeout = ClientOptions.DEFAULT.timeout();
 
     @Option(
             names = "--concurrency",

@@ -81,7 +81,7 @@ public class RollingUpgradeIT {
     }
 
     private Client client() {
-        return group.client(Identities.generate(), ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT.toMillis()));
+        return group.client(Identities.generate(), ClientOptions.DEFAULT.withTimeout(WAIT));
     }
 
     private static Reply send(Client client, String command) {

@@ -29,7 +29,7 @@ final class DrainingClient extends InterceptingClient {
     DrainingClient(Client client, ClientOptions options, ObjectProvider<ObservationRegistry> observations) {
         super(ClientObservations.observe(client, observations.getIfUnique(() -> ObservationRegistry.NOOP)));
         this.direct = client;
-        this.timeout = Duration.ofMillis(options.timeoutMillis());
+        this.timeout = options.timeout();
     }
 
     /** The same client, for calls that are not observed and do not delay the stop. */

@@ -1,11 +1,12 @@
 package org.kingcobra.spring;
 
+import java.time.Duration;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.Mount;
@@ -30,9 +31,9 @@ final class ReplicaSettings {
         return SetupException.checked(
                 "the properties under kingcobra.engine",
                 () -> EngineSettings.DEFAULT
-                        .withLeaderTimeoutMillis(timeout)
-                        .withLeaderTermMillis(term)
-                        .withConfirmedEpochMicros(TimeUnit.DAYS.toMicros(date.toEpochDay()))
+                        .withLeaderTimeout(Duration.ofMillis(timeout))
+                        .withLeaderTerm(Duration.ofMillis(term))
+                        .withConfirmedTime(date.atStartOfDay(ZoneOffset.UTC).toInstant())
                         .withFormatVersion(FormatVersion.of(format)));
     }
 

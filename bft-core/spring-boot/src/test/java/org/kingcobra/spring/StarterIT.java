@@ -476,7 +476,7 @@ class StarterIT {
         keys.saveIdentity("authority", party);
         keys.saveIdentity(KeyFolder.REPLICA, voter);
         new Consortium(List.of(PartyCard.sign("acme", party, voter, FreeAddresses.next(), Instant.now())), 1)
-                .found(GroupConfig.Rules.usual(), Map.of("tally.timesEach", "3"), folder)
+                .found(GroupConfig.Rules.defaults(), Map.of("tally.timesEach", "3"), folder)
                 .save(folder.resolve(GroupConfig.FILE_NAME));
 
         ApplicationContext application = start(

@@ -58,6 +58,7 @@ public final class RequestIds {
      * As {@link #execute(Client, String, int, ByteString)}, and also says whether the reply is final. If the group refuses
      * the attempt itself, such as for an id of another command, the outcome is not final and names neither batch nor time.
      */
+    @API(status = API.Status.INTERNAL)
     public static Outcome execute(Client client, ExecuteOnce attempt) {
         return outcome(attempt, executeUntilKnown(client, NamedRequest.payloadOf(attempt)));
     }
@@ -69,6 +70,7 @@ public final class RequestIds {
      * @param intent the beginning of the note, which is equal in all attempts of one request
      * @throws IllegalArgumentException unless the note begins with an intent that is not empty
      */
+    @API(status = API.Status.INTERNAL)
     public static Attempted executeOrRepeat(Client client, ExecuteOnce attempt, String intent) {
         checkArgument(
                 !intent.isEmpty() && attempt.note().startsWith(intent), "expected a note that begins with the intent");
@@ -92,6 +94,7 @@ public final class RequestIds {
     }
 
     /** An outcome, and the command to which it belongs. */
+    @API(status = API.Status.INTERNAL)
     public record Attempted(ExecuteOnce command, Outcome outcome) {}
 
     /** As {@link #call}, without waiting. A refusal is an {@link Answer} too. */

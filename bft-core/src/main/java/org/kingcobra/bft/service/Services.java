@@ -81,11 +81,13 @@ public final class Services {
      * Makes one replica's instance of a service, with its state in a space. Only tools that run a service without a
      * group need this.
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public static Service define(StateSpace space, Function<Definition, ?> factory) {
         return new TypedService(space, factory, ImmutableMap.of());
     }
 
     /** All that a mounted service declares, in the order of its declarations; empty unless it is a typed service. */
+    @API(status = API.Status.EXPERIMENTAL)
     public static List<Declaration> declarations(Mount mount) {
         return mount.factory().apply(new StateSpace(mount.name(), new Journal())) instanceof TypedService typed
                 ? typed.declarations()
@@ -97,6 +99,7 @@ public final class Services {
      *
      * @param version leaves out all that later versions add; {@link RecordCodec#NEWEST} leaves out nothing
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public static ApiSchema schema(List<Mount> mounts, int version) {
         ApiSchema.Builder schema = new ApiSchema.Builder();
         for (Mount mount : mounts) {
@@ -138,6 +141,7 @@ public final class Services {
      * All that a typed service holds between two commands: its maps and cells, then its timers. Empty for other services.
      * The stream reads the state as it goes, so consume it before the next command.
      */
+    @API(status = API.Status.INTERNAL)
     public static Stream<StateEntry> entries(Service service) {
         return service instanceof TypedService typed
                 ? Stream.concat(typed.state().entries(), typed.timers().entries())
@@ -145,6 +149,7 @@ public final class Services {
     }
 
     /** As {@link #entries}, only the pending timers, in the order in which they fall due. */
+    @API(status = API.Status.INTERNAL)
     public static List<StateEntry> timers(Service service) {
         return service instanceof TypedService typed ? typed.timers().entries().toList() : List.of();
     }

@@ -76,7 +76,7 @@ public final class UnreliableNetwork {
     private final long seed;
     private final HarnessScheduler scheduler;
     private double faultRate = 0.3;
-    private long timeoutMicros = TimeUnit.MILLISECONDS.toMicros(ClientOptions.DEFAULT.timeoutMillis());
+    private long timeoutMicros = TimeUnit.MICROSECONDS.convert(ClientOptions.DEFAULT.timeout());
     private long maxDelayMicros = Limits.ENVELOPE_LIFE_MICROS - 2 * timeoutMicros;
     private boolean hasPendingFutures;
 

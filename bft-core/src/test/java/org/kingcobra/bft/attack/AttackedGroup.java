@@ -39,7 +39,11 @@ final class AttackedGroup extends LoopbackGroup {
     /** Only a failing test waits this long. */
     static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    static final ReplicaOptions.ConnectionLimits LIMITS = new ReplicaOptions.ConnectionLimits(4_000, 16, 16, 64);
+    static final ReplicaOptions.ConnectionLimits LIMITS = ReplicaOptions.ConnectionLimits.DEFAULT
+            .withDeadline(Duration.ofSeconds(4))
+            .withHandshakesPerAddress(16)
+            .withClientsPerAddress(16)
+            .withClients(64);
 
     final LinkProxy proxy = new LinkProxy();
     final Client client;
@@ -62,8 +66,10 @@ final class AttackedGroup extends LoopbackGroup {
         }
         IntStream.range(0, REPLICAS).forEach(replicaId -> keys.add(config.identity("replica-" + replicaId)));
         IntStream.of(2, 1, 0).forEach(this::start);
-        client = Clients.connect(views.get(CLIENT), Identities.generate(), ClientOptions.DEFAULT.withTimeouts(500, (int)
-                TIMEOUT.toMillis()));
+        client = Clients.connect(
+                views.get(CLIENT),
+                Identities.generate(),
+                ClientOptions.DEFAULT.withRetryInterval(Duration.ofMillis(500)).withTimeout(TIMEOUT));
         work();
         start(3);
         assertIntact();

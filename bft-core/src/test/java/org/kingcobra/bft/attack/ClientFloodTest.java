@@ -45,7 +45,13 @@ class ClientFloodTest implements TransportHandler {
         Address address = FreeAddresses.next();
         TlsContexts tls = new TlsContexts(Digest.ZERO, Identities.generate());
         var settings = new Transport.Settings(
-                "replica", List.of(Lane.ORDER_LANE), new ReplicaOptions.ConnectionLimits(120_000, 32, 32, 32), 1_024);
+                "replica",
+                List.of(Lane.ORDER_LANE),
+                ReplicaOptions.ConnectionLimits.DEFAULT
+                        .withDeadline(Duration.ofMinutes(2))
+                        .withClientsPerAddress(32)
+                        .withClients(32),
+                1_024);
         ByteString flood =
                 ByteString.copyFrom(Collections.nCopies(FRAMES, Intruder.frame(FrameKind.REQUEST, ByteString.EMPTY)));
         try (NetworkThreads threads = new NetworkThreads(64 << 20);

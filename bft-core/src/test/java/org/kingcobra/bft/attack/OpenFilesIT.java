@@ -130,7 +130,7 @@ class OpenFilesIT {
         Digest group = config.genesis().groupId();
         Process replica = start(LoneReplica.class, folder);
         // The client's first wait includes the start of the replica's JVM.
-        ClientOptions patient = ClientOptions.DEFAULT.withTimeouts(1_000, (int) AttackedGroup.TIMEOUT.toMillis());
+        ClientOptions patient = ClientOptions.DEFAULT.withTimeout(AttackedGroup.TIMEOUT);
         try (Client honest = Clients.connect(config, Identities.generate(), patient);
                 Closer closer = Closer.create()) {
             honest.awaitConnected();
@@ -162,6 +162,11 @@ class OpenFilesIT {
     void quotasStayAsTheyAreWhereTheProcessCanAffordThem() {
         assertEquals(ConnectionLimits.DEFAULT, ConnectionLimits.DEFAULT.within(65_000));
         assertEquals(ConnectionLimits.DEFAULT, ConnectionLimits.DEFAULT.within(Long.MAX_VALUE));
-        assertEquals(new ConnectionLimits(10_000, 16, 306, 306), ConnectionLimits.DEFAULT.within(900));
+        assertEquals(
+                ConnectionLimits.DEFAULT
+                        .withHandshakesPerAddress(16)
+                        .withClientsPerAddress(306)
+                        .withClients(306),
+                ConnectionLimits.DEFAULT.within(900));
     }
 }

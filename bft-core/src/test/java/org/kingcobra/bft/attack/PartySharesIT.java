@@ -60,7 +60,7 @@ class PartySharesIT {
                         FreeAddresses.next(),
                         Instant.EPOCH))
                 .toList();
-        group = new LoopbackGroup(new Consortium(cards, 3).found(GroupConfig.Rules.usual(), Map.of(), folder));
+        group = new LoopbackGroup(new Consortium(cards, 3).found(GroupConfig.Rules.defaults(), Map.of(), folder));
         closer.register(group::close);
         group.start(
                         id -> ReplicaOptions.DEFAULT.withIdentity(

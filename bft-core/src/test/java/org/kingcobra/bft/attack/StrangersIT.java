@@ -54,8 +54,11 @@ class StrangersIT {
     @BeforeAll
     void start(@TempDir Path folder) {
         config = GroupConfig.create(folder, List.of(address));
-        var limits =
-                new ReplicaOptions.ConnectionLimits((int) AttackedGroup.TIMEOUT.toMillis() * 2, QUOTA, QUOTA, QUOTA);
+        var limits = ReplicaOptions.ConnectionLimits.DEFAULT
+                .withDeadline(AttackedGroup.TIMEOUT.multipliedBy(2))
+                .withHandshakesPerAddress(QUOTA)
+                .withClientsPerAddress(QUOTA)
+                .withClients(QUOTA);
         replica = Replicas.join(config, 0, ReplicaOptions.DEFAULT.withLimits(limits), Chronicle.MOUNT);
         admin = Clients.connect(config, config.identity(GroupConfig.AUTHORITY));
         authority = new GroupAuthority(admin);

@@ -280,7 +280,7 @@ class IdempotencyServiceTest {
     @Test
     void byDefaultAnIdHoldsForADayAtTheDocumentedRate() {
         Duration day = Duration.ofHours(24);
-        long budgetBytes = ((long) GroupConfig.Rules.usual().storedMebibytesMax() << 20) / 2;
+        long budgetBytes = ((long) GroupConfig.Rules.defaults().storedMebibytesMax() << 20) / 2;
         // The budget of one second must hold that second's ids.
         group = ServiceHarness.with(
                 COUNTER,

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +79,9 @@ class DueWorkTest {
     @Test
     void anIdleGroupReadsItsClockOnceATimerIsDue() {
         AtomicLong clock = new AtomicLong(1_000_000);
-        GroupOptions options = GroupOptions.DEFAULT.withClock(clock::get).withClockPeriodMillis(1_500);
+        GroupOptions options = GroupOptions.DEFAULT
+                .withClock(() -> Instant.EPOCH.plus(clock.get(), ChronoUnit.MICROS))
+                .withClockPeriod(Duration.ofMillis(1_500));
         try (ReplicaGroup group = Replicas.embedded(1, options, meter);
                 Client client = group.client(Identities.generate())) {
             client.call(new Start(Duration.ofSeconds(1)));
@@ -94,7 +97,8 @@ class DueWorkTest {
     @Tag("full")
     void theFirstCommandAfterARestartSeesTheNewTime(@TempDir Path folder) {
         AtomicLong clock = new AtomicLong(TimeUnit.DAYS.toMicros(1));
-        GroupOptions options = GroupOptions.in(folder).withClock(clock::get);
+        GroupOptions options =
+                GroupOptions.in(folder).withClock(() -> Instant.EPOCH.plus(clock.get(), ChronoUnit.MICROS));
         for (int hours = 1; hours <= 2; hours++) {
             clock.addAndGet(TimeUnit.HOURS.toMicros(1));
             try (ReplicaGroup group = Replicas.embedded(4, options, meter);

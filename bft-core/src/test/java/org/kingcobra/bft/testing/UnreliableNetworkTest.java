@@ -30,7 +30,6 @@ import org.kingcobra.bft.CoreStatus;
 import org.kingcobra.bft.GroupClosedException;
 import org.kingcobra.bft.IndeterminateOutcomeException;
 import org.kingcobra.bft.Mount;
-import org.kingcobra.bft.NamedRequest;
 import org.kingcobra.bft.NotSentException;
 import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.Query;
@@ -95,10 +94,7 @@ class UnreliableNetworkTest {
         network.settle();
         assertEquals(settled, total());
         for (int i = 0; i < 2; i++) {
-            assertEquals(
-                    1,
-                    NamedRequest.answer(new Add(), client.retry(operation).join())
-                            .orThrow());
+            assertEquals(1, client.retry(operation, new Add()).join().orThrow());
         }
         assertEquals(1, total());
     }
@@ -191,7 +187,7 @@ class UnreliableNetworkTest {
         return attempt.exceptionallyCompose(failure -> untilAnswered(
                 client,
                 failure.getCause() instanceof IndeterminateOutcomeException unknown
-                        ? client.retry(unknown.operation()).thenApply(reply -> NamedRequest.answer(new Add(), reply))
+                        ? client.retry(unknown.operation(), new Add())
                         : client.submit(new Add())));
     }
 

@@ -110,7 +110,7 @@ public final class MqttBridgeIT {
     private Site embedded() {
         AtomicLong millis = new AtomicLong(1_800_000_000_000L);
         ReplicaGroup group = Replicas.embedded(
-                4, GroupOptions.DEFAULT.withManualClock(() -> 1_000 * millis.get()), FusionService.MOUNT);
+                4, GroupOptions.DEFAULT.withManualClock(() -> Instant.ofEpochMilli(millis.get())), FusionService.MOUNT);
         closer.register(group::close);
         group.syncClocks();
         Consumer<Instant> reach = time -> {

@@ -60,8 +60,7 @@ class InventoryUpgradeIT {
     private static final int REPLICAS = 4;
     private static final int TEA = 1_000_000;
     private static final Duration WAIT_MAX = Duration.ofMinutes(3);
-    private static final ClientOptions LONG_TIMEOUT =
-            ClientOptions.DEFAULT.withTimeouts(1_000, (int) WAIT_MAX.toMillis());
+    private static final ClientOptions LONG_TIMEOUT = ClientOptions.DEFAULT.withTimeout(WAIT_MAX);
 
     private final Path folder;
     private final Map<Integer, Process> processes = new TreeMap<>();

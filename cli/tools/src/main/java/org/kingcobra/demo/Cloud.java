@@ -51,7 +51,8 @@ public final class Cloud implements AutoCloseable {
     /** No leader fails here, so a slow machine must not be mistaken for one that did. */
     private static final int LEADER_TIMEOUT_MILLIS = 20_000;
 
-    private static final ClientOptions LONG_TIMEOUT = ClientOptions.DEFAULT.withTimeouts(5_000, 120_000);
+    private static final ClientOptions LONG_TIMEOUT =
+            ClientOptions.DEFAULT.withRetryInterval(Duration.ofSeconds(5)).withTimeout(Duration.ofMinutes(2));
 
     private final Population population;
     private final ServiceHost host;
@@ -82,7 +83,8 @@ public final class Cloud implements AutoCloseable {
                 .toList();
         GroupOptions options = GroupOptions.DEFAULT
                 .withEngine(engine.orElse(own))
-                .withSettings(GroupOptions.EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS))
+                .withSettings(
+                        GroupOptions.EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMillis(LEADER_TIMEOUT_MILLIS)))
                 .withClient(LONG_TIMEOUT)
                 .withGenesis(
                         Digest.of(ByteString.copyFromUtf8("demo " + population.seed()))

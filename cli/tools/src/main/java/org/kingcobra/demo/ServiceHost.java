@@ -2,6 +2,7 @@ package org.kingcobra.demo;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,10 @@ record ServiceHost(
 
     static ServiceHost onGroup(GroupOptions options, Mount... mounts) {
         AtomicLong micros = new AtomicLong(START_MICROS);
-        ReplicaGroup group = Replicas.embedded(Population.REPLICAS, options.withManualClock(micros::get), mounts);
+        ReplicaGroup group = Replicas.embedded(
+                Population.REPLICAS,
+                options.withManualClock(() -> Instant.EPOCH.plus(micros.get(), ChronoUnit.MICROS)),
+                mounts);
         return new ServiceHost(
                 Optional.of(group),
                 group::client,

@@ -1,9 +1,12 @@
 package org.kingcobra.sim.fault;
 
+import org.apiguardian.api.API;
+
 /**
  * The ways in which a Byzantine client misbehaves. Its signed envelopes may be executed, but the run does not wait for
  * them.
  */
+@API(status = API.Status.STABLE)
 public enum ClientFaultKind {
     /** Sends different operations under one number to different replicas. */
     CONFLICTING,

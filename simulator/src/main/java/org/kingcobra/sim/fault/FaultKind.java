@@ -1,8 +1,10 @@
 package org.kingcobra.sim.fault;
 
+import org.apiguardian.api.API;
 import org.kingcobra.sim.fault.Fault.Cases;
 
 /** The kinds of faults, and how each is read from text. */
+@API(status = API.Status.STABLE)
 public enum FaultKind {
     CRASH("crash", text -> new Fault.Crash(text.node(), text.micros(), text.occasion())),
     RESTART("restart", text -> new Fault.Restart(text.node(), text.micros(), text.constant(DiskOutcome.class))),

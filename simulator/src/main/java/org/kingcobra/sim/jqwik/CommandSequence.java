@@ -10,6 +10,7 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.statistics.Statistics;
+import org.apiguardian.api.API;
 import org.kingcobra.sim.junit.SequenceStage;
 import org.kingcobra.sim.junit.Sim;
 
@@ -33,6 +34,7 @@ import org.kingcobra.sim.junit.Sim;
  * <p>A request depends on earlier answers, so the steps are generated while the sequence runs. For the same reason the sequence shrinks
  * itself, and jqwik does not. It is not thread-safe.
  */
+@API(status = API.Status.STABLE)
 public final class CommandSequence {
     /**
      * The body of a {@code @SimTest}, as a lambda or a method reference. It is serializable only so that its method can be found, which

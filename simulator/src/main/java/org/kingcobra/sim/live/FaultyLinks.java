@@ -86,10 +86,10 @@ final class FaultyLinks implements AutoCloseable {
         OrderSettings usual = OrderSettings.DEFAULT;
         settings = usual.withBatchesUpTo(engine.batchEnvelopesMax(), engine.envelopeBytesMax())
                 .withTimersMicros(
-                        TimeUnit.MILLISECONDS.toMicros(engine.leaderTimeoutMillis()),
+                        TimeUnit.MICROSECONDS.convert(engine.leaderTimeout()),
                         usual.statusMicros(),
                         usual.idleStatusMicros())
-                .withTermMicros(TimeUnit.MILLISECONDS.toMicros(engine.leaderTermMillis()));
+                .withTermMicros(TimeUnit.MICROSECONDS.convert(engine.leaderTerm()));
     }
 
     Links around(Links direct) {

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Digest;
 
 /**
@@ -11,6 +12,7 @@ import org.kingcobra.bft.model.Digest;
  * draw from one stream does not shift another. It does not use the JDK's generators, which may change. It is not
  * thread-safe.
  */
+@API(status = API.Status.STABLE)
 public final class RandomStream {
     private static final long LN_2_IN_16_BITS = 45_426;
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;

@@ -1,9 +1,12 @@
 package org.kingcobra.sim.report;
 
+import org.apiguardian.api.API;
+
 /**
  * A coverage mark: a path of the protocol that a run has taken, or a fault that took effect. A test can demand that
  * some of its runs reach a mark.
  */
+@API(status = API.Status.STABLE)
 public enum Mark {
     DECIDED,
     /** A new leader has sent its SYNC. */

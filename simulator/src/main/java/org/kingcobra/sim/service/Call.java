@@ -1,5 +1,6 @@
 package org.kingcobra.sim.service;
 
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Requester;
 
@@ -9,6 +10,7 @@ import org.kingcobra.bft.Requester;
  * @param <Q> the class of the request
  * @param <R> the class of its answer
  */
+@API(status = API.Status.STABLE)
 public interface Call<Q, R> {
     /** The client and its party. A governed command that has its approvals comes from {@code ClientId.AUTHORITY}, without a party. */
     Requester caller();

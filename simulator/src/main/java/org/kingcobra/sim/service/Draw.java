@@ -3,6 +3,8 @@ package org.kingcobra.sim.service;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.primitives.Primitives;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -91,7 +93,17 @@ public final class Draw {
         return number;
     }
 
+    /**
+     * Returns the current agreed time, which is the time that services see.
+     *
+     * @return the agreed time, which starts at {@link Instant#EPOCH}
+     */
+    public Instant now() {
+        return Instant.EPOCH.plus(nowMicros(), ChronoUnit.MICROS);
+    }
+
     /** Agreed time, in microseconds. It begins at 0. */
+    @API(status = API.Status.INTERNAL)
     public long nowMicros() {
         return group.nowMicros();
     }

@@ -6,7 +6,6 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.kingcobra.bft.Query;
@@ -113,10 +112,9 @@ final class SequenceReport {
                 .map(timer -> text.show(timer.value()))
                 .toList();
         return new Statement(
-                String.format(Locale.ROOT, "harness.advanceTo(%,dL);", advance.epochMicros())
-                        .replace(',', '_'),
-                Instant.EPOCH.plus(advance.epochMicros(), ChronoUnit.MICROS)
-                        + (timers.isEmpty() ? "" : ", fires " + text.show(String.join(", ", timers))));
+                "harness.advanceTo(Instant.parse(\"" + Instant.EPOCH.plus(advance.epochMicros(), ChronoUnit.MICROS)
+                        + "\"));",
+                timers.isEmpty() ? "" : "fires " + text.show(String.join(", ", timers)));
     }
 
     /** It calls {@code submit} where it can, so that the case passes if the fixed service refuses a request. */

@@ -222,6 +222,7 @@ public final class ServiceSim<S> {
     }
 
     /** The workload of the simulation. Later calls of the other methods change it too. */
+    @API(status = API.Status.EXPERIMENTAL)
     public Workload workload() {
         return new ServiceWorkload(this, Size.USUAL, step -> {});
     }

@@ -1,5 +1,7 @@
 package org.kingcobra.sim.service;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import org.apiguardian.api.API;
@@ -35,6 +37,16 @@ public interface ServiceView {
     /** The clients of this schedule, without the operator. A Byzantine client may also send commands under other keys. */
     List<ClientId> clients();
 
+    /**
+     * Returns the current agreed time, which is the time that services see.
+     *
+     * @return the agreed time, which starts at {@link Instant#EPOCH}
+     */
+    default Instant now() {
+        return Instant.EPOCH.plus(nowMicros(), ChronoUnit.MICROS);
+    }
+
     /** Agreed time, in microseconds. It begins at 0. */
+    @API(status = API.Status.INTERNAL)
     long nowMicros();
 }

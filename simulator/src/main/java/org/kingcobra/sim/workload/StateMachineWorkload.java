@@ -33,23 +33,16 @@ import org.kingcobra.sim.workload.Actor.Script;
  * in order, and gives the expected replies.
  *
  * @param machine creates an instance in its first state
- * @param asks gives the operations of the clients
+ * @param generator gives the operations of the clients
  * @param alone creates the reference instance, with its invariant
  */
 public record StateMachineWorkload(
-        String name, Size size, Supplier<? extends StateMachine> machine, Asks asks, Supplier<Watched> alone)
+        String name,
+        Size size,
+        Supplier<? extends StateMachine> machine,
+        PayloadGenerator generator,
+        Supplier<Watched> alone)
         implements Workload {
-    /** The source of the clients' operations. */
-    @FunctionalInterface
-    public interface Asks {
-        /**
-         * The payload of an operation.
-         *
-         * @param number its number among the client's operations, from 0
-         */
-        ByteString payload(int client, int number, RandomStream random);
-    }
-
     /**
      * A machine and an invariant of the test's own.
      *
@@ -57,14 +50,15 @@ public record StateMachineWorkload(
      */
     public record Watched(StateMachine machine, BiConsumer<Ordered, Reply> invariant) {}
 
-    /** A workload in which clients send the payloads of {@code asks}. Another instance of the machine is its model. */
-    public StateMachineWorkload(String name, Size size, Supplier<? extends StateMachine> machine, Asks asks) {
-        this(name, size, machine, asks, () -> new Watched(machine.get(), (command, reply) -> {}));
+    /** A workload in which clients send the payloads of {@code generator}. Another instance of the machine is its model. */
+    public StateMachineWorkload(
+            String name, Size size, Supplier<? extends StateMachine> machine, PayloadGenerator generator) {
+        this(name, size, machine, generator, () -> new Watched(machine.get(), (command, reply) -> {}));
     }
 
     @Override
     public Workload sized(Size other) {
-        return new StateMachineWorkload(name, other, machine, asks, alone);
+        return new StateMachineWorkload(name, other, machine, generator, alone);
     }
 
     @Override
@@ -81,8 +75,8 @@ public record StateMachineWorkload(
                 return new Script(
                         size,
                         random,
-                        number ->
-                                new RequestedOperation(Mount.STATE_MACHINE_TAG, asks.payload(client, number, random)));
+                        number -> new RequestedOperation(
+                                Mount.STATE_MACHINE_TAG, generator.payload(client, number, random)));
             }
 
             @Override

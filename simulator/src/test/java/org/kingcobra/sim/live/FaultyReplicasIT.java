@@ -49,7 +49,7 @@ class FaultyReplicasIT {
 
     private static final int IN_FLIGHT = 16;
     private static final GroupOptions LONG_TIMEOUT =
-            GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeouts(1_000, 60_000));
+            GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(1)));
     private static final long GIVE_UP_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /** These have nothing to falsify until a leader changes or a replica catches up. */

@@ -37,7 +37,7 @@ class ReconfigurationIT {
             4,
             GroupOptions.DEFAULT
                     .withAuthority(admin.id())
-                    .withClient(ClientOptions.DEFAULT.withTimeouts(1_000, 60_000)),
+                    .withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(1))),
             Mount.of(FaultyReplicasIT.Counting::new));
     private final ReplicaGroup group = replicas.group();
     private final GroupAuthority authority = new GroupAuthority(group.client(admin), Duration.ofMinutes(2));

@@ -3,6 +3,7 @@ package org.kingcobra.sim.live;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
@@ -50,7 +51,8 @@ class RetainedEventsIT {
     @ParameterizedTest
     @EnumSource(names = {"FALSE_REPLIES", "STALE", "SILENT"})
     void aFaultyReplicaNeitherChangesNorWithholdsAnEvent(Behaviour behaviour) throws InterruptedException {
-        GroupOptions options = GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeouts(1_000, 60_000));
+        GroupOptions options =
+                GroupOptions.DEFAULT.withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(1)));
         try (FaultyReplicas faulty = FaultyReplicas.start(4, options, Services.mount(Bell::new));
                 Client client = faulty.group().client(Identities.generate());
                 EventFollower<Rang> follower = EventFollower.of(client, "bell", Rang.class)) {

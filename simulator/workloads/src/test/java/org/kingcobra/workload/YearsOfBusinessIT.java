@@ -8,6 +8,8 @@ import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -81,7 +83,9 @@ class YearsOfBusinessIT {
         ClientId root = key("root");
         group = Replicas.embedded(
                 1,
-                GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC).withManualClock(nowMicros::get),
+                GroupOptions.DEFAULT
+                        .withFolder(folder, Durability.ASYNC)
+                        .withManualClock(() -> Instant.EPOCH.plus(nowMicros.get(), ChronoUnit.MICROS)),
                 Ledger.mount(LedgerConfiguration.usual(root, 1_000_000_000_000L)),
                 FusionService.MOUNT,
                 RequestService.mount(root),

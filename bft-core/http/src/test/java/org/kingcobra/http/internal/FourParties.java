@@ -36,7 +36,7 @@ final class FourParties implements AutoCloseable {
                 .map(name -> PartyCard.sign(
                         name, Identities.wellKnown(name), voter(name), FreeAddresses.next(), Instant.now()))
                 .toList();
-        config = new Consortium(cards, 3).found(GroupConfig.Rules.usual(), Map.of(), folder);
+        config = new Consortium(cards, 3).found(GroupConfig.Rules.defaults(), Map.of(), folder);
         group = new LoopbackGroup(config)
                 .start(id -> ReplicaOptions.DEFAULT.withIdentity(voter(NAMES.get(id))), Notes.mounts());
     }

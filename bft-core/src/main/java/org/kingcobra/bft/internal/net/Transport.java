@@ -403,7 +403,9 @@ public final class Transport implements AutoCloseable {
         later(this::tick, TICK_MILLIS);
         Instant now = tls.now();
         quotas.tick();
-        List.copyOf(connections).forEach(connection -> connection.tick(now, settings.limits.deadlineMillis()));
+        List.copyOf(connections)
+                .forEach(connection ->
+                        connection.tick(now, settings.limits.deadline().toMillis()));
         links.values().forEach(link -> link.tick(now));
         if (++ticks % TICKS_PER_SECOND == 0) {
             ByteString heartbeat = handler.heartbeat();

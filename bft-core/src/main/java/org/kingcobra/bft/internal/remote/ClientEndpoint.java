@@ -143,7 +143,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
                 !config.genesis().replicas().contains(identity.id())
                         && !config.genesis().standbys().contains(identity.id()),
                 "expected an identity that is no replica of the group");
-        ClientEndpoint endpoint = start(config, identity, Lane.CLIENT_LANE, Duration.ofMillis(options.timeoutMillis()));
+        ClientEndpoint endpoint = start(config, identity, Lane.CLIENT_LANE, options.timeout());
         GroupClient client = endpoint.open(identity, options, endpoint.threads.budget(), endpoint.session);
         endpoint.refreshNumber();
         return client;

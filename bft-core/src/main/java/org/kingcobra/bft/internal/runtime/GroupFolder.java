@@ -172,13 +172,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
      */
     static GroupConfig.Rules rules(Path folder, EngineSettings settings) {
         GroupConfig.Rules rules = readRules(folder);
-        EngineSettings first = new EngineSettings(
-                settings.leaderTimeoutMillis(),
-                rules.batchEnvelopesMax(),
-                rules.envelopeBytesMax(),
-                settings.formatVersion(),
-                settings.confirmedEpochMicros(),
-                settings.leaderTermMillis());
+        EngineSettings first = settings.withBatchEnvelopesMax(rules.batchEnvelopesMax())
+                .withEnvelopeBytesMax(rules.envelopeBytesMax());
         if (!first.equals(settings)) {
             throw new GroupStartException(
                     "expected the limits of the group's first start, " + first + ", got " + settings);

@@ -183,10 +183,12 @@ public final class Relay {
         }
 
         Optional<List<ByteString>> run(CallScope scope) throws DeclinedException, InterruptedException {
-            long left = options.timeoutMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - scope.startNanos());
+            long left = options.timeout().toMillis()
+                    - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - scope.startNanos());
             long copiesBytes =
                     (long) io.configuration().size().n() * envelope.bytes().size();
-            long roundMillis = options.retryMillis() + TimeUnit.MICROSECONDS.toMillis(Body.transitMicros(copiesBytes));
+            long roundMillis = options.retryInterval().toMillis()
+                    + TimeUnit.MICROSECONDS.toMillis(Body.transitMicros(copiesBytes));
             while (left > 0 && state.receipt().isEmpty() && state.refusal().isEmpty()) {
                 round(Math.min(left, roundMillis));
                 left -= roundMillis;

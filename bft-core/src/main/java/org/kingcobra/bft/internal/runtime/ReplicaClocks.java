@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ import org.kingcobra.bft.internal.execution.CoreCommands;
 import org.kingcobra.bft.internal.order.TimeFreshness;
 import org.kingcobra.bft.internal.replica.ClockSchedule;
 import org.kingcobra.bft.internal.replica.ClockSchedule.StateTime;
+import org.kingcobra.bft.internal.util.EpochMicros;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,13 +64,14 @@ public final class ReplicaClocks {
 
     public ReplicaClocks(List<? extends ReplicaHandle> replicas, GroupOptions options) {
         this.replicas = replicas;
-        this.clock = options.clock();
-        this.confirmedMicros = options.settings().confirmedEpochMicros();
+        InstantSource source = options.clock();
+        this.clock = () -> EpochMicros.of(source.instant());
+        this.confirmedMicros = EpochMicros.of(options.settings().confirmedTime());
         this.isInFolder = options.folder().isPresent();
-        this.periodNanos = TimeUnit.MILLISECONDS.toNanos(options.clockPeriodMillis());
+        this.periodNanos = options.clockPeriod().toNanos();
         this.schedule = new ClockSchedule(periodMicros(), micros(lastReportNanos));
         long leaderTimeoutMicros =
-                TimeUnit.MILLISECONDS.toMicros(options.settings().leaderTimeoutMillis());
+                TimeUnit.MICROSECONDS.convert(options.settings().leaderTimeout());
         this.freshness = new TimeFreshness(() -> leaderTimeoutMicros);
     }
 
@@ -210,7 +213,7 @@ public final class ReplicaClocks {
 
     /** A new group has no time to compare with. If it lasts beyond this process, the machine's clock checks the program's. */
     private long firstKnownMicros(long readingMicros) {
-        return isInFolder ? GroupOptions.DEFAULT.clock().getAsLong() : readingMicros;
+        return isInFolder ? EpochMicros.of(GroupOptions.DEFAULT.clock().instant()) : readingMicros;
     }
 
     private synchronized void logChange(Standing now, long readingMicros, long knownMicros) {
@@ -226,7 +229,7 @@ public final class ReplicaClocks {
                             : "A jump of more than " + EngineSettings.CLOCK_JUMP_DAYS_MAX
                                     + " days cannot be undone, so the reading is withheld."
                                     + " Correct the clock, or confirm today's date with 'kingcobra replica --confirm-date' or"
-                                    + " EngineSettings.withConfirmedEpochMicros");
+                                    + " EngineSettings.withConfirmedTime");
             if (standing != now) {
                 LOG.warn("{}", problem);
             }

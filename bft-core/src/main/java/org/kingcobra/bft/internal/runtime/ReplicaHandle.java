@@ -16,13 +16,9 @@ import org.kingcobra.bft.model.Limits;
 /** A replica of any engine, as its group and its clock see it. All methods are thread-safe. */
 public interface ReplicaHandle {
     /** The options of a replica's own client. The group accepts only small envelopes from a replica. */
-    ClientOptions OWN_CLIENT = new ClientOptions(
-            ClientOptions.DEFAULT.envelopesInFlight(),
-            Limits.REPLICA_ENVELOPE_OPERATIONS_MAX,
-            Limits.REPLICA_ENVELOPE_BYTES_MAX - Limits.ENVELOPE_OVERHEAD_BYTES,
-            0,
-            ClientOptions.DEFAULT.retryMillis(),
-            ClientOptions.DEFAULT.timeoutMillis());
+    ClientOptions OWN_CLIENT = ClientOptions.DEFAULT
+            .withEnvelopeOperations(Limits.REPLICA_ENVELOPE_OPERATIONS_MAX)
+            .withEnvelopeBytes(Limits.REPLICA_ENVELOPE_BYTES_MAX - Limits.ENVELOPE_OVERHEAD_BYTES);
 
     /** A replica's group, id and key. */
     record Self(Genesis genesis, int replicaId, Identity identity) {}

@@ -84,10 +84,10 @@ public record ReplicaSetup(
                         Math.min(defaults.pendingEnvelopesMax(), limits.pendingBytesMax() / RequestPool.ENVELOPE_BYTES))
                 .withBatchesUpTo(rules.batchEnvelopesMax(), rules.envelopeBytesMax())
                 .withTimersMicros(
-                        TimeUnit.MILLISECONDS.toMicros(settings.leaderTimeoutMillis()),
+                        TimeUnit.MICROSECONDS.convert(settings.leaderTimeout()),
                         defaults.statusMicros(),
                         defaults.idleStatusMicros())
-                .withTermMicros(TimeUnit.MILLISECONDS.toMicros(settings.leaderTermMillis()));
+                .withTermMicros(TimeUnit.MICROSECONDS.convert(settings.leaderTerm()));
     }
 
     /** The rules of an embedded group. A group in a folder keeps those of its first start. */

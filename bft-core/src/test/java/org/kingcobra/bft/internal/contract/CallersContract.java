@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -89,7 +90,7 @@ abstract class CallersContract extends FaultyReplicaContract {
 
     @Test
     void aCallbackMayWaitForAnAnswerThatComesWithItsOwn() {
-        ClientOptions together = ClientOptions.DEFAULT.withLingerMicros(100_000);
+        ClientOptions together = ClientOptions.DEFAULT.withLinger(Duration.ofMillis(100));
         try (ContractGroup contract = start(engine().withClient(together));
                 Client client = contract.client()) {
             CompletableFuture<Reply> one = client.submit(Chronicle.TAG, Chronicle.line("one"));
@@ -121,7 +122,7 @@ abstract class CallersContract extends FaultyReplicaContract {
     @Test
     void aCallerInterruptedBeforeSendingLearnsThatNothingWasSent() throws InterruptedException {
         Gate gate = new Gate();
-        ClientOptions oneByOne = ClientOptions.DEFAULT.withEnvelopes(1, 1);
+        ClientOptions oneByOne = ClientOptions.DEFAULT.withEnvelopesInFlight(1).withEnvelopeOperations(1);
         try (ContractGroup contract = start(engine().withClient(oneByOne), gate);
                 Client client = contract.client()) {
             gate.shut.set(true);

@@ -2,6 +2,8 @@ package org.kingcobra.bft.internal.contract;
 
 import com.google.protobuf.ByteString;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,8 +49,11 @@ public final class ContractGroup implements AutoCloseable {
                 : options.withGenesis(
                         Identities.nonce(),
                         IntStream.range(0, n).mapToObj(ContractGroup::replica).toList());
-        group = (LocalGroup<?>)
-                GroupLauncher.embedded(n, known.withManualClock(clockMicros::get), links, Chronicle.MOUNT);
+        group = (LocalGroup<?>) GroupLauncher.embedded(
+                n,
+                known.withManualClock(() -> Instant.EPOCH.plus(clockMicros.get(), ChronoUnit.MICROS)),
+                links,
+                Chronicle.MOUNT);
     }
 
     public static Identity replica(int replicaId) {

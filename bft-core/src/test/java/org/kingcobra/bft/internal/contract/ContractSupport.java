@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -32,7 +33,8 @@ import org.kingcobra.bft.state.MalformedStateException;
 public abstract class ContractSupport {
     public static final int CLIENTS = 8;
     public static final int OPERATIONS = 60;
-    public static final ClientOptions IMPATIENT = ClientOptions.DEFAULT.withTimeouts(20, 20_000);
+    public static final ClientOptions IMPATIENT =
+            ClientOptions.DEFAULT.withRetryInterval(Duration.ofMillis(20)).withTimeout(Duration.ofSeconds(20));
 
     /** Options that name the engine. */
     protected abstract GroupOptions engine();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -77,7 +78,8 @@ public abstract class ReplicaGroupContract extends CallersContract {
 
     @Test
     void impatientRetriesActOnce() {
-        try (ContractGroup contract = start(engine().withClient(IMPATIENT.withTimeouts(1, 20_000)))) {
+        try (ContractGroup contract = start(engine().withClient(
+                        IMPATIENT.withRetryInterval(Duration.ofMillis(1)).withTimeout(Duration.ofSeconds(20))))) {
             List<CompletableFuture<Reply>> replies = load(contract, 2);
             ContractGroup.awaitAll(replies);
             assertOneHistory(contract, 2 * OPERATIONS);
@@ -140,7 +142,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
 
     /** Guarantee: one crash. Without it, a client learns that the outcome is indeterminate. */
     private void crashUnderLoad(int replica) {
-        ClientOptions client = IMPATIENT.withEnvelopes(2, 4);
+        ClientOptions client = IMPATIENT.withEnvelopesInFlight(2).withEnvelopeOperations(4);
         try (ContractGroup contract = start(engine().withClient(client))) {
             boolean promised = contract.group.guarantees().crashes() >= 1;
             if (!promised) {
@@ -168,7 +170,7 @@ public abstract class ReplicaGroupContract extends CallersContract {
     @Test
     void aGroupThatHasStoppedSaysSoAtOnceAndWhy() {
         List<ReplicaStop> stops = new CopyOnWriteArrayList<>();
-        ClientOptions patient = ClientOptions.DEFAULT.withTimeouts(1_000, 600_000);
+        ClientOptions patient = ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(10));
         try (ContractGroup contract = start(engine().withClient(patient));
                 Client client = contract.client()) {
             contract.group.onStop(stops::add);

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,7 @@ import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.Replicas;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.StateMachine;
+import org.kingcobra.bft.internal.util.EpochMicros;
 
 /** Agreed time never goes back, so a large jump needs consent. */
 class ClockJumpTest {
@@ -52,8 +55,9 @@ class ClockJumpTest {
     private ReplicaGroup start(int replicas, GroupOptions options, long confirmedMicros) {
         return Replicas.embedded(
                 replicas,
-                options.withManualClock(clock::get)
-                        .withSettings(EngineSettings.DEFAULT.withConfirmedEpochMicros(confirmedMicros)),
+                options.withManualClock(() -> Instant.EPOCH.plus(clock.get(), ChronoUnit.MICROS))
+                        .withSettings(EngineSettings.DEFAULT.withConfirmedTime(
+                                Instant.EPOCH.plus(confirmedMicros, ChronoUnit.MICROS))),
                 Mount.of(TimeOfDay::new));
     }
 
@@ -86,7 +90,7 @@ class ClockJumpTest {
 
     @Test
     void theFirstStartInAFolderComparesTheProgramsClockWithTheMachines(@TempDir Path folder) {
-        long before = GroupOptions.DEFAULT.clock().getAsLong();
+        long before = EpochMicros.of(GroupOptions.DEFAULT.clock().instant());
         long agreed = startAt(folder, before + YEAR_MICROS, 0);
         assertTrue(agreed >= before && agreed < before + DAY_MICROS, () -> before + " became " + agreed);
     }

@@ -33,7 +33,7 @@ class ConvictionsIT {
     private static final Identity ADMIN = Identities.generate();
     private static final GroupOptions OPTIONS = GroupOptions.DEFAULT
             .withAuthority(ADMIN.id())
-            .withClient(ClientOptions.DEFAULT.withTimeouts(1_000, 60_000));
+            .withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(1)));
 
     /** A command lists the ids of the replicas that answer it wrongly. A replica knows its id by its thread. */
     private static final Mount FLAKY = new Mount(Mount.STATE_MACHINE_TAG, "flaky", space -> (command, context) -> {
@@ -118,7 +118,8 @@ class ConvictionsIT {
     @Test
     void aGroupThatSplitsInHalvesKeepsOneLeader() {
         // Without a quorum for a checkpoint the log ends. Small envelopes give it its greatest length.
-        GroupOptions options = OPTIONS.withStandbys(1).withSettings(new EngineSettings(1_000, 400, 64 << 10));
+        GroupOptions options =
+                OPTIONS.withStandbys(1).withSettings(EngineSettings.DEFAULT.withEnvelopeBytesMax(64 << 10));
         try (ReplicaGroup group = Replicas.embedded(4, options, FLAKY);
                 Client alice = group.client(Identities.generate())) {
             alice.execute("23");

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -87,9 +90,11 @@ class EmbeddedGroupTest {
         AtomicBoolean stuck = new AtomicBoolean();
         CountDownLatch end = new CountDownLatch(1);
         GroupOptions options = GroupOptions.DEFAULT
-                .withClock(() -> stuck.get() ? awaitForever(end) : 1)
-                .withClockPeriodMillis(1)
-                .withClient(ClientOptions.DEFAULT.withTimeouts(10, 100));
+                .withClock(() -> Instant.EPOCH.plus(stuck.get() ? awaitForever(end) : 1, ChronoUnit.MICROS))
+                .withClockPeriod(Duration.ofMillis(1))
+                .withClient(ClientOptions.DEFAULT
+                        .withRetryInterval(Duration.ofMillis(10))
+                        .withTimeout(Duration.ofMillis(100)));
         var silent = FaultyAnswers.links((replica, leaf) -> stuck.get() ? ByteString.EMPTY : leaf);
         try (ReplicaGroup group = GroupLauncher.embedded(1, options, silent, Mount.of(Counter::new));
                 Client client = group.client(Identities.generate())) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -74,7 +75,7 @@ class ReceiptGatheringTest {
 
     @Test
     void aReceiptShowsNoOtherOperationOfItsClient() {
-        ClientOptions lingering = ClientOptions.DEFAULT.withLingerMicros(100_000);
+        ClientOptions lingering = ClientOptions.DEFAULT.withLinger(Duration.ofMillis(100));
         try (ContractGroup contract = new ContractGroup(4, GroupOptions.DEFAULT.withClient(lingering));
                 Client client = contract.client()) {
             CompletableFuture<Reply> secret = client.submit(Chronicle.TAG, Chronicle.line("secret"));
@@ -98,7 +99,11 @@ class ReceiptGatheringTest {
                         && sent.getAndIncrement(replica) < 2
                 ? ByteString.EMPTY
                 : leaf;
-        try (ContractGroup contract = group(ClientOptions.DEFAULT.withTimeouts(3_000, 3_000), losing);
+        try (ContractGroup contract = group(
+                        ClientOptions.DEFAULT
+                                .withRetryInterval(Duration.ofSeconds(3))
+                                .withTimeout(Duration.ofSeconds(3)),
+                        losing);
                 Client client = contract.group.client(alice)) {
             NoReceiptException thrown = assertThrows(
                     NoReceiptException.class, () -> client.receipt(Chronicle.TAG, Chronicle.line("first")));

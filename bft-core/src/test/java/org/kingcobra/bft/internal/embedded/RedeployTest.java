@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -71,7 +72,7 @@ class RedeployTest {
     private GroupOptions in(String name) {
         return GroupOptions.in(folder.resolve(name))
                 .withSettings(GroupOptions.EngineSettings.DEFAULT.withEnvelopeBytesMax(16 << 20))
-                .withClockPeriodMillis(0);
+                .withClockPeriod(Duration.ZERO);
     }
 
     private static long balanceAfter(GroupOptions options, Mount release, ChargeFee... fees) {
@@ -152,7 +153,7 @@ class RedeployTest {
         Mount wallet = release(20, true);
         Identity next = Identities.wellKnown("next admin");
         GroupOptions options = in("group").withAuthority(ADMIN.id());
-        try (ReplicaGroup group = Replicas.embedded(4, options.withClockPeriodMillis(50), wallet)) {
+        try (ReplicaGroup group = Replicas.embedded(4, options.withClockPeriod(Duration.ofMillis(50)), wallet)) {
             GroupAuthority authority = new GroupAuthority(group.client(ADMIN));
             assertEquals(101, authority.call(new Refund(1)));
             assertThrows(UnsupportedOperationException.class, () -> authority.remove(3, /* mayLowerF= */ true));

@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.embedded;
 import com.google.protobuf.ByteString;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,7 @@ public final class Soak {
     private static final int MARGIN_COMMANDS = 160;
 
     /** No leader fails here, so a slow machine must not be mistaken for one that did. */
-    private static final EngineSettings LONG_TIMEOUT = EngineSettings.DEFAULT.withLeaderTimeoutMillis(60_000);
+    private static final EngineSettings LONG_TIMEOUT = EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMinutes(1));
 
     /** A replica remembers up to 16,384 envelopes, and 4 MiB of answers. The heap can be level only once those are full. */
     private static final int WARM_UP_ENVELOPES = 20_000;
@@ -51,8 +52,10 @@ public final class Soak {
         long interval = Long.parseLong(arguments[1]);
         int perEnvelope = Integer.parseInt(arguments[2]);
         int bytes = Integer.parseInt(arguments[3]);
-        ClientOptions options =
-                ClientOptions.DEFAULT.withEnvelopes(8, perEnvelope).withTimeouts(1_000, 600_000);
+        ClientOptions options = ClientOptions.DEFAULT
+                .withEnvelopesInFlight(8)
+                .withEnvelopeOperations(perEnvelope)
+                .withTimeout(Duration.ofMinutes(10));
         long first = 0;
         try (ReplicaGroup group = Replicas.embedded(
                 4, GroupOptions.DEFAULT.withClient(options).withSettings(LONG_TIMEOUT), Mount.of(Counter::new))) {

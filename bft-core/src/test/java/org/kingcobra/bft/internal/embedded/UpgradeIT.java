@@ -194,7 +194,8 @@ class UpgradeIT {
 
     @Test
     void servicesWhoseAnnouncementFitsNoEnvelopeAreRefusedAtTheStart() {
-        GroupOptions small = GroupOptions.DEFAULT.withSettings(new GroupOptions.EngineSettings(1_000, 10, 1_024));
+        GroupOptions small = GroupOptions.DEFAULT.withSettings(
+                GroupOptions.EngineSettings.DEFAULT.withBatchEnvelopesMax(10).withEnvelopeBytesMax(1_024));
         Mount wordy = new Mount(Shop.TAG, "shop" + "s".repeat(1_024), OLD.factory());
         assertRefused(
                 "raise envelopeBytesMax",

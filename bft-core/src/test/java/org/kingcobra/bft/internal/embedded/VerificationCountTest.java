@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -29,8 +30,10 @@ class VerificationCountTest {
     /** One PROPOSE, and at most a WRITE, an ACCEPT and a reply of each replica. */
     private static final int SIGNATURES_PER_BATCH = 13;
 
-    private static final ClientOptions ONE_OPERATION_PER_ENVELOPE = new ClientOptions(
-            64, 1, ClientOptions.DEFAULT.envelopeBytes(), 0, 60_000, ClientOptions.DEFAULT.timeoutMillis());
+    private static final ClientOptions ONE_OPERATION_PER_ENVELOPE = ClientOptions.DEFAULT
+            .withEnvelopesInFlight(64)
+            .withEnvelopeOperations(1)
+            .withRetryInterval(Duration.ofMinutes(1));
 
     @Test
     void anEmbeddedGroupVerifiesAnEnvelopeOnceAndItsReplayVerifiesNone(@TempDir Path folder) {

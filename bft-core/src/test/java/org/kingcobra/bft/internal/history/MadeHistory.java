@@ -55,7 +55,7 @@ final class MadeHistory {
     }
 
     private static GroupConfig founded() {
-        GroupConfig.Rules rules = GroupConfig.Rules.usual();
+        GroupConfig.Rules rules = GroupConfig.Rules.defaults();
         Genesis genesis = new Genesis(rules.commitIn(Digest.ZERO.bytes()), keys(RETIRED));
         return new GroupConfig(
                 genesis,

@@ -72,7 +72,14 @@ class TransportIT {
                     threads,
                     new TlsContexts(GROUP, identity, () -> now, provider),
                     new Transport.Settings(
-                            "side", List.of(Lane.ORDER_LANE), new ConnectionLimits(600_000, 8, 8, 8), 1 << 10),
+                            "side",
+                            List.of(Lane.ORDER_LANE),
+                            ConnectionLimits.DEFAULT
+                                    .withDeadline(Duration.ofMinutes(10))
+                                    .withHandshakesPerAddress(8)
+                                    .withClientsPerAddress(8)
+                                    .withClients(8),
+                            1 << 10),
                     this);
             opened.add(transport);
             transport.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), address.port()));

@@ -110,9 +110,17 @@ class BackupsIT {
             assertEquals(40, append(next.client(ALICE), "in the new group"));
             assertEquals("line 39", next.lines(3, 41).get(39));
             try (Client stranger = Clients.connect(
-                            next.config, Identities.generate(), ClientOptions.DEFAULT.withTimeouts(500, 2_000));
-                    Client ofOldGroup =
-                            Clients.connect(group.config, ALICE, ClientOptions.DEFAULT.withTimeouts(500, 1_000))) {
+                            next.config,
+                            Identities.generate(),
+                            ClientOptions.DEFAULT
+                                    .withRetryInterval(Duration.ofMillis(500))
+                                    .withTimeout(Duration.ofSeconds(2)));
+                    Client ofOldGroup = Clients.connect(
+                            group.config,
+                            ALICE,
+                            ClientOptions.DEFAULT
+                                    .withRetryInterval(Duration.ofMillis(500))
+                                    .withTimeout(Duration.ofSeconds(1)))) {
                 assertThrows(ClientException.class, stranger::awaitConnected);
                 assertThrows(ClientException.class, ofOldGroup::awaitConnected);
             }

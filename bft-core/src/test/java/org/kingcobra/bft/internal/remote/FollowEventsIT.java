@@ -225,8 +225,12 @@ class FollowEventsIT {
             Client writer = group.client(WRITER);
             writer.call(new Write("before"));
             EventFollower<Written> follower;
-            try (Client reader =
-                    Clients.connect(group.config, READER, ClientOptions.DEFAULT.withTimeouts(250, 1_000))) {
+            try (Client reader = Clients.connect(
+                    group.config,
+                    READER,
+                    ClientOptions.DEFAULT
+                            .withRetryInterval(Duration.ofMillis(250))
+                            .withTimeout(Duration.ofSeconds(1)))) {
                 follower = EventFollower.of(withoutPushes(reader, reads), Diary.NAME, Written.class);
                 assertEquals(List.of("before"), texts(follower.next()));
                 group.crash(0, 1, 2, 3);

@@ -10,6 +10,7 @@ import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -42,7 +43,8 @@ import org.kingcobra.testing.LoopbackGroup;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class HistoriesIT {
     private static final Identity ALICE = Identities.wellKnown("alice");
-    private static final ClientOptions IMPATIENT = ClientOptions.DEFAULT.withTimeouts(500, 1_500);
+    private static final ClientOptions IMPATIENT =
+            ClientOptions.DEFAULT.withRetryInterval(Duration.ofMillis(500)).withTimeout(Duration.ofMillis(1_500));
 
     private final Path folder;
     private final ChronicleGroup group;

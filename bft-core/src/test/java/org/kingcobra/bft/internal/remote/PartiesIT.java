@@ -55,7 +55,7 @@ import org.kingcobra.testing.FreeAddresses;
 /** Four parties over TLS. Two of them cheat, and one of those with its replica too. */
 class PartiesIT {
     private static final List<String> NAMES = List.of("a", "b", "c", "d");
-    private static final GroupConfig.Rules RULES = GroupConfig.Rules.usual();
+    private static final GroupConfig.Rules RULES = GroupConfig.Rules.defaults();
     private static final Mount IDS = IdempotencyService.mount();
 
     private Path folder;
@@ -128,7 +128,9 @@ class PartiesIT {
         group = start(
                 cards("few-").found(RULES, Map.of(), folder),
                 "few-",
-                ReplicaOptions.DEFAULT.withLimits(new ReplicaOptions.ConnectionLimits(10_000, 32, 6, 6)));
+                ReplicaOptions.DEFAULT.withLimits(ReplicaOptions.ConnectionLimits.DEFAULT
+                        .withClientsPerAddress(6)
+                        .withClients(6)));
         party("a").permit(key("clerk"));
         GroupAuthority hostile = party("d");
         for (int i = 0; i < 4; i++) {

@@ -10,6 +10,7 @@ import static org.kingcobra.bft.internal.remote.ChronicleGroup.await;
 
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,7 @@ class RemoteClientIT {
 
     @Test
     void impatientClientsSeeOneOrderAndActOnceWhileCertificatesAreRenewed() {
-        ClientOptions impatient = LoopbackGroup.PATIENT.withTimeouts(20, LoopbackGroup.PATIENT.timeoutMillis());
+        ClientOptions impatient = LoopbackGroup.PATIENT.withRetryInterval(Duration.ofMillis(20));
         try (Client one = Clients.connect(group.config, Identities.generate(), impatient);
                 Client other = group.client(Identities.generate())) {
             List<CompletableFuture<Reply>> replies = new ArrayList<>();
@@ -108,7 +109,10 @@ class RemoteClientIT {
                 .toList();
         others.forEach(
                 other -> other.subscribe("linked to all replicas", event -> {}).close());
-        try (Client extra = Clients.connect(group.config, alice, ClientOptions.DEFAULT.withTimeouts(100, 500))) {
+        try (Client extra = Clients.connect(
+                group.config,
+                alice,
+                ClientOptions.DEFAULT.withRetryInterval(Duration.ofMillis(100)).withTimeout(Duration.ofMillis(500)))) {
             await(() -> assertThrows(NotSentException.class, () -> append(extra, "too many"))
                     .toString()
                     .contains("this key has 64 connected instances"));
@@ -191,7 +195,10 @@ class RemoteClientIT {
     @Test
     void withoutAQuorumNothingIsSent() {
         GroupConfig cut = group.config.withAddress(0, FreeAddresses.next()).withAddress(1, FreeAddresses.next());
-        Client client = Clients.connect(cut, Identities.generate(), ClientOptions.DEFAULT.withTimeouts(100, 500));
+        Client client = Clients.connect(
+                cut,
+                Identities.generate(),
+                ClientOptions.DEFAULT.withRetryInterval(Duration.ofMillis(100)).withTimeout(Duration.ofMillis(500)));
         CompletableFuture<Reply> waiting;
         try (client) {
             String message = assertThrows(NotSentException.class, () -> append(client, "unsent"))

@@ -14,6 +14,7 @@ import org.kingcobra.bft.Identities;
 import org.kingcobra.bft.ReplicaMetrics.Level;
 import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.internal.contract.Chronicle;
+import org.kingcobra.bft.internal.util.EpochMicros;
 
 class TimeAfterOutageIT {
     @Test
@@ -23,7 +24,7 @@ class TimeAfterOutageIT {
             Client client = group.client(Identities.generate());
             append(client, "before");
             group.crash(2, 3);
-            long lostMicros = GroupOptions.DEFAULT.clock().getAsLong();
+            long lostMicros = EpochMicros.of(GroupOptions.DEFAULT.clock().instant());
             await(() -> group.server(0).metrics().level(Level.CLOCK_OFFSET_SECONDS) >= 8);
 
             CompletableFuture<Reply> answer = client.submit(Chronicle.TAG, Chronicle.time());

@@ -328,7 +328,8 @@ class GroupClientAnswersTest {
 
     @Test
     void aFullWindowLeavesANumberForARecall() throws InvalidProtocolBufferException {
-        client = open(ClientOptions.DEFAULT.withEnvelopes(4, Limits.ENVELOPE_OPERATIONS_MAX));
+        client = open(
+                ClientOptions.DEFAULT.withEnvelopesInFlight(4).withEnvelopeOperations(Limits.ENVELOPE_OPERATIONS_MAX));
         var unused = submit();
         for (int i = 0; i < 2 * Limits.WINDOW_OPERATIONS; i++) {
             unused = client.submit(1, ByteString.EMPTY);

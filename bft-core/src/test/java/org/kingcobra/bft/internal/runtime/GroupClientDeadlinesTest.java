@@ -38,8 +38,10 @@ import org.kingcobra.bft.model.Limits;
 class GroupClientDeadlinesTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
     private static final Duration TIMEOUT = Duration.ofHours(1);
-    private static final ClientOptions OPTIONS =
-            ClientOptions.DEFAULT.withEnvelopes(1, 4).withTimeout(TIMEOUT);
+    private static final ClientOptions OPTIONS = ClientOptions.DEFAULT
+            .withEnvelopesInFlight(1)
+            .withEnvelopeOperations(4)
+            .withTimeout(TIMEOUT);
     private static final long BUDGET_BYTES = 1 << 20;
 
     record Pay() implements Command<Long> {}

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -38,7 +39,12 @@ class GroupClientNoticesTest {
 
     private GroupClient open(ClientOptions options) {
         return group.client(
-                options.withEnvelopes(4, 1).withTimeouts(600_000, 600_000), ALICE, new MemoryBudget(1 << 20));
+                options.withEnvelopesInFlight(4)
+                        .withEnvelopeOperations(1)
+                        .withRetryInterval(Duration.ofMinutes(10))
+                        .withTimeout(Duration.ofMinutes(10)),
+                ALICE,
+                new MemoryBudget(1 << 20));
     }
 
     private List<CompletableFuture<Reply>> submit(int count) {

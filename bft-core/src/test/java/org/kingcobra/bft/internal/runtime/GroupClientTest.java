@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,11 @@ class GroupClientTest {
     private static final int RECALL_NUMBERS = 256;
 
     private static final Identity ALICE = Identities.wellKnown("alice");
-    private static final ClientOptions OPTIONS = new ClientOptions(2, 4, 1_000, 0, 1_000, 10_000);
+    private static final ClientOptions OPTIONS = ClientOptions.DEFAULT
+            .withEnvelopesInFlight(2)
+            .withEnvelopeOperations(4)
+            .withEnvelopeBytes(1_000)
+            .withTimeout(Duration.ofSeconds(10));
 
     private static final Reply AHEAD = Reply.refused(CoreStatus.AHEAD);
 
@@ -45,7 +50,7 @@ class GroupClientTest {
 
     @Test
     void operationsThatLingerTravelInOneEnvelope() {
-        GroupClient client = client(OPTIONS.withLingerMicros(100));
+        GroupClient client = client(OPTIONS.withLinger(Duration.ofNanos(100_000)));
         submit(client, 3);
         assertEquals(0, group.submitted.size());
         assertEquals(1, group.timers.size());
@@ -55,7 +60,7 @@ class GroupClientTest {
 
     @Test
     void aFullEnvelopeLeavesWithoutLingering() {
-        GroupClient client = client(OPTIONS.withLingerMicros(100));
+        GroupClient client = client(OPTIONS.withLinger(Duration.ofNanos(100_000)));
         submit(client, 4);
         assertEquals(List.of(4), sizes());
     }
@@ -122,7 +127,12 @@ class GroupClientTest {
     @Test
     void nothingLeavesBeyondTheWindowUntilTheFloorRises() {
         int full = Limits.ENVELOPE_OPERATIONS_MAX;
-        GroupClient client = client(new ClientOptions(10, full, Limits.ENVELOPE_BYTES_MAX / 2, 1, 1_000, 10_000));
+        GroupClient client = client(ClientOptions.DEFAULT
+                .withEnvelopesInFlight(10)
+                .withEnvelopeOperations(full)
+                .withEnvelopeBytes(Limits.ENVELOPE_BYTES_MAX / 2)
+                .withLinger(Duration.ofNanos(1_000))
+                .withTimeout(Duration.ofSeconds(10)));
         submit(client, 2 * full + 1);
         group.timers.get(0).run();
         assertEquals(List.of(full, full - RECALL_NUMBERS), sizes());
@@ -133,7 +143,12 @@ class GroupClientTest {
     @Test
     void operationsThatWereGivenUpDoNotBlockTheWindow() {
         int full = Limits.ENVELOPE_OPERATIONS_MAX;
-        GroupClient client = client(new ClientOptions(10, full, Limits.ENVELOPE_BYTES_MAX / 2, 1, 1_000, 10_000));
+        GroupClient client = client(ClientOptions.DEFAULT
+                .withEnvelopesInFlight(10)
+                .withEnvelopeOperations(full)
+                .withEnvelopeBytes(Limits.ENVELOPE_BYTES_MAX / 2)
+                .withLinger(Duration.ofNanos(1_000))
+                .withTimeout(Duration.ofSeconds(10)));
         List<CompletableFuture<Reply>> replies = submit(client, 2 * full + 1);
         group.timers.get(0).run();
         client.onTimer(after(10_001));
@@ -171,7 +186,7 @@ class GroupClientTest {
 
     @Test
     void allOperationsOfAnIndeterminateEnvelopeCanBeRetried() {
-        GroupClient client = client(OPTIONS.withLingerMicros(1));
+        GroupClient client = client(OPTIONS.withLinger(Duration.ofNanos(1_000)));
         List<CompletableFuture<Reply>> replies = submit(client, 4);
         List<OperationId> operations = new ArrayList<>();
         client.onTimer(after(10_001));
@@ -217,7 +232,7 @@ class GroupClientTest {
 
     @Test
     void tooFewResultsEvenIfMoreThanFReplicasSignThemBreakNothing() {
-        GroupClient client = client(OPTIONS.withLingerMicros(1));
+        GroupClient client = client(OPTIONS.withLinger(Duration.ofNanos(1_000)));
         List<CompletableFuture<Reply>> replies = submit(client, 4);
         answer(client, 1, "only one");
         replies.forEach(reply -> assertInstanceOf(NoQuorumReplyException.class, failureOf(reply)));
@@ -228,7 +243,7 @@ class GroupClientTest {
 
     @Test
     void operationsWhoseResultsDidNotFitAreResentUnderTheirOwnNumbers() {
-        GroupClient client = client(OPTIONS.withLingerMicros(1));
+        GroupClient client = client(OPTIONS.withLinger(Duration.ofNanos(1_000)));
         List<CompletableFuture<Reply>> replies = submit(client, 4);
         ByteString answer = Replies.reply(ALICE.id(), 1, Reply.done("a"), Reply.done("b"), AHEAD, AHEAD);
         client.receive(1, Replies.signed(1, 1, answer));

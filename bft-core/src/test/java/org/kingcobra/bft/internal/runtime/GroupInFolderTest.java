@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -129,7 +130,10 @@ class GroupInFolderTest {
     @Test
     void otherLimitsAndChangedRulesAreRefused() throws IOException {
         start().close();
-        GroupOptions other = GroupOptions.in(folder).withSettings(new EngineSettings(2_000, 400, 1 << 20));
+        GroupOptions other = GroupOptions.in(folder)
+                .withSettings(EngineSettings.DEFAULT
+                        .withLeaderTimeout(Duration.ofSeconds(2))
+                        .withEnvelopeBytesMax(1 << 20));
         assertThrows(GroupStartException.class, () -> new ContractGroup(4, other));
 
         Path rules = folder.resolve("rules");

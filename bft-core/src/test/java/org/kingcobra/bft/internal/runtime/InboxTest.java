@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.ImmutableMultiset;
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -200,7 +201,10 @@ class InboxTest {
                         .toList());
         ReplicaHandle.Self member = new ReplicaHandle.Self(genesis, 1, ContractGroup.replica(1));
         int limit = 64 << 10;
-        GroupOptions options = GroupOptions.DEFAULT.withSettings(new EngineSettings(60_000, 16, limit));
+        GroupOptions options = GroupOptions.DEFAULT.withSettings(EngineSettings.DEFAULT
+                .withLeaderTimeout(Duration.ofMinutes(1))
+                .withBatchEnvelopesMax(16)
+                .withEnvelopeBytesMax(limit));
         RunningReplica replica = new RunningReplica(
                 member,
                 ReplicaSetup.embedded(member, List.of(Chronicle.MOUNT), options, Ed25519.fastest()),

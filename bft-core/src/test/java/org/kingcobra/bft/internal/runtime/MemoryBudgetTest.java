@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +29,10 @@ import org.kingcobra.bft.model.Identity;
 class MemoryBudgetTest {
     private static final Identity ALICE = Identities.wellKnown("alice");
     private static final ByteString PAYLOAD = ByteString.copyFrom(new byte[1_000]);
-    private static final ClientOptions LONG_TIMEOUT = ClientOptions.DEFAULT.withEnvelopes(1, 1);
-    private static final ClientOptions HASTY = LONG_TIMEOUT.withTimeouts(1, 1);
+    private static final ClientOptions LONG_TIMEOUT =
+            ClientOptions.DEFAULT.withEnvelopesInFlight(1).withEnvelopeOperations(1);
+    private static final ClientOptions HASTY =
+            LONG_TIMEOUT.withRetryInterval(Duration.ofMillis(1)).withTimeout(Duration.ofMillis(1));
 
     private final FakeGroup group = new FakeGroup();
     private final MemoryBudget budget = new MemoryBudget(3_000); // The budget holds two of them.

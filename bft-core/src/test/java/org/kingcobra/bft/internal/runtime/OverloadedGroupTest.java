@@ -3,6 +3,7 @@ package org.kingcobra.bft.internal.runtime;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +66,12 @@ class OverloadedGroupTest {
     @Test
     void refusedEnvelopesAreOrderedWithoutTheRetryTimer() {
         GroupOptions options = GroupOptions.DEFAULT
-                .withSettings(EngineSettings.DEFAULT.withLeaderTimeoutMillis(NEVER_MILLIS))
-                .withClient(ClientOptions.DEFAULT.withEnvelopes(10_000, 1).withTimeouts(NEVER_MILLIS, NEVER_MILLIS));
+                .withSettings(EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMillis(NEVER_MILLIS)))
+                .withClient(ClientOptions.DEFAULT
+                        .withEnvelopesInFlight(10_000)
+                        .withEnvelopeOperations(1)
+                        .withRetryInterval(Duration.ofMillis(NEVER_MILLIS))
+                        .withTimeout(Duration.ofMillis(NEVER_MILLIS)));
         List<CompletableFuture<Reply>> replies = new ArrayList<>();
         try (ContractGroup contract = new ContractGroup(4, options, this::holding);
                 Client client = contract.client()) {

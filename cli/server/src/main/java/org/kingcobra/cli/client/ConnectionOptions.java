@@ -99,8 +99,7 @@ final class ConnectionOptions {
         }
         GroupConfig config = config();
         Identity identity = signer == null ? Identities.generate() : identity(config, signer);
-        ClientOptions options =
-                ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
+        ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));
         try (Client client = decorator.apply(Clients.connect(config, identity, options))) {
             awaitGroup(client, onTimeout);
             return work.run(new TextClient(

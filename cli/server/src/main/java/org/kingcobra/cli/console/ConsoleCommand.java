@@ -84,8 +84,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         }
         GroupConfig config = group.load();
         Set<ClientId> seedKeys = seedKeys(config);
-        ClientOptions options =
-                ClientOptions.DEFAULT.withTimeouts(ClientOptions.DEFAULT.retryMillis(), 1_000 * timeoutSeconds);
+        ClientOptions options = ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(timeoutSeconds));
         Identity identity = GroupFileOptions.checked(
                 () -> reader.or(config::partyKeyName).map(config::identity).orElseGet(Identities::generate));
         try (Client client = Clients.connect(config, identity, options);

@@ -104,7 +104,7 @@ public final class InitCommand implements Callable<Integer> {
         Path file = target.folder.resolve(GroupConfig.FILE_NAME);
         checkArgument(
                 !Files.exists(file), "%s exists: delete it if its group has never run, or choose another folder", file);
-        GroupConfig config = parties.found(target.rules().orElseGet(GroupConfig.Rules::usual), all, target.folder);
+        GroupConfig config = parties.found(target.rules().orElseGet(GroupConfig.Rules::defaults), all, target.folder);
         Files.createDirectories(target.folder);
         config.save(file);
         PrintWriter out = spec.commandLine().getOut();
@@ -139,7 +139,7 @@ public final class InitCommand implements Callable<Integer> {
                 target.folder,
                 all.subList(0, voters),
                 all.subList(voters, all.size()),
-                target.rules().orElseGet(GroupConfig.Rules::usual));
+                target.rules().orElseGet(GroupConfig.Rules::defaults));
         Map<String, ClientId> clients = new TreeMap<>(made.keys().names());
         for (String name : StandardServices.CLIENTS) {
             if (!clients.containsKey(name)) {

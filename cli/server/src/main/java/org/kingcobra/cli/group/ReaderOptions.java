@@ -32,11 +32,7 @@ final class ReaderOptions {
     Client connect(GroupConfig config, Duration timeout) throws UsageException {
         Identity identity = GroupFileOptions.checked(
                 () -> name.or(config::partyKeyName).map(config::identity).orElseGet(Identities::generate));
-        Client client = Clients.connect(
-                config,
-                identity,
-                ClientOptions.DEFAULT.withTimeouts(
-                        ClientOptions.DEFAULT.retryMillis(), Math.toIntExact(timeout.toMillis())));
+        Client client = Clients.connect(config, identity, ClientOptions.DEFAULT.withTimeout(timeout));
         try {
             client.awaitConnected();
             return client;

@@ -4,13 +4,14 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.kingcobra.bft.Address;
 import org.kingcobra.bft.Durability;
 import org.kingcobra.bft.GroupConfig;
@@ -126,13 +127,13 @@ public final class ReplicaCommand implements Callable<Integer> {
             paramLabel = "N",
             description =
                     "how long a request may be pending before the leader is suspected (default: ${DEFAULT-VALUE})")
-    private int leaderTimeoutMillis = EngineSettings.DEFAULT.leaderTimeoutMillis();
+    private long leaderTimeoutMillis = EngineSettings.DEFAULT.leaderTimeout().toMillis();
 
     @Option(
             names = "--leader-term-ms",
             paramLabel = "N",
             description = "how long each leader serves; at least the leader timeout (default: ${DEFAULT-VALUE})")
-    private int leaderTermMillis = EngineSettings.DEFAULT.leaderTermMillis();
+    private long leaderTermMillis = EngineSettings.DEFAULT.leaderTerm().toMillis();
 
     @Option(
             names = "--confirm-date",
@@ -206,9 +207,9 @@ public final class ReplicaCommand implements Callable<Integer> {
                 config.addresses().keySet(),
                 id);
         EngineSettings settings = EngineSettings.DEFAULT
-                .withLeaderTimeoutMillis(leaderTimeoutMillis)
-                .withLeaderTermMillis(leaderTermMillis)
-                .withConfirmedEpochMicros(TimeUnit.DAYS.toMicros(confirmedDate.toEpochDay()))
+                .withLeaderTimeout(Duration.ofMillis(leaderTimeoutMillis))
+                .withLeaderTerm(Duration.ofMillis(leaderTermMillis))
+                .withConfirmedTime(confirmedDate.atStartOfDay(ZoneOffset.UTC).toInstant())
                 .withFormatVersion(FormatVersion.of(formatVersion));
         ReplicaOptions options = ReplicaOptions.DEFAULT
                 .withIdentity(config.identity(key.orElse(config.keys().nameOfReplica(id))))

@@ -67,7 +67,7 @@ class CheatingPartyTest {
 
     @Test
     void aSuccessorBringsNoForeignNames(@TempDir Path folder) throws IOException {
-        GroupConfig old = cards("a").found(GroupConfig.Rules.usual(), Map.of(), folder);
+        GroupConfig old = cards("a").found(GroupConfig.Rules.defaults(), Map.of(), folder);
         Path trusted = folder.resolve("trusted.yaml");
         old.save(trusted);
         GroupConfig next = successorOf(old.withHistory(Digest.of(new byte[] {1})));

@@ -58,7 +58,7 @@ class RunningGroupIT {
 
     /** Neither a term nor a leader timeout ends within this test's timeout, so only a hand-over changes the leader. */
     private static final EngineSettings LASTING_LEADER =
-            EngineSettings.DEFAULT.withLeaderTimeoutMillis(600_000).withLeaderTermMillis(600_000);
+            EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMinutes(10)).withLeaderTerm(Duration.ofMinutes(10));
 
     private static final Conviction CONVICTION = new Conviction(
             1,

@@ -47,8 +47,8 @@ class BrokerFaultsIT {
     private final Closer closer = Closer.create();
     private final Queue<String> log = new ConcurrentLinkedQueue<>();
     private final AtomicLong millis = new AtomicLong(BridgeRig.START.toEpochMilli());
-    private final ReplicaGroup group =
-            Replicas.embedded(1, GroupOptions.DEFAULT.withManualClock(() -> 1_000 * millis.get()), FusionService.MOUNT);
+    private final ReplicaGroup group = Replicas.embedded(
+            1, GroupOptions.DEFAULT.withManualClock(() -> Instant.ofEpochMilli(millis.get())), FusionService.MOUNT);
     private final Client client = group.client(Identities.wellKnown("bridge"));
 
     @AfterEach

@@ -1,5 +1,6 @@
 package org.kingcobra.cli.fuse;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -100,7 +101,7 @@ final class GroupFusion implements RoundReader.Sink {
                     + "; --local fuses any number, without a group");
         }
         GroupOptions patient = GroupOptions.DEFAULT.withSettings(
-                EngineSettings.DEFAULT.withLeaderTimeoutMillis(LEADER_TIMEOUT_MILLIS));
+                EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofMillis(LEADER_TIMEOUT_MILLIS)));
         GroupOptions options = engine.map(patient::withEngine).orElse(patient);
         try (ReplicaGroup group = Replicas.embedded(REPLICAS, options, FusionService.MOUNT)) {
             GroupFusion fusion = new GroupFusion(group, task);

@@ -142,7 +142,7 @@ final class ArtifactReplica implements ReplicaControl {
     /** Called back from within {@link #open}, before any of the artifact's threads reads a message. */
     private void equip(TOMLayer built, ArtifactView membership) {
         built.md = Digest.newSha256(); // The artifact's default is MD5.
-        LeaderWatch watch = new LeaderWatch(built, settings.leaderTimeoutMillis(), nanoClock);
+        LeaderWatch watch = new LeaderWatch(built, settings.leaderTimeout().toMillis(), nanoClock);
         built.requestsTimer = watch;
         QueueBytes bytes = QueueBytes.ofThisMachine(size.n());
         ArtifactPool pool = new ArtifactPool(
@@ -151,7 +151,8 @@ final class ArtifactReplica implements ReplicaControl {
         Validity validity = new Validity(batchLimits, pool, application::admits);
         certificates.linked(built.getCommunication().getServersConn());
         Guard.Collaborators collaborators = new Guard.Collaborators(pool, watch, validity, certificates, this);
-        long fetchDelayMillis = Math.max(FETCH_DELAY_MILLIS_MIN, settings.leaderTimeoutMillis() / 4);
+        long fetchDelayMillis =
+                Math.max(FETCH_DELAY_MILLIS_MIN, settings.leaderTimeout().toMillis() / 4);
         new Guard(built, size, collaborators, bytes, fetchDelayMillis).install();
     }
 
@@ -160,7 +161,7 @@ final class ArtifactReplica implements ReplicaControl {
                 bytes.waiting(),
                 settings.batchEnvelopesMax(),
                 bytes.batch(),
-                Math.min(settings.leaderTimeoutMillis(), DUPLICATE_MILLIS_MAX));
+                Math.min(settings.leaderTimeout().toMillis(), DUPLICATE_MILLIS_MAX));
     }
 
     void submit(Request request) {

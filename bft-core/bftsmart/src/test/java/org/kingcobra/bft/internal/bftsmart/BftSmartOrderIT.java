@@ -101,7 +101,7 @@ class BftSmartOrderIT {
 
     @Test
     void emptyOversizedAndInadmissibleEnvelopesAreDroppedWithoutHarm() throws Exception {
-        EngineSettings small = new EngineSettings(1_000, 10, 1_024);
+        EngineSettings small = EngineSettings.DEFAULT.withBatchEnvelopesMax(10).withEnvelopeBytesMax(1_024);
         try (TestGroup group = new TestGroup(4, small, nanos::get)) {
             group.submit("");
             group.submit("x".repeat(1_025));

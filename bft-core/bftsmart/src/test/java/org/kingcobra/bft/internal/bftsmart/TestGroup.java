@@ -17,7 +17,7 @@ import org.kingcobra.bft.model.GroupSize;
 
 /** A running group, its recorders, and access to the artifact of any replica. */
 final class TestGroup implements AutoCloseable {
-    static final EngineSettings SETTINGS = EngineSettings.DEFAULT.withLeaderTimeoutMillis(1_000);
+    static final EngineSettings SETTINGS = EngineSettings.DEFAULT.withLeaderTimeout(Duration.ofSeconds(1));
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     final List<Recorder> recorders = new ArrayList<>();

@@ -2,6 +2,7 @@ package com.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.time.Duration;
 import com.google.common.io.Closer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -60,7 +61,7 @@ class WebFluxTest {
             for (int id = 0; id < 4; id++) {
                 running.register(Replicas.join(config, id, Mount.of(Guestbook::new))::close);
             }
-            ClientOptions patient = ClientOptions.DEFAULT.withTimeouts(1_000, 120_000);
+            ClientOptions patient = ClientOptions.DEFAULT.withTimeout(Duration.ofMinutes(2));
             try (Client alice = Clients.connect(config, Identities.generate(), patient)) {
                 alice.execute("Alice was here");
                 ask();
