@@ -77,6 +77,41 @@
         <profile>
             <!-- The report covers the tests of all modules that reach the protocol: CONTRIBUTING.md -->
             <id>coverage</id>
+            <!-- report-aggregate reads classes and execution data from direct dependencies only. -->
+            <dependencies>
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>bft-core</artifactId>
+                </dependency>
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>bft-http</artifactId>
+                </dependency>
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>brooks-iyengar</artifactId>
+                </dependency>
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>mac-state</artifactId>
+                </dependency>
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>arbiter-voting</artifactId>
+                </dependency>
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>simulator</artifactId>
+                </dependency>
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>cli-server</artifactId>
+                </dependency>
+                <dependency>
+                    <groupId>org.kingcobra</groupId>
+                    <artifactId>cli-tools</artifactId>
+                </dependency>
+            </dependencies>
             <build>
                 <plugins>
                     <plugin>
