@@ -1,7 +1,16 @@
 /**
- * The measurements and their output: the subcommand {@code bench}. Load generators are in {@code measure}, the bare artifact in
- * {@code peer}, systems in JVMs of their own in {@code compare}, the crash harness in {@code kill}, microbenchmarks in {@code jmh}, output in {@code report}. May use everything; no
- * code imports it. Open {@link org.kingcobra.bench.BenchCommand} first.
+ * The {@code kingcobra bench} command, which measures throughput, latency and recovery from faults.
+ *
+ * <p>Start reading at {@link BenchCommand}. {@code Section} lists the benchmarks, and {@code BenchRun} collects their
+ * results. The main subpackages are:
+ *
+ * <ul>
+ *   <li>{@code measure} for load generators and statistics, and {@code report} for the output.
+ *   <li>{@code compare} for comparisons between systems, and {@code peer} for the unmodified BFT-SMaRt library.
+ *   <li>{@code kill} for crash tests with real processes, and {@code jmh} for microbenchmarks.
+ * </ul>
+ *
+ * <p>Benchmarks may use threads, clocks and the internals of any module. No library module depends on them.
  */
 @NullMarked
 package org.kingcobra.bench;

@@ -1,5 +1,11 @@
 /**
- * Buys and sells records on the market. This code runs in client programs, not in replicas. Open {@code TypedMarket} first.
+ * A typed client for the market, which buys and sells Java records instead of raw bytes.
+ *
+ * <p>Buyer and seller share a {@link RequestSchema}, which defines the types of the order and of the goods. Start with
+ * {@link TypedMarket}, which places orders and serves them with a handler. It is asynchronous and thread-safe.
+ *
+ * <p>This code runs in client processes, so a seller's handler need not be deterministic. See
+ * {@code docs/how-to/sell-a-service.md}.
  */
 @NullMarked
 package org.kingcobra.request.typed;

@@ -1,9 +1,15 @@
 /**
- * Groups of other libraries on loopback, for {@code kingcobra bench --only peers} and {@code kingcobra bench ycsb}.
+ * Runs Raft libraries on the loopback interface, as baselines for {@code kingcobra bench --only peers} and
+ * {@code kingcobra bench ycsb}.
  *
- * <p>The benchmark calls each class by reflection, through types of the JDK alone. The constructor takes a folder, one
- * port for each replica, whether answers wait for fsync, and a factory of state machines. A state machine maps a command
- * to its answer. {@code get} connects one more client, which sends a command and waits for the answer. {@code close}
- * stops clients and replicas.
+ * <p>{@link RatisGroup} starts Apache Ratis, and {@link JraftGroup} starts SOFAJRaft. The benchmark loads these classes
+ * by reflection, so their contract uses only JDK types:
+ *
+ * <ul>
+ *   <li>The constructor takes a folder, one port per replica, whether replies wait for fsync, and a factory of state
+ *       machines. A state machine is a function from a command to its reply.
+ *   <li>{@code get} connects a new client, which sends a command and blocks until the reply arrives.
+ *   <li>{@code close} stops all clients and replicas.
+ * </ul>
  */
 package org.kingcobra.peers;

@@ -1,7 +1,11 @@
 /**
- * Runs each measured system in a JVM of its own, so that no system shares jars, a heap or compiled code with another.
- * {@link org.kingcobra.bench.compare.BenchJvm} starts such a JVM, and {@link org.kingcobra.bench.compare.BenchJvmMain}
- * runs in it. These classes also run against other builds of the library, so they keep to its public API where they can.
+ * Compares KingCobra with other replication libraries, and with other builds of itself.
+ *
+ * <p>Each system runs in a separate JVM, so that dependencies, garbage collection and JIT compilation cannot affect
+ * another system's results. Start reading at {@link BenchJvm}, which launches such a JVM and controls the
+ * {@link BenchJvmMain} inside it. {@link GroupSpec} describes the group to measure.
+ *
+ * <p>These classes must also link against other builds of the library, so they use only its public API where possible.
  */
 @NullMarked
 package org.kingcobra.bench.compare;

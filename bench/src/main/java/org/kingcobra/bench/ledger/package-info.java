@@ -1,4 +1,10 @@
-/** Random transfers, the clients that send them, and a ledger without a group. Open {@code LoneLedger} first. */
+/**
+ * Generates random coin transfers for the ledger's benchmarks.
+ *
+ * <p>Start reading at {@link LoneLedger}, which runs the ledger without a group to measure execution alone.
+ * {@link RandomTransfers} generates the transfers, and {@link CoinHolders} provides the clients that send them to a
+ * real group. This package is not a library API.
+ */
 @NullMarked
 package org.kingcobra.bench.ledger;
 

@@ -1,8 +1,9 @@
 /**
- * The published BFT-SMaRt artifact unchanged, under our load generators: four replicas with a given service, called
- * through its bundled clients. Beside the engine adapter the
- * only package that may import {@code bftsmart..} (docs/decisions/0008); may use threads, clocks and sockets. Open
- * {@link org.kingcobra.bench.peer.BareGroup} first.
+ * Runs the unmodified BFT-SMaRt library with its own clients, as a baseline for KingCobra's benchmarks.
+ *
+ * <p>Start reading at {@link BareGroup}, which starts four BFT-SMaRt replicas of a given service in the current JVM.
+ * The code uses threads, clocks and sockets. Apart from the engine adapter, this is the only package that may import
+ * BFT-SMaRt's classes (decision 8 in {@code docs/decisions}).
  */
 @NullMarked
 package org.kingcobra.bench.peer;

@@ -1,5 +1,9 @@
 /**
- * Blocking calls for a group's operator. Nothing here runs inside a replica.
+ * Administers a running group from Java: membership changes, key rotation and access control for clients.
+ *
+ * <p>{@link GroupAuthority} is the entry point. It acts for the group's <i>authority</i>, which is the set of keys that
+ * may approve such changes. Its methods are thread-safe, and block until the change has taken effect. The code runs in
+ * the operator's process, never inside a replica. See {@code docs/explanation/reconfiguration.md}.
  */
 @NullMarked
 package org.kingcobra.bft.admin;

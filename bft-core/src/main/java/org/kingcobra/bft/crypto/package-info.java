@@ -1,6 +1,13 @@
 /**
- * Keys, signatures and the one rule by which a signature is valid on every provider (docs/explanation/protocol.md, rule 3). Only
- * {@code KeyFiles} accesses files. Open {@link org.kingcobra.bft.crypto.Ed25519} first.
+ * Ed25519 signatures and key files for clients and replicas.
+ *
+ * <p>Cryptographic providers disagree about some malformed signatures, which an attacker could use to make replicas
+ * diverge. Start with {@link Ed25519}, which applies the same strict validity rule on every provider. See rule 3 in
+ * {@code docs/explanation/protocol.md}.
+ *
+ * <p>{@link KeyFiles} reads and writes password-protected PKCS#12 files, and is the only class here that does I/O.
+ * {@link SignatureCheck} lets the simulator substitute a faster scheme. To create a key pair, use
+ * {@link org.kingcobra.bft.Identities}.
  */
 @NullMarked
 package org.kingcobra.bft.crypto;

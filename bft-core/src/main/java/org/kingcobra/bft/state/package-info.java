@@ -1,6 +1,15 @@
 /**
- * Replicated collections: state that can be undone, hashed page by page and moved as a snapshot. Services keep
- * everything they remember in these. Open {@link org.kingcobra.bft.state.StateSpace} first.
+ * Low-level collections for replicated state, with rollback, incremental hashing and snapshots.
+ *
+ * <p>Most applications should use {@link org.kingcobra.bft.service}, which is built on this package. If you implement
+ * {@link org.kingcobra.bft.Service} directly, start with {@link StateSpace}. It creates collections such as
+ * {@link ReplicatedMap}, {@link ReplicatedCell}, {@link LongColumn} and {@link MerkleLog}. A service must keep all its
+ * state in these collections.
+ *
+ * <p>A {@link Journal} records every change, so that a refused command can be rolled back. The state is divided into
+ * {@link Page}s, so that a checkpoint hashes only the changed parts. {@link WorkMeter} limits the work of each command.
+ *
+ * <p>The collections are deterministic and not thread-safe. Use them only on the thread that executes the service.
  */
 @NullMarked
 package org.kingcobra.bft.state;

@@ -1,5 +1,17 @@
 /**
- * Offline checks of what clients and replicas have signed, for services and auditors. Open {@code ProofFile} for files, and {@code OfflineVerifier} for single messages.
+ * Verifies signed statements offline, so that a third party can check a group's answers without trusting any single
+ * replica.
+ *
+ * <ul>
+ *   <li>{@link ProofFile} reads and verifies a receipt or a proof against a faulty replica, and {@link Proven} states
+ *       what it proves. Start here.
+ *   <li>{@link OfflineVerifier} checks an individual signed command or reply. It is deterministic, so services may call
+ *       it too.
+ *   <li>{@link ForkAudit} reads replicas' data folders to identify the faulty replicas after a fork.
+ * </ul>
+ *
+ * <p>The checks are designed for untrusted input, and require no connection to the group. See
+ * {@code docs/how-to/verify-a-receipt.md}.
  */
 @NullMarked
 package org.kingcobra.bft.verify;

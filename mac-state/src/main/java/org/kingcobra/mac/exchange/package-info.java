@@ -1,5 +1,12 @@
-/** A stock exchange on the ordered log, mounted above the ledger. Open {@link org.kingcobra.mac.exchange.OrderBook}
- * first. See docs/reference/exchange.md.
+/**
+ * A replicated stock exchange, in which consensus determines the time priority of orders.
+ *
+ * <p>Start with {@link OrderBook}, a deterministic matching engine with price-time priority, which is not thread-safe.
+ * {@link StockExchange} runs it as a service, and settles shares against the ledger's coins atomically. Clients send
+ * the {@link ExchangeRequests}, and {@link CapitalisationIndex} computes a stock index.
+ *
+ * <p>The exchange requires a {@link org.kingcobra.mac.Ledger} in the same group. See
+ * {@code docs/reference/exchange.md}.
  */
 @NullMarked
 @Namespace("exchange")

@@ -1,6 +1,11 @@
 /**
- * The events of a run, and the types with which a workload checks its own invariants. Start with
- * {@link org.kingcobra.sim.check.SimEvent}.
+ * Lets a simulation workload observe a run and check its own invariants.
+ *
+ * <p>Start with {@link SimEvent}, which lists what can be observed. A {@link Check} receives these events, and reports
+ * each {@link Violation} under an {@link InvariantId}. A {@link Model} is a sequential reference implementation that
+ * predicts the services' replies.
+ *
+ * <p>Observers are called synchronously on the simulation's thread, and must not influence the run.
  */
 @NullMarked
 package org.kingcobra.sim.check;

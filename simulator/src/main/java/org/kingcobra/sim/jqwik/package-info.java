@@ -1,6 +1,11 @@
 /**
- * Generators for jqwik properties: {@link org.kingcobra.sim.jqwik.CommandSequence} for a typed service, and
- * {@link org.kingcobra.sim.jqwik.FaultPlans} for the faults of a group. No other package outside tests imports jqwik.
+ * Integrates the simulator with the property-based testing library jqwik.
+ *
+ * <p>Start with {@link CommandSequence}, which generates random sequences of commands for a service. {@link FaultPlans}
+ * generates faults for a whole simulated group. Both support shrinking, so jqwik reports a simplified failing case.
+ *
+ * <p>Only this package requires jqwik. To write property-based tests with JUnit alone, use
+ * {@link org.kingcobra.sim.junit.SimTest}.
  */
 @NullMarked
 package org.kingcobra.sim.jqwik;

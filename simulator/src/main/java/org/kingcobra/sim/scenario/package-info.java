@@ -1,6 +1,10 @@
 /**
- * The input of a run: its group, load and faults, with a replay string as its text form. Start with
- * {@link org.kingcobra.sim.scenario.Scenario}.
+ * Specifies the inputs of a simulated run, so that the run can be reproduced and minimized.
+ *
+ * <p>Start with {@link Scenario}, an immutable description of the group, its load and its faults. Its text form, the
+ * <i>replay string</i>, reproduces the same run on any machine. {@link ClientLoad} configures the clients, and
+ * {@link Geography} sets network latency and bandwidth. {@link Shrinker} reduces a failing scenario to a smaller one
+ * that still fails.
  */
 @NullMarked
 package org.kingcobra.sim.scenario;

@@ -1,6 +1,13 @@
 /**
- * The services of a run, the operations that its clients send, and the model of the expected replies. Start with
- * {@link org.kingcobra.sim.workload.Workload}.
+ * The extension point for custom simulation workloads, which define the services, the clients' operations and the
+ * expected replies.
+ *
+ * <p>Start with {@link Workload}, which creates a {@link Session} for each run. An {@link Actor} or a
+ * {@link ClientProgram} plays one honest client. To test a single service, {@link org.kingcobra.sim.junit.SimTest} is
+ * usually simpler.
+ *
+ * <p>A workload runs on the simulation's single thread, and must be deterministic: the same {@link Setting} must
+ * produce the same session.
  */
 @NullMarked
 package org.kingcobra.sim.workload;

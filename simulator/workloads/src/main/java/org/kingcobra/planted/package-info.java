@@ -1,7 +1,11 @@
 /**
- * Bugs that are planted on purpose, to see whether simulation finds them: each is a small change to a shipped class, made in a copy
- * of its source. Pure: no compiler, class loader, file or thread (the command line has those); open
- * {@link org.kingcobra.planted.PlantedBug} first.
+ * Mutation testing of the simulator: bugs that are planted on purpose to verify that the simulation detects them.
+ *
+ * <p>Start reading at {@link PlantedBug}, which applies small {@link Edit}s to a copy of a production class's source.
+ * {@link PlantedBugs} lists all bugs. An edit matches source text, so it must be updated when that text changes.
+ *
+ * <p>This package uses no compiler, class loader, files or threads. {@link org.kingcobra.cli.sim} compiles and runs the
+ * mutated classes. This package is not a library API.
  */
 @NullMarked
 package org.kingcobra.planted;

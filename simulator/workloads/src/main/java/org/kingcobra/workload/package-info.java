@@ -1,7 +1,12 @@
 /**
- * The library's services as workloads: money that must neither double nor vanish, and faulty sensors that must not
- * corrupt the result. The package is pure, and uses the services, {@code sim.workload} and {@code sim.check}. Open
- * {@link org.kingcobra.workload.MoneyWorkload} first.
+ * Simulation workloads that test the ledger and sensor fusion under faults.
+ *
+ * <p>Start reading at {@link MoneyWorkload}, which checks that money is never duplicated or lost.
+ * {@link SensorWorkload} checks that faulty sensors cannot corrupt a fused result. Both build on
+ * {@link org.kingcobra.sim.workload} and {@link org.kingcobra.sim.check}.
+ *
+ * <p>The code runs on the single thread of a simulation, and takes all randomness from its seed. This package is not a
+ * library API.
  */
 @NullMarked
 package org.kingcobra.workload;

@@ -1,6 +1,9 @@
 /**
- * The output of a benchmark run, as text, JSON and HTML. The package is pure, except that it reads the machine's
- * description from the system. Open {@link org.kingcobra.bench.report.Report} first.
+ * Formats benchmark results as text, JSON and HTML.
+ *
+ * <p>Start reading at {@link Report}, which contains the results of one run. {@link TextTable}, {@link JsonReport} and
+ * {@link BenchPage} render it. The code has no side effects, except that {@link Machine} reads a description of the
+ * host from the operating system. This package is not a library API.
  */
 @NullMarked
 package org.kingcobra.bench.report;

@@ -1,6 +1,14 @@
 /**
- * The threads, clocks and files around the pure replica and the pure client. Embedded groups and groups on the network both use them.
- * Start with {@link org.kingcobra.bft.internal.runtime.RunningReplica} and {@link org.kingcobra.bft.internal.runtime.GroupClient}.
+ * Runs the deterministic replica and client with real threads, clocks and files, in embedded and distributed groups
+ * alike.
+ *
+ * <p>Start reading at {@link RunningReplica}, whose thread takes inputs from an {@link Inbox} and passes them to the
+ * replica's state machine. {@link GroupClient} guards the client's state machine with a lock, and adds futures and
+ * timeouts. Application callbacks run on separate {@link Workers} threads, so a blocked callback cannot stall the
+ * client.
+ *
+ * <p>Protocol decisions belong in the deterministic packages, where the simulator can test them. This package is
+ * internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.bft.internal.runtime;

@@ -1,6 +1,13 @@
 /**
- * Sorted maps whose entries lie in immutable pages on disk: a log-structured merge tree (O'Neil et al., 1996) for each range of
- * keys. Merging is part of execution, as in TigerBeetle, so all replicas have equal pages. See docs/explanation/state-on-disk.md.
+ * The storage engine for replicated maps that may be larger than the heap.
+ *
+ * <p>Each key range is a log-structured merge (LSM) tree (O'Neil et al., 1996): an in-memory write buffer above
+ * immutable sorted runs on disk. Start reading at {@link RunMap}, and continue with {@link Compaction}, which flushes
+ * buffers and merges runs.
+ *
+ * <p>Replicas compare their states by page digests, so they must produce identical pages. Compaction therefore runs
+ * deterministically between batches, as in TigerBeetle, and not on a background thread. See
+ * {@code docs/explanation/state-on-disk.md}. This package is internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.bft.internal.store;

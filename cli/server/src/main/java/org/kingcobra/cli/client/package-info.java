@@ -1,4 +1,13 @@
-/** {@code kingcobra client} and {@code kingcobra gateway}: three ways into one {@link TextClient}. See docs/how-to/use-the-gateway.md. */
+/**
+ * The commands that call a group from shells and from programs in other languages.
+ *
+ * <p>{@link ClientCommand} implements {@code kingcobra client}, and {@link GatewayCommand} implements {@code kingcobra
+ * gateway}. Text commands arrive from the command line, a TCP connection or a JMS queue. Start reading at
+ * {@code TextClient}, which executes all of them, and is blocking and thread-safe. {@link VerifyCommand} checks
+ * receipts, and {@link ArbiterCommand} runs an arbiter for the court.
+ *
+ * <p>See {@code docs/how-to/use-the-gateway.md}. This package is not a library API.
+ */
 @NullMarked
 package org.kingcobra.cli.client;
 

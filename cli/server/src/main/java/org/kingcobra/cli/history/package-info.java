@@ -1,4 +1,10 @@
-/** The command that checks a group's history, lists it, and executes it again. */
+/**
+ * The {@code kingcobra history} command, with which an auditor verifies, lists and replays the commands that a group
+ * has executed.
+ *
+ * <p>Start reading at {@link HistoryCommand}. {@link CallDecoder} converts the archived requests and answers to JSON,
+ * and treats their bytes as untrusted. See {@code docs/how-to/audit-the-history.md}. This package is not a library API.
+ */
 @NullMarked
 package org.kingcobra.cli.history;
 

@@ -1,4 +1,10 @@
-/** The command {@code equilibrium}: reads or draws Fisher markets and prints their certified solutions. */
+/**
+ * The {@code equilibrium} command, which computes the market-clearing prices of a linear Fisher market.
+ *
+ * <p>Start reading at {@link EquilibriumCommand}. It reads a market from JSON or a table, or generates a random one,
+ * and prints the verified solution. The solver is {@link org.kingcobra.mac.economy.price.FisherMarket}, and
+ * {@code docs/reference/economy.md} describes the input. This package is not a library API.
+ */
 @NullMarked
 package org.kingcobra.cli.equilibrium;
 

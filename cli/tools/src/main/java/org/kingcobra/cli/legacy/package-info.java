@@ -1,4 +1,10 @@
-/** Commands for the file formats of the design notes: {@code import-queue}, {@code import-ledger} and {@code eventnet}. */
+/**
+ * Commands that read the legacy file formats of the original KingCobra design notes.
+ *
+ * <p>{@link ImportQueueCommand} reads message queue files, {@link ImportLedgerCommand} reads text ledgers, and
+ * {@link EventNetCommand} orders a graph of events by causality. Start reading at {@code Conversion}, which handles the
+ * inputs, outputs and report of all three. This package is not a library API.
+ */
 @NullMarked
 package org.kingcobra.cli.legacy;
 

@@ -1,6 +1,12 @@
 /**
- * The ledger's data structures: coins by serial number, participants by number, and append-only logs with Merkle proofs.
- * They contain no rule about money. This package is not API. Start with {@code RecordLog}.
+ * The compact data structures in which the ledger stores millions of coins and their history.
+ *
+ * <p>Start reading at {@link RecordLog}, an append-only log with Merkle inclusion proofs. {@link HopHistory} uses it to
+ * record every transfer. {@link Coins} stores each coin's current holder, and {@link Participants} stores the holders'
+ * keys and balances.
+ *
+ * <p>The structures are deterministic replicated state. The rules about who may spend a coin are in
+ * {@link org.kingcobra.mac}. This package is internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.mac.internal.ledger;

@@ -1,7 +1,12 @@
 /**
- * The invariants of every run (docs/explanation/protocol.md). They observe a run from outside, and compute quorums and results
- * themselves. They decode envelopes, signatures and evidence with the library's own code. Start with
- * {@link org.kingcobra.sim.internal.check.Checks}.
+ * Checks the invariants that must hold in every simulated run, such as agreement, linearizability and bounded memory.
+ *
+ * <p>Start reading at {@link Checks}, which distributes the run's events to checks such as {@link Agreement} and
+ * {@link VoteSafetyCheck}. {@code docs/reference/invariants-and-faults.md} lists the invariants.
+ *
+ * <p>The checks only observe. They compute quorums and expected results independently, so that a bug in the library
+ * cannot hide itself. They do reuse the library's code to decode requests, signatures and evidence. This package is
+ * internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.sim.internal.check;

@@ -1,5 +1,10 @@
 /**
- * Draws fault plans, and simplifies faults for the shrinker.
+ * Generates the random faults of a simulated run, and simplifies them when a failure is shrunk.
+ *
+ * <p>Start reading at {@link PlanGenerator}. Its probabilities come from a {@link Swarm}, which differs from run to run
+ * (swarm testing). {@link FaultSimplifier} proposes milder variants of a fault.
+ *
+ * <p>The same seed always produces the same plan. This package is internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.sim.internal.plan;

@@ -1,4 +1,9 @@
-/** The registry of the workloads that bring their own group. */
+/**
+ * An extension point for simulation workloads that cannot use the standard simulated group.
+ *
+ * <p>A {@link StandaloneWorkload} builds its own group, and generates its own faults from the seed. It must still be
+ * deterministic, so that its failures can be replayed. This package is internal and may change in any release.
+ */
 @NullMarked
 package org.kingcobra.sim.internal.standalone;
 

@@ -1,13 +1,21 @@
 /**
- * The workload {@code consortium}: the life of a group of four or seven parties, f of them hostile.
+ * The {@code consortium} workload, which simulates the whole lifecycle of a group that four or seven organizations
+ * (<i>parties</i>) operate, f of them maliciously.
+ *
+ * <p>{@link ConsortiumWorkload} is the entry point. The run uses virtual time, and can be replayed from its seed.
  *
  * <ul>
- *   <li>{@code ConsortiumLife} tells the story, and {@code DailyBusiness} fills the time between its events.
- *   <li>{@code PartyGroup} runs the shipped replicas with the service {@code Factoring}, in virtual time.
- *   <li>{@code ConsortiumOracle} compares each answer and event with {@code PartyModel} and {@code FactoringModel}.
- *   <li>{@code PartyChanges} and {@code Recoveries} change the group with {@code Cards}, and {@code Council} gathers the approvals.
- *   <li>The checks of decisions, settings, sweeps and erasure know their answers without a model, and use the service {@code Personnel}.
- *   <li>{@code HistoryChecks}, {@code BackupChecks} and {@code RelayChecks} use the group as outsiders do, beside a {@code Forger}.
+ *   <li>{@code ConsortiumLife} schedules the major events, and {@code DailyBusiness} generates the traffic between
+ *       them. Start reading here.
+ *   <li>{@code PartyGroup} runs the production replicas with the test service {@code Factoring}.
+ *   <li>{@code ConsortiumOracle} compares each answer and event with the reference models {@code PartyModel} and
+ *       {@code FactoringModel}.
+ *   <li>{@code PartyChanges} and {@code Recoveries} perform key rotation, membership changes and disaster recovery.
+ *       {@code Cards} supplies the keys, and {@code Council} collects the approvals.
+ *   <li>{@code DecisionChecks}, {@code SettingChecks}, {@code SweepChecks} and {@code ErasureChecks} use the service
+ *       {@code Personnel}, and assert fixed results without a model.
+ *   <li>{@code HistoryChecks}, {@code BackupChecks} and {@code RelayChecks} act as outsiders, which must detect the
+ *       forgeries of {@code Forger}.
  * </ul>
  */
 @NullMarked

@@ -1,11 +1,14 @@
 /**
- * The published BFT-SMaRt artifact as an ordering engine. It supplies consensus and leader change. We add a guard
- * before them, a request pool, a timer and checks before execution. Its client, its state transfer and its open ports
- * are not used.
+ * Adapts the published BFT-SMaRt library as an alternative ordering engine, for comparison with the default engine.
  *
- * <p>Only this package and the benchmarks' peers import {@code bftsmart..}. The package may use threads, clocks and
- * sockets. It is found through {@link java.util.ServiceLoader}, and only the benchmarks import {@code QuietOutput} from
- * it. Start with {@link org.kingcobra.bft.internal.bftsmart.BftSmartEngine}, then read {@code Guard}.
+ * <p>The library, which comments call the <i>artifact</i>, supplies consensus and leader change. The adapter adds a
+ * filter for incoming messages, a request pool, a leader timeout, and a check of each decision before execution. It
+ * does not use the library's client, state transfer or open ports. Start reading at {@link BftSmartEngine}, and
+ * continue with the filter, {@link Guard}.
+ *
+ * <p>{@link BftSmartProvider} is discovered through {@link java.util.ServiceLoader}, and only the benchmarks import a
+ * class from here ({@link QuietOutput}). Only this package and the benchmarks may import BFT-SMaRt's classes. The code
+ * uses threads, clocks and sockets. This package is internal and may change in any release.
  */
 @NullMarked
 package org.kingcobra.bft.internal.bftsmart;

@@ -1,6 +1,17 @@
 /**
- * Value and prices: bills of materials, market equilibria, price adjustment, trading networks and indices.
- * All are deterministic functions without replicated state. See docs/reference/economy.md.
+ * Economic models that compute values, equilibrium prices and inflation. Start with the class that matches your
+ * question:
+ *
+ * <ul>
+ *   <li>{@link BillOfMaterials} derives an item's value from its components.
+ *   <li>{@link FisherMarket} computes market-clearing prices from budgets and utilities.
+ *   <li>{@link PriceAdjustment} models how supply and demand move prices over time.
+ *   <li>{@link TradingNetwork} models trade through intermediaries that set prices.
+ *   <li>{@link PriceIndex} and {@link Inflation} compare prices between periods.
+ * </ul>
+ *
+ * <p>All models are deterministic functions that require no group and no replicated state. See
+ * {@code docs/reference/economy.md}.
  */
 @NullMarked
 package org.kingcobra.mac.economy.price;
