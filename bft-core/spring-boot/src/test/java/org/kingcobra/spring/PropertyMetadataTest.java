@@ -34,7 +34,7 @@ class PropertyMetadataTest {
         assertEquals(
                 properties.findValuesAsText("name").stream().sorted().toList(),
                 Pattern.compile("(?m)^\\| `(kingcobra\\.[a-z.-]+)` \\|")
-                        .matcher(page.substring(page.indexOf("## Properties")))
+                        .matcher(page.substring(page.indexOf("## Application properties")))
                         .results()
                         .map(row -> row.group(1))
                         .sorted()
