@@ -8,9 +8,9 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * Identifies a coin of one ledger by its serial number.
+ * Identifies a coin within one ledger. Ids are immutable, and sort by serial number.
  *
- * @param serial from 1 to 2^62 - 1
+ * @param serial the coin's serial number, from 1 to 2<sup>62</sup> - 1
  */
 @API(status = API.Status.STABLE)
 public record CoinId(long serial) implements Comparable<CoinId> {
@@ -19,26 +19,34 @@ public record CoinId(long serial) implements Comparable<CoinId> {
     private static final long SERIAL_MAX = (1L << 62) - 1;
 
     /**
-     * Checks the values.
+     * Creates an id, without checking that the coin exists.
      *
-     * @throws IllegalArgumentException unless the serial number is from 1 to 2^62 - 1
+     * @param serial the coin's serial number, from 1 to 2<sup>62</sup> - 1
+     * @throws IllegalArgumentException if the serial number is out of range
      */
     public CoinId {
         checkArgument(serial >= 1 && serial <= SERIAL_MAX, "expected a serial number from 1, got %s", serial);
     }
 
     /**
-     * Returns an id that is unique across the keys of mints: a version 8 UUID (RFC 9562, 5.8). It holds 60 bits derived from the
-     * mint's key and 62 bits of serial number, so {@link #of} can reverse it.
+     * Converts this id to a UUID, which also distinguishes the coins of different issuers. {@link #of} reverses the
+     * conversion.
+     *
+     * @param mint the public key that issues the ledger's coins
+     * @return a version 8 UUID (RFC 9562, section 5.8), with 60 bits derived from the mint's key and the 62-bit serial
+     *     number
      */
     public UUID uuid(ClientId mint) {
         return new UUID(fingerprint(mint), RFC_VARIANT | serial);
     }
 
     /**
-     * Returns the coin that a {@link #uuid} identifies.
+     * Converts a UUID back to a coin id.
      *
-     * @throws IllegalArgumentException if the UUID belongs to another mint
+     * @param uuid a result of {@link #uuid}
+     * @param mint the public key that issues the ledger's coins
+     * @return the id with the serial number that the UUID contains
+     * @throws IllegalArgumentException if the UUID does not identify a coin of this mint
      */
     public static CoinId of(UUID uuid, ClientId mint) {
         checkArgument(

@@ -9,20 +9,24 @@ import org.kingcobra.bft.OperationId;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Identifies an escrow. Each issuing service has its own namespace, so no client can take a name that a service is
- * about to use.
+ * Identifies an escrow, which locks coins until they are released to the payee or refunded. Each service has its own
+ * namespace, so a client cannot occupy a name that a service is about to use. Ids are immutable.
  *
- * @param issuer the tag of the service that opens it; the ledger's tag if a client opens it
- * @param name 1 to {@value #NAME_BYTES_MAX} bytes
+ * @param issuer the numeric id (tag) of the service that opened the escrow, or the ledger's tag if a client opened it
+ * @param name distinguishes the escrows of one issuer; 1 to {@value #NAME_BYTES_MAX} bytes
  */
 @API(status = API.Status.STABLE)
 public record EscrowId(int issuer, ByteString name) implements Comparable<EscrowId> {
+    /** The maximum length of an escrow's name, in bytes. */
     public static final int NAME_BYTES_MAX = 64;
 
     /**
-     * Checks the values.
+     * Creates an id, without checking that the escrow exists.
      *
-     * @throws IllegalArgumentException unless the name has 1 to {@value #NAME_BYTES_MAX} bytes
+     * @param issuer the numeric id (tag) of the service that opened the escrow, or the ledger's tag if a client opened
+     *     it
+     * @param name distinguishes the escrows of one issuer; 1 to {@value #NAME_BYTES_MAX} bytes
+     * @throws IllegalArgumentException if the name is empty or too long
      */
     public EscrowId {
         checkArgument(

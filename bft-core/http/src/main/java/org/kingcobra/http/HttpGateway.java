@@ -43,13 +43,23 @@ import org.kingcobra.http.internal.TrustFile;
 import org.slf4j.LoggerFactory;
 
 /**
- * A server that turns HTTP requests into calls of typed services (docs/how-to/call-over-http.md). One client signs the
- * requests of all callers. So an address beyond loopback needs TLS and a token. With {@link Builder#relay}, each caller
- * signs for itself instead.
+ * An HTTP server that exposes a group's typed services as a JSON API, for callers that cannot use the Java client. See
+ * docs/how-to/call-over-http.md.
  *
  * <pre>{@code
- * HttpGateway gateway = HttpGateway.builder("127.0.0.1", 7680).start(client);
+ * HttpGateway gateway = HttpGateway.builder("0.0.0.0", 7680)
+ *         .tls(Path.of("chain.pem"), Path.of("key.pem"))
+ *         .token(System.getenv("GATEWAY_TOKEN"))
+ *         .services(List.of("tickets"))
+ *         .start(client);
+ * Runtime.getRuntime().addShutdownHook(new Thread(gateway::close));
  * }</pre>
+ *
+ * <p>By default, the gateway signs all requests with the key of one {@link Client}, so every HTTP caller acts as that
+ * client. It therefore requires TLS and a bearer token unless it listens on a loopback address. In
+ * {@linkplain Builder#relay relay mode}, callers sign their own requests instead.
+ *
+ * <p>A running gateway is thread-safe.
  */
 @API(status = API.Status.STABLE)
 public final class HttpGateway implements AutoCloseable {
@@ -68,21 +78,27 @@ public final class HttpGateway implements AutoCloseable {
     }
 
     /**
-     * A builder for a gateway at this address.
+     * Creates a builder for a gateway that listens on the given address.
      *
-     * @param port 0 for any free port
-     * @throws IllegalArgumentException if the host is unknown, or the port is not from 0 to 65535
+     * @param host the host name or IP address to bind, such as {@code 127.0.0.1}
+     * @param port the TCP port, or 0 for any free port
+     * @return a new builder with the default options
+     * @throws IllegalArgumentException if the host cannot be resolved, or the port is not between 0 and 65535
      */
     public static Builder builder(String host, int port) {
         return new Builder(host, port);
     }
 
     /**
-     * The JSON by which the callers of a {@linkplain Builder#relay relay} encode requests and verify answers. It holds the
-     * group's id, history, voters and schema, as this client has verified them. Callers must not get it from their gateway.
+     * Generates the trust file with which callers of a {@linkplain Builder#relay relay} encode requests and verify
+     * answers. Distribute it over a trusted channel. Callers must not download it from their gateway, because a
+     * compromised gateway could then forge answers.
      *
+     * @param client the client that fetches and verifies the contents
+     * @return JSON with the group's id, history id, voting replicas and schema
      * @throws ClientException if the group does not answer
-     * @throws IllegalArgumentException unless the client is one of the library's, on the engine {@code smart}
+     * @throws IllegalArgumentException if the client was not created by this library, or does not use the {@code smart}
+     *     consensus engine
      */
     public static String trustFile(Client client) {
         Relay group = Relay.of(client);
@@ -95,23 +111,34 @@ public final class HttpGateway implements AutoCloseable {
         }
     }
 
-    /** The port that the gateway has bound. */
+    /**
+     * Returns the TCP port on which the gateway listens.
+     *
+     * @return the bound port, even if the builder specified 0
+     */
     public int port() {
         return port;
     }
 
-    /** The scheme, host and port, such as {@code http://127.0.0.1:7680}. */
+    /**
+     * Returns the gateway's base URL.
+     *
+     * @return the scheme, host and port, such as {@code http://127.0.0.1:7680}
+     */
     public String url() {
         return url;
     }
 
-    /** Takes no more connections, and waits at most 20 seconds for the running calls. The client stays open. */
+    /**
+     * Stops accepting connections, and waits up to 20 seconds for running calls to finish. This does not close the
+     * client.
+     */
     @Override
     public void close() {
         listener.close();
     }
 
-    /** Collects the options of a gateway. It is not thread-safe. */
+    /** Configures and starts an {@link HttpGateway}. A builder is not thread-safe. */
     public static final class Builder {
         private final String host;
         private final InetSocketAddress address;
@@ -133,9 +160,12 @@ public final class HttpGateway implements AutoCloseable {
         }
 
         /**
-         * Sets the token that each caller must send as {@code Authorization: Bearer TOKEN}.
+         * Requires callers to authenticate with the header {@code Authorization: Bearer TOKEN}. By default, there is no
+         * token.
          *
-         * @throws IllegalArgumentException unless it has at least 16 printable ASCII characters, and no space
+         * @param secret the token: at least 16 printable ASCII characters, without spaces
+         * @return this builder
+         * @throws IllegalArgumentException if the token is too short, or contains other characters
          */
         public Builder token(String secret) {
             checkArgument(
@@ -147,19 +177,23 @@ public final class HttpGateway implements AutoCloseable {
         }
 
         /**
-         * Serves HTTPS with a certificate chain and its private key. Both are PEM files, and are read now.
+         * Enables HTTPS with a certificate from PEM files, which are read immediately. The default is plain HTTP.
          *
-         * @param key in PKCS #8, without a password
-         * @throws IllegalArgumentException if a file cannot be read
+         * @param chain the file with the server's certificate chain
+         * @param key the file with the private key, in unencrypted PKCS #8 format
+         * @return this builder
+         * @throws IllegalArgumentException if a file cannot be read or parsed
          */
         public Builder tls(Path chain, Path key) {
             return tls(() -> SslContextBuilder.forServer(chain.toFile(), key.toFile()));
         }
 
         /**
-         * Serves HTTPS with these keys.
+         * Enables HTTPS with a certificate from a key manager. The default is plain HTTP.
          *
-         * @param parameters only its protocols and cipher suites count, if it has any
+         * @param keys an initialized factory that provides the certificate chain and the private key
+         * @param parameters the protocols and cipher suites to enable, if set; all other parameters are ignored
+         * @return this builder
          * @throws IllegalArgumentException if the keys cannot be used
          */
         public Builder tls(KeyManagerFactory keys, SSLParameters parameters) {
@@ -181,27 +215,47 @@ public final class HttpGateway implements AutoCloseable {
             }
         }
 
-        /** Lets callers write the names of this group's clients in place of their keys, and names its authority. */
+        /**
+         * Provides the group's configuration, so that callers can refer to clients by name instead of by public key. It
+         * also lets {@link #start} reject a client whose key belongs to the group's authority.
+         *
+         * @param config the contents of {@code group.yaml}
+         * @return this builder
+         */
         public Builder group(GroupConfig config) {
             group = Optional.of(config);
             return this;
         }
 
-        /** Serves only the services with these names. With none, it serves all typed services, which is the default. */
+        /**
+         * Restricts which services the gateway exposes. An unknown name only causes a warning, because an upgrade may
+         * add that service later.
+         *
+         * @param names the names of the services, or an empty collection for all typed services, which is the default
+         * @return this builder
+         */
         public Builder services(Collection<String> names) {
             services = List.copyOf(names);
             return this;
         }
 
-        /** Chooses whether commands are served beside queries and events. By default they are. */
+        /**
+         * Sets whether the gateway accepts commands in addition to serving queries and events.
+         *
+         * @param areServed {@code false} for a read-only gateway; the default is {@code true}
+         * @return this builder
+         */
         public Builder commands(boolean areServed) {
             servesCommands = areServed;
             return this;
         }
 
         /**
-         * Chooses whether the gateway only relays requests that callers have signed (docs/how-to/call-with-your-own-key.md).
-         * Nobody can then act under its key. By default it does not relay.
+         * Sets whether the gateway runs in relay mode, in which it only forwards requests that callers have signed. No
+         * caller can then act with the gateway's key. See docs/how-to/call-with-your-own-key.md.
+         *
+         * @param onlyRelays {@code true} for relay mode; the default is {@code false}
+         * @return this builder
          */
         public Builder relay(boolean onlyRelays) {
             isRelay = onlyRelays;
@@ -209,31 +263,51 @@ public final class HttpGateway implements AutoCloseable {
         }
 
         /**
-         * Reports each HTTP request as an observation {@code kingcobra.gateway.requests} (docs/reference/metrics.md). A tracing handler
-         * continues the caller's {@code traceparent}. The calls of a client from {@code ClientObservations} become its children.
+         * Enables metrics and tracing. Each HTTP request becomes a Micrometer observation named
+         * {@code kingcobra.gateway.requests}; see docs/reference/metrics.md. A tracing handler continues the trace in
+         * the caller's {@code traceparent} header. If the client comes from {@code ClientObservations}, its calls
+         * become child observations.
+         *
+         * @param registry receives the observations; by default, none are recorded
+         * @return this builder
          */
         public Builder observations(ObservationRegistry registry) {
             observations = registry;
             return this;
         }
 
-        /** Sets the receiver of warnings, which must not block. The default is SLF4J. */
+        /**
+         * Redirects the gateway's warnings, which go to SLF4J by default.
+         *
+         * @param warnings receives each message on one of the gateway's threads, and must not block
+         * @return this builder
+         */
         public Builder log(Consumer<String> warnings) {
             log = warnings;
             return this;
         }
 
-        /** Sets a listener that is called when a request finds that the client was closed, or that its group has stopped. */
+        /**
+         * Sets a listener for the permanent failure of the gateway's client. It is called when a request finds that the
+         * client is closed, or that its group has stopped.
+         *
+         * @param listener receives the client's exception; the default does nothing
+         * @return this builder
+         */
         public Builder onClientEnded(Consumer<ClientException> listener) {
             onClientEnded = listener;
             return this;
         }
 
         /**
-         * Checks that strangers cannot call the gateway. {@link #start} does so too, but this needs no client.
+         * Checks that the options do not expose the gateway to untrusted callers. {@link #start} runs the same check,
+         * but this method can fail early, before a client exists.
          *
-         * @throws IllegalArgumentException if the address is beyond loopback, and TLS or the token is missing. A relay
-         *     needs only TLS there, and takes neither a token nor a ban on commands
+         * <p>A gateway on a non-loopback address requires TLS and a token. A relay requires only TLS there. On any
+         * address, a relay must have no token, and must not disable commands.
+         *
+         * @return this builder
+         * @throws IllegalArgumentException if the options violate these rules
          */
         public Builder checkAccess() {
             if (isRelay) {
@@ -254,9 +328,13 @@ public final class HttpGateway implements AutoCloseable {
         }
 
         /**
-         * Binds the port, without waiting for the group. Callers get the status 503 while the group is down.
+         * Binds the port and starts serving, without waiting for the group. Callers receive HTTP status 503 while the
+         * group is unavailable.
          *
-         * @throws IllegalArgumentException as {@link #checkAccess} does, or if the client's key is the authority of the {@link #group}
+         * @param client connects the gateway to the group; keep it open until the gateway is closed
+         * @return the running gateway, which the caller must close
+         * @throws IllegalArgumentException if {@link #checkAccess} fails, or if the gateway would sign requests with an
+         *     authority key of the {@link #group}
          * @throws IOException if the port cannot be bound
          */
         public HttpGateway start(Client client) throws IOException {

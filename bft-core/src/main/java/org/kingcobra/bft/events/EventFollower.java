@@ -46,24 +46,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the events that a typed service retains, each once and in the order of their publication. The service must call
+ * Consumes a service's events in publication order, without gaps or duplicates, and can resume after a restart. Use it
+ * to maintain a projection, such as a SQL table or a search index. The service must enable retention with
  * {@code Definition.retainEvents}.
  *
+ * <p>For exactly-once processing, store the effects of each page of events and the page's position in one transaction:
+ *
  * <pre>{@code
- * try (EventFollower<Expired> follower = EventFollower.of(client, "inventory", Expired.class)) {
- *     follower.seek(index.position());
- *     while (true) {
- *         EventPage<Expired> page = follower.next();
- *         index.commit(page.events(), page.position()); // in one transaction
+ * record Sold(String show, int tickets) {}
+ *
+ * interface Database {
+ *     EventPosition position(); // initially EventPosition.START
+ *     void commit(List<EventPage.Event<Sold>> events, EventPosition position);
+ * }
+ *
+ * void project(Client client, Database database) throws InterruptedException {
+ *     try (EventFollower<Sold> follower = EventFollower.of(client, "tickets", Sold.class)) {
+ *         follower.seek(database.position());
+ *         while (true) {
+ *             EventPage<Sold> page = follower.next();
+ *             database.commit(page.events(), page.position());
+ *         }
  *     }
  * }
  * }</pre>
  *
- * <p>Each page is a linearizable read, on which f+1 replicas agree. The follower reads only when the program asks, so a slow
- * program loses nothing within the retention. A follower that has caught up reads when the group pushes an event, and
- * otherwise once a second. While the group is down, it logs a warning and keeps trying.
+ * <p>Each page is a linearizable read, on which f+1 replicas agree, where f is the number of faulty replicas tolerated.
+ * The follower fetches a page only on request, so a slow consumer misses nothing that is still retained. Once it has
+ * caught up, it reads when the group notifies it of an event, and otherwise once a second. While the group is
+ * unavailable, it logs a warning and retries.
  *
- * <p>A follower begins at {@link EventPosition#START}. It is for one thread at a time: interrupt that thread to end a wait.
+ * <p>This class is not thread-safe. To stop a waiting follower from another thread, interrupt the waiting thread.
+ *
+ * @param <E> the common type of the events
  */
 @API(status = API.Status.STABLE)
 public final class EventFollower<E> implements AutoCloseable {
@@ -120,11 +135,16 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * A follower of the events that a service publishes without a subject. It sends nothing before the first poll.
+     * Creates a follower for the events that a service publishes without a subject. The follower does not contact the
+     * group until the first page is requested.
      *
-     * @param service the name of its mount, such as {@code inventory}
-     * @param types the classes of the events. A sealed interface stands for all its cases
-     * @throws IllegalArgumentException unless these are 1 to 256 classes that can be encoded
+     * @param <E> the common type of the events
+     * @param client the connection to the group, which the follower does not close
+     * @param service the name of the publishing service, such as {@code inventory}
+     * @param types the event classes to read; a sealed interface selects all its implementations
+     * @return a follower at {@link EventPosition#START}, which the caller must close
+     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes that the library can
+     *     serialize
      */
     @SafeVarargs
     @SuppressWarnings("varargs") // The other method only reads the array.
@@ -132,7 +152,19 @@ public final class EventFollower<E> implements AutoCloseable {
         return of(client, service, "", types);
     }
 
-    /** As {@link #of(Client, String, Class[])}, for the events that are published about one subject. */
+    /**
+     * Creates a follower for the events that a service publishes about one subject, such as one account.
+     *
+     * @param <E> the common type of the events
+     * @param client the connection to the group, which the follower does not close
+     * @param service the name of the publishing service, such as {@code inventory}
+     * @param subject the subject that the service passes to {@code publish}, or an empty string for events without a
+     *     subject
+     * @param types the event classes to read; a sealed interface selects all its implementations
+     * @return a follower at {@link EventPosition#START}, which the caller must close
+     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes that the library can
+     *     serialize
+     */
     @SafeVarargs
     public static <E> EventFollower<E> of(Client client, String service, String subject, Class<? extends E>... types) {
         List<EventType<E>> cases = new ArrayList<>();
@@ -143,11 +175,19 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * As {@link #of(Client, String, Class[])}, for the events about all subjects and those without one. A projection needs this.
-     * {@link EventPage.Event#subject()} gives each event's subject.
+     * Creates a follower for events with any subject or none, as a complete projection requires.
+     * {@link EventPage.Event#subject()} returns each event's subject.
      *
-     * <p>The follower skips the events that a guard hides from this client at the time of the read. It gets no pushes, and
-     * reads every 200 ms once it has caught up.
+     * <p>The follower skips events that the service's access control hides from this client at the time of the read. It
+     * receives no notifications, and instead polls every 200 ms once it has caught up.
+     *
+     * @param <E> the common type of the events
+     * @param client the connection to the group, which the follower does not close
+     * @param service the name of the publishing service, such as {@code inventory}
+     * @param types the event classes to read; a sealed interface selects all its implementations
+     * @return a follower at {@link EventPosition#START}, which the caller must close
+     * @throws IllegalArgumentException unless the types amount to between 1 and 256 classes that the library can
+     *     serialize
      */
     @SafeVarargs
     public static <E> EventFollower<E> ofAllSubjects(Client client, String service, Class<? extends E>... types) {
@@ -178,16 +218,30 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * A follower for a program that lacks the service's classes. Each value is the event's Protocol Buffers message.
+     * Creates a follower that returns each event as a serialized Protocol Buffers message. Use it in a program that
+     * does not have the service's classes.
      *
-     * @param subject empty for the events without a subject
-     * @param names 1 to 256 names of events, as the group's schema lists them
+     * @param client the connection to the group, which the follower does not close
+     * @param service the name of the publishing service, such as {@code inventory}
+     * @param subject the subject that the service passes to {@code publish}, or an empty string for events without a
+     *     subject
+     * @param names the event types to read, named as in the group's schema
+     * @return a follower at {@link EventPosition#START}, which the caller must close
+     * @throws IllegalArgumentException unless there are between 1 and 256 names
      */
     public static EventFollower<ByteString> ofBytes(Client client, String service, String subject, List<String> names) {
         return new EventFollower<>(client, service, about(subject), undecoded(names));
     }
 
-    /** As {@link #ofBytes}, for the events that {@link #ofAllSubjects} reads. */
+    /**
+     * Creates a follower like {@link #ofAllSubjects} that returns each event as a serialized Protocol Buffers message.
+     *
+     * @param client the connection to the group, which the follower does not close
+     * @param service the name of the publishing service, such as {@code inventory}
+     * @param names the event types to read, named as in the group's schema
+     * @return a follower at {@link EventPosition#START}, which the caller must close
+     * @throws IllegalArgumentException unless there are between 1 and 256 names
+     */
     public static EventFollower<ByteString> ofBytesOfAllSubjects(Client client, String service, List<String> names) {
         return new EventFollower<>(client, service, ReadEvents::allSubjectsOf, undecoded(names));
     }
@@ -198,17 +252,25 @@ public final class EventFollower<E> implements AutoCloseable {
                 .toList();
     }
 
-    /** Continues with the event after a position. The next page confirms the position, and comes even without events. */
+    /**
+     * Moves this follower, so that it continues with the first event after a position. The next read validates the
+     * position, and returns a page even if there are no new events.
+     *
+     * @param position the position of the last page or event that was processed
+     */
     public void seek(EventPosition position) {
         seek(Start.POSITION, new Position(position.number(), position.hash()));
     }
 
-    /** As {@link #seek}, to the oldest event that the service retains when the next page is read. */
+    /** Moves this follower to the oldest event that the service still retains when the next page is read. */
     public void seekToOldest() {
         seek(Start.OLDEST, Position.START);
     }
 
-    /** As {@link #seek}, to the end of the stream. The next page has no events, and gives that position. */
+    /**
+     * Moves this follower to the end of the stream, skipping all existing events. The next page is empty, and contains
+     * that position.
+     */
     public void seekToNewest() {
         seek(Start.NEWEST, Position.START);
     }
@@ -221,28 +283,42 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * Waits for the next page, however long that takes. If this throws, the follower stays at its position.
+     * Returns the next page, and blocks without a time limit until there is one. If this method throws, the follower's
+     * position is unchanged.
      *
-     * @throws PositionLostException if the position is beyond the retention, or belongs to another history
-     * @throws RefusedException with {@link CoreStatus#UNKNOWN_REQUEST} if no service of this name retains events, with
-     *     {@link CoreStatus#MALFORMED_COMMAND} if it declares none of the types, with {@link CoreStatus#TYPES_DIFFER} if it
-     *     declares one with other records, or if the group does not permit the client
-     * @throws ClientException if the client has ended permanently: it is closed or not permitted, or its embedded group has stopped
-     * @throws IllegalStateException if the follower is closed, or this program's classes cannot read an event
-     * @throws InterruptedException if the thread is interrupted while it waits
+     * @return the next page, which may contain a position but no events
+     * @throws PositionLostException if events after the position are no longer retained, or the position is not part of
+     *     this service's history
+     * @throws RefusedException with {@link CoreStatus#UNKNOWN_REQUEST} if no service of this name retains events; with
+     *     {@link CoreStatus#MALFORMED_COMMAND} if it declares none of the types; with {@link CoreStatus#TYPES_DIFFER}
+     *     if it defines a type differently; or if the client may not read the events
+     * @throws ClientException if the client has failed permanently: it is closed or not permitted, or its embedded
+     *     group has stopped
+     * @throws IllegalStateException if the follower is closed, or an event cannot be deserialized into this program's
+     *     classes
+     * @throws InterruptedException if the thread is interrupted
      */
     public EventPage<E> next() throws InterruptedException {
         return awaitPage(ChronoUnit.FOREVER.getDuration()).orElseThrow();
     }
 
     /**
-     * As {@link #next()}, but with a timeout. The call can take longer while the
-     * client waits for memory, and when it subscribes to the pushes, which it does once.
+     * Returns the next page if one arrives within a timeout. A read that is still in progress at the timeout continues
+     * in the next poll. The call can exceed the timeout while the client applies backpressure, and once when the
+     * follower subscribes to notifications.
      *
-     * @return empty if there is nothing new, or if a read has waited for less than 5 seconds. The next poll continues that read
-     * @throws EventsUnavailableException at the timeout, if the last read has failed or has waited for 5 seconds. Poll again
-     * @throws IllegalStateException as {@link #next()} does
-     * @throws InterruptedException if the thread is interrupted while it waits
+     * @param timeout how long to wait; a negative duration is treated as zero
+     * @return the page; empty if there is nothing new, or a read has been in progress for less than 5 seconds
+     * @throws EventsUnavailableException at the timeout, if the last read failed or has been unanswered for 5 seconds;
+     *     poll again to retry
+     * @throws PositionLostException if events after the position are no longer retained, or the position is not part of
+     *     this service's history
+     * @throws RefusedException for the same reasons as {@link #next()}
+     * @throws ClientException if the client has failed permanently: it is closed or not permitted, or its embedded
+     *     group has stopped
+     * @throws IllegalStateException if the follower is closed, or an event cannot be deserialized into this program's
+     *     classes
+     * @throws InterruptedException if the thread is interrupted
      */
     public Optional<EventPage<E>> poll(Duration timeout) throws InterruptedException {
         Optional<EventPage<E>> page = awaitPage(timeout);
@@ -417,7 +493,10 @@ public final class EventFollower<E> implements AutoCloseable {
         return new EventPosition(position.number(), position.hash());
     }
 
-    /** Ends the follower's subscriptions. The client stays open, and the group keeps nothing for a follower. */
+    /**
+     * Cancels the follower's subscriptions, without closing the client. The group stores no position for a follower, so
+     * save it yourself to resume later.
+     */
     @Override
     public void close() {
         isClosed = true;

@@ -8,11 +8,12 @@ import java.util.regex.Pattern;
 import org.apiguardian.api.API;
 
 /**
- * A point in the event stream of one service, just after an event. Store {@link #toString()}, and resume with {@link #parse}.
+ * An immutable offset in a service's event stream, directly after an event. To resume after a restart, store
+ * {@link #toString()}, and later pass the result of {@link #parse} to {@link EventFollower#seek}.
  *
- * @param number of that event, counted from 1 over all types and subjects of the service
- * @param hash of the stream up to that event. A group that was recovered from an older backup uses numbers again, but with
- *     other hashes
+ * @param number the event's sequence number, counted from 1 across all event types and subjects of the service
+ * @param hash a hash of the stream up to that event. A group that is restored from an older backup reuses numbers, and
+ *     the hash detects this
  */
 @API(status = API.Status.STABLE)
 public record EventPosition(long number, long hash) {
@@ -22,18 +23,22 @@ public record EventPosition(long number, long hash) {
     private static final Pattern TEXT = Pattern.compile("(\\d{1,18})-([0-9a-f]{16})");
 
     /**
-     * Checks the number.
+     * Creates a position from its components.
      *
-     * @throws IllegalArgumentException if it is negative
+     * @param number the event's sequence number, or 0 for the start of the stream
+     * @param hash the hash of the stream up to that event
+     * @throws IllegalArgumentException if {@code number} is negative
      */
     public EventPosition {
         checkArgument(number >= 0, "expected the number of an event from 0, got %s", number);
     }
 
     /**
-     * Reads the text of {@link #toString()}.
+     * Parses a stored position.
      *
-     * @throws IllegalArgumentException for any other text
+     * @param text a result of {@link #toString()}, such as {@code 17-5f0c2a9e41d7b386}
+     * @return the position that the text represents
+     * @throws IllegalArgumentException if the text has a different format
      */
     public static EventPosition parse(String text) {
         Matcher parts = TEXT.matcher(text);
@@ -41,7 +46,7 @@ public record EventPosition(long number, long hash) {
         return new EventPosition(Long.parseLong(parts.group(1)), HexFormat.fromHexDigitsToLong(parts.group(2)));
     }
 
-    /** The number, a hyphen and 16 hexadecimal digits. */
+    /** Returns the form that {@link #parse} accepts: the number, a hyphen, and the hash as 16 hexadecimal digits. */
     @Override
     public String toString() {
         return number + "-" + HexFormat.of().toHexDigits(hash);

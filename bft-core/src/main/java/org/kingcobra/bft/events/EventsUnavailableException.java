@@ -4,8 +4,9 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An {@link EventFollower} cannot read at the moment, so it does not know whether there are new events. The follower stays at
- * its position, and the next poll tries again. The cause is the failure of the last read, unless that read is still waiting.
+ * Thrown when {@link EventFollower#poll} cannot reach the group, and so cannot determine whether there are new events.
+ * The follower keeps its position, and the next poll retries. The cause is the failure of the last read, or
+ * {@code null} if that read is still unanswered.
  */
 @API(status = API.Status.STABLE)
 public final class EventsUnavailableException extends RuntimeException {

@@ -3,18 +3,20 @@ package org.kingcobra.bft.events;
 import org.apiguardian.api.API;
 
 /**
- * A follower cannot continue from its position without skipping events or mixing two histories. It throws this again until
- * the program seeks another position.
+ * Thrown when an {@link EventFollower} cannot continue, because the service no longer has the events that follow its
+ * position. Every read fails until the application seeks to another position. Either rebuild the projection from the
+ * service's state, or accept the loss and call {@link EventFollower#seekToOldest()}.
  */
 @API(status = API.Status.STABLE)
 public final class PositionLostException extends RuntimeException {
-    /** The ways to lose a position. */
+    /** The reason why a position is invalid. */
     public enum Reason {
-        /** The service has dropped events that come after the position. */
+        /** The follower fell too far behind, and the service has dropped events that it has not read. */
         BEYOND_RETENTION,
         /**
-         * The service has never reached the position. The group was recovered from an older backup or founded anew, or the
-         * position belongs to another service. Events that the follower has handled may no longer be true.
+         * The position is not part of the service's event stream. The group was restored from an older backup or
+         * created again, or the position belongs to another service. Events that the follower has already processed may
+         * describe changes that no longer exist.
          */
         OTHER_HISTORY
     }
@@ -34,14 +36,20 @@ public final class PositionLostException extends RuntimeException {
         this.oldest = oldest;
     }
 
-    /** The way in which the position was lost. */
+    /**
+     * Returns why the position is invalid.
+     *
+     * @return whether events were dropped, or the position belongs to a different history
+     */
     public Reason reason() {
         return reason;
     }
 
     /**
-     * The oldest position that was valid when the group answered. It moves on while the service publishes, so resume with
-     * {@link EventFollower#seekToOldest()}.
+     * Returns the oldest position that was valid when the group answered. New events can invalidate it at any time, so
+     * use {@link EventFollower#seekToOldest()} to resume.
+     *
+     * @return the position before the oldest retained event
      */
     public EventPosition oldest() {
         return oldest;

@@ -21,42 +21,84 @@ import org.kingcobra.bft.idempotency.IdempotencyService.Recall;
 import org.kingcobra.bft.internal.util.CallScope;
 
 /**
- * Calls a typed command under an id of the caller's choice. Any instance of the key may repeat the call, also after a
- * crash. The command takes effect at most once, and every repeat gets the first answer or refusal. Only a refusal that
- * means "not yet" leaves the id open, so that a repeat is judged anew.
+ * Sends commands with an idempotency key, called a <em>request id</em>, so that they are safe to retry. A command takes
+ * effect at most once per id, and every retry receives the first answer or refusal. Any client with the same signing
+ * key may retry, even in a new process after a crash.
  *
  * <pre>{@code
- * Hold hold = RequestIds.call(client, "order-17", new Reserve("tea", 3, ofMinutes(1)));
+ * Tickets.Buy buy = new Tickets.Buy("Hamlet", 2);
+ * Tickets.Left left;
+ * try {
+ *     left = RequestIds.call(client, "order-17", buy);
+ * } catch (IndeterminateOutcomeException timeout) {
+ *     left = RequestIds.call(client, "order-17", buy); // does not buy twice
+ * }
  * }</pre>
  *
- * <p>The group must mount {@link IdempotencyService}. An id holds for that mount's retention, by default 24 hours. After
- * that it may count as new.
+ * <p>A refusal that the service declares with {@code Definition.temporaryRefusals} is not remembered, so a retry is
+ * evaluated again.
+ *
+ * <p>The group must mount {@link IdempotencyService}, which remembers each id for 24 hours by default. After that
+ * period, a retry may execute the command again.
+ *
+ * <p>This class is stateless, and is thread-safe if the client is.
  */
 @API(status = API.Status.STABLE)
 public final class RequestIds {
     private RequestIds() {}
 
     /**
-     * As {@link Client#call}. After an {@link IndeterminateOutcomeException}, call it again with the same id.
+     * Executes a command at most once for a request id, and waits for the answer.
      *
-     * @param id 1 to 128 printable ASCII characters without spaces
-     * @throws org.kingcobra.bft.RefusedException with the service's reason, or with an {@link IdempotencyStatus}
-     * @throws org.kingcobra.bft.Governance.MoreApprovalsNeededException if a governed command waits for other keys. They send it
-     *     under the same id, which names the proposal. A repeat gets the answer once the command has run
+     * @param <R> the type of the answer
+     * @param client signs and sends the command; each signing key has its own ids
+     * @param id the request id, such as an order number: 1 to 128 printable ASCII characters without spaces
+     * @param command the command, which must be equal in every retry
+     * @return the answer of the command's first execution
+     * @throws org.kingcobra.bft.RefusedException if the service refuses the command, or the id is refused with an
+     *     {@link IdempotencyStatus}
+     * @throws org.kingcobra.bft.Governance.MoreApprovalsNeededException if the command requires further approvals. The
+     *     other approvers send it with the same id, which identifies the proposal. Once the command has run, a retry
+     *     returns its answer
+     * @throws IndeterminateOutcomeException if the outcome is unknown, for example after a timeout; retry with the same
+     *     id
+     * @throws ClientException if the client fails for another reason
+     * @throws IllegalArgumentException if the id is malformed
      */
     public static <R> R call(Client client, String id, Command<R> command) {
         return NamedRequest.answer(command, execute(client, id, NamedRequest.TAG, NamedRequest.payloadOf(command)))
                 .orThrow();
     }
 
-    /** As {@link #call}, for a command as {@link Client#execute(int, ByteString)} takes it. A refusal is returned, not thrown. */
+    /**
+     * Executes a serialized command at most once for a request id, and waits for the reply. This is the idempotent form
+     * of {@link Client#execute(int, ByteString)}.
+     *
+     * @param client signs and sends the command; each signing key has its own ids
+     * @param id the request id, such as an order number: 1 to 128 printable ASCII characters without spaces
+     * @param service the numeric id (tag) of the target service
+     * @param payload the serialized command, which must be equal in every retry
+     * @return the reply of the first execution; a refusal is returned instead of thrown
+     * @throws IndeterminateOutcomeException if the outcome is unknown, for example after a timeout; retry with the same
+     *     id
+     * @throws ClientException if the client fails for another reason
+     * @throws IllegalArgumentException if the id is malformed
+     */
     public static Reply execute(Client client, String id, int service, ByteString payload) {
         return execute(client, new ExecuteOnce(id, service, payload)).reply();
     }
 
     /**
-     * As {@link #execute(Client, String, int, ByteString)}, and also says whether the reply is final. If the group refuses
-     * the attempt itself, such as for an id of another command, the outcome is not final and names neither batch nor time.
+     * Executes a serialized command at most once, and also reports whether the reply is final for its id. The group may
+     * refuse the attempt itself, for example because the id belongs to a different command. That outcome is not final,
+     * and has no batch number or time.
+     *
+     * @param client signs and sends the command; each signing key has its own ids
+     * @param attempt the request id and the serialized command
+     * @return the reply, whether it is final, and when the command was executed
+     * @throws IndeterminateOutcomeException if the outcome is unknown, for example after a timeout; retry with the same
+     *     id
+     * @throws ClientException if the client fails for another reason
      */
     @API(status = API.Status.INTERNAL)
     public static Outcome execute(Client client, ExecuteOnce attempt) {
@@ -64,11 +106,20 @@ public final class RequestIds {
     }
 
     /**
-     * As {@link #execute(Client, ExecuteOnce)}, for a sender whose payload depends on the state, such as on the coins that
-     * it still has. If the id belongs to an earlier command whose note begins alike, this repeats that command.
+     * Executes a command at most once, even if the caller cannot rebuild the same payload for a retry. For example, a
+     * payment lists the coins that the payer currently owns, which change once the first attempt succeeds.
      *
-     * @param intent the beginning of the note, which is equal in all attempts of one request
-     * @throws IllegalArgumentException unless the note begins with an intent that is not empty
+     * <p>The caller describes its purpose at the start of the attempt's note. If the id belongs to an earlier command
+     * with the same purpose, this method retries that earlier command instead.
+     *
+     * @param client signs and sends the command; each signing key has its own ids
+     * @param attempt the request id, the serialized command and its note
+     * @param intent the prefix of the note that describes the purpose, and is equal in all attempts
+     * @return the outcome, with either {@code attempt} or the earlier command that produced it
+     * @throws IndeterminateOutcomeException if the outcome is unknown, for example after a timeout; retry with the same
+     *     id
+     * @throws ClientException if the client fails for another reason
+     * @throws IllegalArgumentException if the intent is empty, or the note does not start with it
      */
     @API(status = API.Status.INTERNAL)
     public static Attempted executeOrRepeat(Client client, ExecuteOnce attempt, String intent) {
@@ -93,11 +144,26 @@ public final class RequestIds {
                 .orElse(new Attempted(attempt, outcome));
     }
 
-    /** An outcome, and the command to which it belongs. */
+    /**
+     * The result of {@link RequestIds#executeOrRepeat}.
+     *
+     * @param command the caller's attempt, or the earlier command that was retried in its place
+     * @param outcome the outcome of that command
+     */
     @API(status = API.Status.INTERNAL)
     public record Attempted(ExecuteOnce command, Outcome outcome) {}
 
-    /** As {@link #call}, without waiting. A refusal is an {@link Answer} too. */
+    /**
+     * Executes a command at most once for a request id, without waiting for the answer. This is the asynchronous form
+     * of {@link #call}.
+     *
+     * @param <R> the type of the answer
+     * @param client signs and sends the command; each signing key has its own ids
+     * @param id the request id, such as an order number: 1 to 128 printable ASCII characters without spaces
+     * @param command the command, which must be equal in every retry
+     * @return a future that completes with the answer or refusal, or exceptionally with a {@link ClientException}
+     * @throws IllegalArgumentException if the id is malformed
+     */
     public static <R> CompletableFuture<Answer<R>> submit(Client client, String id, Command<R> command) {
         ExecuteOnce attempt = new ExecuteOnce(id, NamedRequest.TAG, NamedRequest.payloadOf(command));
         return submitUntilKnown(client, NamedRequest.payloadOf(attempt))

@@ -9,15 +9,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs a handler's line once in each process. Every replica of an embedded group executes each command, and executes it again when
- * it replays its log. So a plain logger writes the line four times, and four more times after a crash.
+ * Provides loggers that suppress duplicate messages from a service's handlers. Every replica of an embedded group
+ * executes each command, and executes it again when it replays its write-ahead log. With four replicas, a plain logger
+ * therefore writes each message four times, and again after a crash. These loggers write it once per process.
  *
  * <pre>{@code
- * private static final Logger LOG = HandlerLogs.getLogger(Wallets.class);
+ * private static final org.slf4j.Logger LOG = HandlerLogs.getLogger(Tickets.class);
  * }</pre>
  *
- * <p>This covers commands, timers and listeners. A query is logged by each replica that answers it. A line is no proof that its
- * command took effect, because a later refusal undoes the command and not the line. This class is thread-safe.
+ * <p>Duplicates are suppressed in commands, timers and event listeners. A query is logged by every replica that answers
+ * it. A message does not prove that its command took effect, because a later refusal rolls back the command but not the
+ * message.
+ *
+ * <p>This class is thread-safe.
  */
 @API(status = API.Status.STABLE)
 public final class HandlerLogs {
@@ -26,10 +30,12 @@ public final class HandlerLogs {
     private HandlerLogs() {}
 
     /**
-     * Returns the SLF4J logger of a class, which writes nothing while {@link #isRepeat()} holds.
-     * Its levels stay enabled then, because a handler that asks for them must do the same work in each run.
+     * Returns an SLF4J logger that discards messages while {@link #isRepeat()} is {@code true}. Methods such as
+     * {@code isInfoEnabled()} are unaffected, because a handler that calls them must do the same work in every
+     * execution.
      *
-     * @param type gives the logger its name
+     * @param type the class after which the logger is named
+     * @return a wrapper around that class's regular logger
      */
     public static Logger getLogger(Class<?> type) {
         Logger logger = LoggerFactory.getLogger(type);
@@ -50,15 +56,24 @@ public final class HandlerLogs {
     }
 
     /**
-     * Whether this thread executes a batch that this process, or an earlier run on the same folder, has executed before.
-     * It is for the filter of a logging framework. It differs between replicas, so a handler must never call it.
-     * For the same reason, the filter must not change the result of {@code isInfoEnabled()} and its like.
+     * Tests whether the current thread is repeating commands, for use in a logging framework's filter. The result
+     * differs between replicas, so a handler must never call this method. For the same reason, the filter must not
+     * affect methods such as {@code isInfoEnabled()}.
+     *
+     * @return {@code true} if this process, or an earlier process with the same data folder, has already executed the
+     *     current batch of commands
      */
     public static boolean isRepeat() {
         return IS_REPEAT.get();
     }
 
-    /** For the replica: executes a batch that has been executed before. */
+    /**
+     * Executes a batch of commands with duplicate logging suppressed. This method is internal to the replica.
+     *
+     * @param <T> the type of the result
+     * @param batch the work during which {@link #isRepeat()} is {@code true}
+     * @return the result of {@code batch}
+     */
     @API(status = API.Status.INTERNAL)
     public static <T> T repeat(Supplier<T> batch) {
         IS_REPEAT.set(true);

@@ -15,24 +15,34 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.internal.util.ByteStrings;
 import org.kingcobra.bft.internal.util.JdkProvider;
 
-/** A SHA-256 digest. Digests are ordered by their unsigned bytes. */
+/**
+ * A SHA-256 hash. Digests are immutable and thread-safe, and sort by their unsigned bytes.
+ *
+ * @param bytes the raw hash, of {@link #BYTES} bytes
+ */
 @API(status = API.Status.STABLE)
 public record Digest(ByteString bytes) implements Comparable<Digest> {
-    /** The length of a digest. */
+    /** The length of a digest, in bytes. */
     public static final int BYTES = 32;
-    /** The digest of 32 zero bytes, as a placeholder. It is not the hash of any known content. */
+    /** A placeholder that consists of 32 zero bytes. It is not the hash of any known content. */
     public static final Digest ZERO = new Digest(ByteString.copyFrom(new byte[BYTES]));
 
     /**
-     * Wraps a digest that was computed elsewhere.
+     * Wraps an existing hash. To compute a hash, use {@link #of(ByteString)}.
      *
-     * @throws IllegalArgumentException unless it has {@link #BYTES} bytes
+     * @param bytes the raw hash, of {@link #BYTES} bytes
+     * @throws IllegalArgumentException if the hash has the wrong length
      */
     public Digest {
         checkArgument(bytes.size() == BYTES, "expected a SHA-256 of %s bytes, got %s", BYTES, bytes.size());
     }
 
-    /** Hashes the content. */
+    /**
+     * Hashes a byte string.
+     *
+     * @param content the bytes to hash, of any length
+     * @return the SHA-256 hash of the content
+     */
     public static Digest of(ByteString content) {
         MessageDigest sha256 = Hasher.copySha256();
         feed(content, sha256);
@@ -47,17 +57,31 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         }
     }
 
-    /** Hashes the content. */
+    /**
+     * Hashes a byte array.
+     *
+     * @param content the bytes to hash, of any length
+     * @return the SHA-256 hash of the content
+     */
     public static Digest of(byte[] content) {
         return hasher().add(content).digest();
     }
 
-    /** A new hasher, for content that comes in pieces. */
+    /**
+     * Starts an incremental hash computation, for content that consists of several pieces.
+     *
+     * @return a new, empty hasher
+     */
     public static Hasher hasher() {
         return new Hasher();
     }
 
-    /** The JDK's own SHA-256, which is eight times as fast as the one that an application may have put first. */
+    /**
+     * Creates an instance of the JDK's built-in SHA-256 implementation. This bypasses security providers that the
+     * application has installed, which can be eight times slower.
+     *
+     * @return a new message digest, which is not thread-safe
+     */
     public static MessageDigest newSha256() {
         try {
             return MessageDigest.getInstance("SHA-256", JdkProvider.of("SUN", "MessageDigest", "SHA-256"));
@@ -66,7 +90,11 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         }
     }
 
-    /** The first eight hexadecimal digits, for messages and logs. */
+    /**
+     * Returns a short form for messages and logs, which is not necessarily unique.
+     *
+     * @return the first eight hexadecimal digits
+     */
     public String abbreviated() {
         return toString().substring(0, 8);
     }
@@ -76,10 +104,7 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         return ByteStrings.compare(bytes, other.bytes);
     }
 
-    /**
-     * Written by hand, because all generated {@code equals} methods share one call site that the compiler cannot
-     * inline.
-     */
+    // Written by hand, because all generated equals methods share one call site that the compiler cannot inline.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Digest that && bytes.equals(that.bytes);
@@ -90,12 +115,16 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
         return bytes.hashCode();
     }
 
+    /** Returns the hash as 64 hexadecimal digits. */
     @Override
     public String toString() {
         return ByteStrings.hex(bytes);
     }
 
-    /** Computes a digest piece by piece. Add a piece of variable length with {@link #addSized}. Not thread-safe. */
+    /**
+     * Computes a digest incrementally. Use {@link #addSized} for pieces of variable length, so that their boundaries
+     * affect the hash. A hasher is not thread-safe.
+     */
     public static final class Hasher {
         private static final MessageDigest UNUSED = newSha256();
 
@@ -108,13 +137,26 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
 
         private int smallBytes;
 
-        /** Adds the bytes, without their length. */
+        /** Creates an empty hasher, like {@link Digest#hasher()}. */
+        public Hasher() {}
+
+        /**
+         * Appends a byte array to the input.
+         *
+         * @param piece the bytes to append, without a length prefix
+         * @return this hasher
+         */
         public Hasher add(byte[] piece) {
             flushed().update(piece);
             return this;
         }
 
-        /** Adds the bytes, without their length. */
+        /**
+         * Appends a byte string to the input.
+         *
+         * @param piece the bytes to append, without a length prefix
+         * @return this hasher
+         */
         public Hasher add(ByteString piece) {
             if (piece.size() <= SMALL_BYTES) {
                 flushUnlessFits(piece.size());
@@ -126,7 +168,12 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
             return this;
         }
 
-        /** Adds the remaining bytes of the buffer, and consumes them. */
+        /**
+         * Appends the remaining bytes of a buffer to the input.
+         *
+         * @param piece the buffer, whose position advances to its limit
+         * @return this hasher
+         */
         public Hasher add(ByteBuffer piece) {
             flushed().update(piece);
             return this;
@@ -145,12 +192,22 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
             return sha256;
         }
 
-        /** Adds the 32 bytes of a digest. */
+        /**
+         * Appends another digest to the input.
+         *
+         * @param piece the digest whose 32 bytes are appended
+         * @return this hasher
+         */
         public Hasher add(Digest piece) {
             return add(piece.bytes);
         }
 
-        /** Adds eight bytes, most significant first. */
+        /**
+         * Appends a number to the input.
+         *
+         * @param number appended as eight bytes in big-endian order
+         * @return this hasher
+         */
         public Hasher add(long number) {
             flushUnlessFits(Long.BYTES);
             LONGS.set(small, smallBytes, number);
@@ -158,12 +215,22 @@ public record Digest(ByteString bytes) implements Comparable<Digest> {
             return this;
         }
 
-        /** Adds the piece, preceded by its length, so that no two sequences of pieces feed the same bytes. */
+        /**
+         * Appends a byte string with a length prefix. The pieces "ab" and "c" therefore hash differently from "a" and
+         * "bc".
+         *
+         * @param piece the bytes to append after their eight-byte length
+         * @return this hasher
+         */
         public Hasher addSized(ByteString piece) {
             return add(piece.size()).add(piece);
         }
 
-        /** The digest of all pieces so far. The hasher is empty again afterwards. */
+        /**
+         * Completes the computation, and resets this hasher for reuse.
+         *
+         * @return the hash of all input since the last reset
+         */
         public Digest digest() {
             return new Digest(UnsafeByteOperations.unsafeWrap(flushed().digest()));
         }

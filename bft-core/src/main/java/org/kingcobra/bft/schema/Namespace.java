@@ -8,16 +8,29 @@ import java.lang.annotation.Target;
 import org.apiguardian.api.API;
 
 /**
- * Qualifies the names of a type and its nested types, or of all types of a package. A request or event travels under its
- * name, which must be unique in a group: {@code Offer} without this annotation, {@code market.Offer} with it.
+ * Qualifies the names of requests and events, to avoid collisions between services. A type is identified on the wire by
+ * its simple name, which must be unique in the group. The annotation applies to a type and its nested types, or to all
+ * types of a package.
  *
- * <p>A {@code package-info.java} among the tests hides that of the main code, and with it the namespace of the package.
+ * <pre>{@code
+ * @Namespace("market")
+ * public final class Market {
+ *     public record Offer(String item) implements Command<Long> {} // named market.Offer instead of Offer
+ * }
+ * }</pre>
+ *
+ * <p>If you annotate a package, do not add a {@code package-info.java} for it to the test sources. That file would hide
+ * the main one, so the tests would run without the namespace.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.PACKAGE})
 @API(status = API.Status.STABLE)
 public @interface Namespace {
-    /** One lower-case word. */
+    /**
+     * Returns the prefix of the qualified names.
+     *
+     * @return one lower-case word, such as {@code market}
+     */
     String value();
 }

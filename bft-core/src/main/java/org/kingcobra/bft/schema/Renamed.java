@@ -9,15 +9,17 @@ import java.lang.annotation.Target;
 import org.apiguardian.api.API;
 
 /**
- * Marks a field that a later version of a service renames.
+ * Marks a record field that a later version of a service renames, for schema evolution without downtime.
  *
  * <pre>{@code
  * record Account(@Renamed(from = "owner", since = 2) String holder, long balance) {}
  * }</pre>
  *
- * <p>The field keeps its position, so no stored byte changes, and clients with the old record keep working. JSON has the old
- * name until the version is active. Afterwards answers have the new name, and requests may have either. Keep the annotation
- * in all later releases, and add another one if you rename the field again.
+ * <p>The field must keep its position in the record. Stored data then remains unchanged, and clients with the old
+ * record continue to work. JSON uses the old name until the version is active. Afterwards, answers use the new name,
+ * and requests may use either.
+ *
+ * <p>Keep the annotation in all later releases. If you rename the field again, add a second annotation.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -25,18 +27,30 @@ import org.apiguardian.api.API;
 @Repeatable(Renamed.All.class)
 @API(status = API.Status.STABLE)
 public @interface Renamed {
-    /** The name that the field had before. */
+    /**
+     * Returns the field's previous name.
+     *
+     * @return the name in the version before {@link #since}
+     */
     String from();
 
-    /** The version of the service that makes the change. It is later than the version that added the field. */
+    /**
+     * Returns the version of the service that renames the field.
+     *
+     * @return a version later than the one that added the field
+     */
     int since();
 
-    /** Holds repeated annotations. The compiler writes it. */
+    /** The container for repeated {@link Renamed} annotations, which the compiler generates. */
     @Documented
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.RECORD_COMPONENT)
     @interface All {
-        /** One for each change. */
+        /**
+         * Returns the field's annotations.
+         *
+         * @return one annotation for each change of name
+         */
         Renamed[] value();
     }
 }

@@ -9,16 +9,21 @@ import java.lang.annotation.Target;
 import org.apiguardian.api.API;
 
 /**
- * Marks a field that a later version of a service changes to a wider integer type, such as from {@code int} to {@code long}.
+ * Marks a record field that a later version of a service changes to a wider integer type, such as from {@code int} to
+ * {@code long}.
  *
  * <pre>{@code
  * record Account(String owner, @Widened(from = int.class, since = 2) long balance) {}
  * }</pre>
  *
- * <p>On a list, a set or an {@code Optional} it applies to the elements, and on a map to the values. No stored byte changes,
- * also in keys and indexes. Until the version is active, a request with a larger number is refused, and a handler that
- * stores or returns one fails. A client with the old record throws only for a number that does not fit. Keep the annotation
- * in all later releases, and add another one if you widen the field again.
+ * <p>On a list, a set or an {@code Optional}, the annotation applies to the elements, and on a map to the values.
+ * Stored data requires no migration, even in keys and indexes.
+ *
+ * <p>Until the version is active, numbers must fit the old type. A request with a larger number is refused, and a
+ * handler that stores or returns one fails. Afterwards, a client with the old record throws only if it receives a
+ * number that does not fit.
+ *
+ * <p>Keep the annotation in all later releases. If you widen the field again, add a second annotation.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -26,18 +31,30 @@ import org.apiguardian.api.API;
 @Repeatable(Widened.All.class)
 @API(status = API.Status.STABLE)
 public @interface Widened {
-    /** The type that the field had before: {@code byte}, {@code short}, {@code int}, or one of their boxes. */
+    /**
+     * Returns the field's previous type.
+     *
+     * @return {@code byte}, {@code short}, {@code int}, or one of their wrapper classes
+     */
     Class<?> from();
 
-    /** The version of the service that makes the change. It is later than the version that added the field. */
+    /**
+     * Returns the version of the service that widens the field.
+     *
+     * @return a version later than the one that added the field
+     */
     int since();
 
-    /** Holds repeated annotations. The compiler writes it. */
+    /** The container for repeated {@link Widened} annotations, which the compiler generates. */
     @Documented
     @Retention(RetentionPolicy.RUNTIME)
     @Target(ElementType.RECORD_COMPONENT)
     @interface All {
-        /** One for each change. */
+        /**
+         * Returns the field's annotations.
+         *
+         * @return one annotation for each change of type
+         */
         Widened[] value();
     }
 }

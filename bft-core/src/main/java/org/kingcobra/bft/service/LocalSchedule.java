@@ -8,8 +8,11 @@ import java.time.temporal.ChronoUnit;
 import org.apiguardian.api.API;
 
 /**
- * A local time on each day, week or month in a zone, for {@link Invocation#every(LocalSchedule, Object)}. {@link ServiceZone#daily},
- * {@link ServiceZone#weekly} and {@link ServiceZone#monthly} make it. It is immutable, so a service may keep it in a field.
+ * A daily, weekly or monthly schedule at a local time, for recurring timers. Create one with {@link ServiceZone#daily},
+ * {@link ServiceZone#weekly} or {@link ServiceZone#monthly}, and pass it to
+ * {@link Invocation#every(LocalSchedule, Object)}.
+ *
+ * <p>A schedule is immutable and thread-safe, so a service may keep it in a field.
  */
 @API(status = API.Status.STABLE)
 public final class LocalSchedule {

@@ -24,17 +24,34 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.WorkMeter;
 
 /**
- * A secondary index of a {@link ServiceMap}, which every write of the map keeps up to date. {@link ServiceMap#index} makes it.
- * As a {@link MapRange}, it has each entry of the map under its index key. Entries with equal index keys sort by their own keys.
+ * A secondary index, which finds the entries of a {@link ServiceMap} by an attribute of their values. Declare it with
+ * {@link ServiceMap#index}. Every write to the map updates the index automatically.
  *
- * <p>An index key may have any length. Keys that share their first {@link ServiceMap#KEY_BYTES_MAX} bytes sort by
- * their digests.
+ * <pre>{@code
+ * record User(String email, String city) {}
+ * record UsersIn(String city, long afterId) implements Query<Page> {}
+ * record Page(List<Long> ids) {}
+ * enum Refusal { EMAIL_TAKEN }
  *
- * <p>While the index is not {@link #isReady ready}, a read is refused as {@link CoreStatus#INDEX_NOT_READY}.
+ * ServiceMap<Long, User> users = service.map("users", Long.class, User.class);
+ * users.index("email", String.class, User::email).unique(Refusal.EMAIL_TAKEN);
+ * ServiceIndex<String, Long, User> byCity = users.index("city", String.class, User::city);
+ * service.query(UsersIn.class, query ->
+ *         new Page(byCity.withKey(query.city()).after(query.afterId()).keys().limit(100).toList()));
+ * }</pre>
  *
- * @param <I> the index key
- * @param <K> the map's key
- * @param <V> the map's value
+ * <p>An index is also a {@link MapRange} from index keys to map entries, so it supports range queries. Entries with
+ * equal index keys are sorted by their map keys. Index keys may have any length, but keys that share their first
+ * {@link ServiceMap#KEY_BYTES_MAX} bytes are sorted by their hashes.
+ *
+ * <p>While the group builds the index after an upgrade, requests that read it are refused with
+ * {@link CoreStatus#INDEX_NOT_READY}. A handler can check {@link #isReady} first.
+ *
+ * <p>This class is not thread-safe. A replica runs one handler at a time, so handlers require no locks.
+ *
+ * @param <I> the type of the index keys
+ * @param <K> the type of the map's keys
+ * @param <V> the type of the map's values
  */
 @API(status = API.Status.STABLE)
 public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
@@ -91,12 +108,15 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     }
 
     /**
-     * Declares that no write may give an entry the index key of another one, and returns this index. As in SQL,
-     * a key with an empty {@code Optional} is no duplicate. If all its fields are such, the index leaves the entry out.
-     * An empty text counts like any other. Duplicates stay if they are older than the index, or if a migration makes them.
+     * Adds a unique constraint, which refuses any write that would give two entries the same index key. Duplicates
+     * remain if they existed before the index, or if a migration creates them.
      *
-     * @param reason refuses such a write
-     * @throws IllegalStateException if the constructor has returned, or has filled the map already
+     * <p>Like {@code NULL} in SQL, a key that contains an empty {@code Optional} never counts as a duplicate. If all
+     * fields of the key are empty optionals, the index omits the entry. An empty string is an ordinary value.
+     *
+     * @param reason the reason with which a conflicting write is refused
+     * @return this index
+     * @throws IllegalStateException if the service's constructor has returned, or has already put entries into the map
      */
     public ServiceIndex<I, K, V> unique(Enum<?> reason) {
         state.checkDefining();
@@ -114,15 +134,24 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
                 name);
     }
 
-    /** The entries with this index key, as a range of the map's own keys. So {@code withKey(i).after(k)} is the next page. */
+    /**
+     * Returns the entries that have the given index key. For pagination, {@code withKey(indexKey).after(lastKey)}
+     * selects the entries after the previous page.
+     *
+     * @param indexKey the attribute value to look up
+     * @return a live view of the matching entries, sorted by their map keys
+     */
     public MapRange<K, V> withKey(I indexKey) {
         SortKey shared = sortKey(indexKey);
         return new Part<>(new UnderOneKey(shared), KeyBounds.ALL.under(shared), /* isReversed= */ false);
     }
 
     /**
-     * Whether the index covers the whole map. It does not while the group builds it for a new version, or runs a migration
-     * that changes its keys. Before its version it is not ready either, and reads find it empty.
+     * Tests whether the index covers the entire map. It does not while the group builds it for a new version, or runs a
+     * migration that changes its keys. Before the index's version is active, it is not ready either, and reads find it
+     * empty.
+     *
+     * @return {@code true} if the index is complete and has not been dropped
      */
     public boolean isReady() {
         return state.versionFor(map.since()) >= since && !isDropped() && !isBuilding();

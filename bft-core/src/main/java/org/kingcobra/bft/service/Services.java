@@ -21,7 +21,24 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 
-/** Mounts typed services. A factory is usually a constructor reference, such as {@code Inventory::new}. */
+/**
+ * Static methods that prepare typed services for a group, and inspect them. To run a service, wrap its constructor in a
+ * {@link Mount}, from which each replica creates its own instance. {@link Definition} explains how to write the
+ * service.
+ *
+ * <pre>{@code
+ * Mount tickets = Services.mount(Tickets::new);
+ * try (ReplicaGroup group = Replicas.embedded(4, tickets);
+ *         Client client = group.client(Identities.generate())) {
+ *     client.call(new Tickets.Offer("Hamlet", 10));
+ * }
+ * }</pre>
+ *
+ * <p>The library also calls the constructor just to inspect its declarations, so the constructor must have no other
+ * side effects.
+ *
+ * <p>This class is stateless and thread-safe, but the service instances that it creates or inspects are not.
+ */
 @API(status = API.Status.STABLE)
 public final class Services {
     /** The library's own services have lower tags. */
@@ -32,16 +49,30 @@ public final class Services {
     private Services() {}
 
     /**
-     * Mounts a service under the name of its class: {@code TicketOffice} becomes {@code ticket-office}. The group records
-     * the name. After renaming the class, pass the old name to {@link #mount(String, Function)}.
+     * Creates a mount that is named after the service's class: {@code TicketOffice} becomes {@code ticket-office}. The
+     * group stores this name. If you rename the class later, pass the old name to {@link #mount(String, Function)}.
      *
-     * @throws IllegalArgumentException if a type of the service cannot be replicated; the message names the field
+     * @param factory creates a new instance of the service on each call; typically a constructor reference, such as
+     *     {@code Tickets::new}
+     * @return the mount, to pass to a group, a replica or a test harness
+     * @throws IllegalArgumentException if the service's name is invalid, or one of its types cannot be serialized; the
+     *     message identifies the field
      */
     public static Mount mount(Function<Definition, ?> factory) {
         return mount(factory, ImmutableMap.of());
     }
 
-    /** As {@link #mount(Function)}, with the values for {@link Definition#groupSetting}: those of {@code GroupConfig.services()}. */
+    /**
+     * Creates a mount like {@link #mount(Function)}, for a service that reads settings from {@code group.yaml}.
+     *
+     * @param factory creates a new instance of the service on each call; typically a constructor reference, such as
+     *     {@code Tickets::new}
+     * @param settings the values that {@link Definition#groupSetting} reads, typically from
+     *     {@code GroupConfig.services()}
+     * @return the mount, to pass to a group, a replica or a test harness
+     * @throws IllegalArgumentException if the service's name is invalid, or one of its types cannot be serialized; the
+     *     message identifies the field
+     */
     public static Mount mount(Function<Definition, ?> factory, Map<String, String> settings) {
         Class<?> type = dryRun(factory, settings).implementation().getClass();
         String name = CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, type.getSimpleName());
@@ -52,12 +83,32 @@ public final class Services {
         return mount(name, factory, settings);
     }
 
-    /** As {@link #mount(Function)}, under a lower-case name. The tag follows from the name. */
+    /**
+     * Creates a mount with an explicit name. The service's numeric id, its <em>tag</em>, is derived from the name.
+     *
+     * @param name the permanent name of the service in lower case, such as {@code ticket-office}
+     * @param factory creates a new instance of the service on each call; typically a constructor reference, such as
+     *     {@code Tickets::new}
+     * @return the mount, to pass to a group, a replica or a test harness
+     * @throws IllegalArgumentException if the service's name is invalid, or one of its types cannot be serialized; the
+     *     message identifies the field
+     */
     public static Mount mount(String name, Function<Definition, ?> factory) {
         return mount(name, factory, ImmutableMap.of());
     }
 
-    /** As {@link #mount(Function, Map)}, under a lower-case name. */
+    /**
+     * Creates a mount with an explicit name, for a service that reads settings from {@code group.yaml}.
+     *
+     * @param name the permanent name of the service in lower case, such as {@code ticket-office}
+     * @param factory creates a new instance of the service on each call; typically a constructor reference, such as
+     *     {@code Tickets::new}
+     * @param settings the values that {@link Definition#groupSetting} reads, typically from
+     *     {@code GroupConfig.services()}
+     * @return the mount, to pass to a group, a replica or a test harness
+     * @throws IllegalArgumentException if the service's name is invalid, or one of its types cannot be serialized; the
+     *     message identifies the field
+     */
     public static Mount mount(String name, Function<Definition, ?> factory, Map<String, String> settings) {
         int hash = Digest.of(ByteString.copyFromUtf8(name))
                 .bytes()
@@ -67,7 +118,16 @@ public final class Services {
                 FIRST_DERIVED_TAG + Math.floorMod(hash, DERIVED_TAGS), name, factory, ImmutableMap.copyOf(settings));
     }
 
-    /** As {@link #mount(String, Function)}, with a chosen tag, which is its position in the order of services. */
+    /**
+     * Creates a mount with an explicit tag and name.
+     *
+     * @param tag the service's numeric id, which must be unique in the group and determines the order of the services
+     * @param name the permanent name of the service in lower case, such as {@code ticket-office}
+     * @param factory creates a new instance of the service on each call; typically a constructor reference, such as
+     *     {@code Tickets::new}
+     * @return the mount, to pass to a group, a replica or a test harness
+     * @throws IllegalArgumentException if the tag or name is invalid, or a type of the service cannot be serialized
+     */
     public static Mount mount(int tag, String name, Function<Definition, ?> factory) {
         return mount(tag, name, factory, ImmutableMap.of());
     }
@@ -78,15 +138,24 @@ public final class Services {
     }
 
     /**
-     * Makes one replica's instance of a service, with its state in a space. Only tools that run a service without a
-     * group need this.
+     * Instantiates a service directly, for tools that run it without a group.
+     *
+     * @param space the storage in which the service creates its maps and cells
+     * @param factory creates a new instance of the service on each call; typically a constructor reference, such as
+     *     {@code Tickets::new}
+     * @return the new instance, behind the low-level interface that a replica calls
      */
     @API(status = API.Status.EXPERIMENTAL)
     public static Service define(StateSpace space, Function<Definition, ?> factory) {
         return new TypedService(space, factory, ImmutableMap.of());
     }
 
-    /** All that a mounted service declares, in the order of its declarations; empty unless it is a typed service. */
+    /**
+     * Lists what a service declares, such as its maps, commands and events.
+     *
+     * @param mount the service to inspect
+     * @return the declarations in the order in which the constructor makes them; empty if the service is not typed
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public static List<Declaration> declarations(Mount mount) {
         return mount.factory().apply(new StateSpace(mount.name(), new Journal())) instanceof TypedService typed
@@ -95,9 +164,11 @@ public final class Services {
     }
 
     /**
-     * The commands, queries and declared events of the typed services among these mounts. {@code ProtoFile} prints them.
+     * Describes the commands, queries and events that services offer to clients.
      *
-     * @param version leaves out all that later versions add; {@link RecordCodec#NEWEST} leaves out nothing
+     * @param mounts the services to describe; those that are not typed are skipped
+     * @param version the newest service version to include, or {@link RecordCodec#NEWEST} for all versions
+     * @return the schema, which {@code ProtoFile} can print as a Protocol Buffers file
      */
     @API(status = API.Status.EXPERIMENTAL)
     public static ApiSchema schema(List<Mount> mounts, int version) {
@@ -111,10 +182,13 @@ public final class Services {
     }
 
     /**
-     * Checks all services of a group against its settings, as a replica does at its start.
+     * Checks that a group's services and settings are consistent, as a replica does at startup.
      *
-     * @throws IllegalArgumentException if no service reads a setting {@code SERVICE.NAME}, two services handle one request,
-     *     or none handles a {@linkplain Definition#requires required} one
+     * @param mounts all services of the group
+     * @param settings the values that {@link Definition#groupSetting} reads, typically from
+     *     {@code GroupConfig.services()}
+     * @throws IllegalArgumentException if no service reads a setting of the form {@code SERVICE.NAME}, two services
+     *     handle the same request, or no service handles a {@linkplain Definition#requires required} request
      */
     public static void check(List<Mount> mounts, Map<String, String> settings) {
         Mount.checkSettings(mounts, settings);
@@ -122,24 +196,35 @@ public final class Services {
     }
 
     /**
-     * Checks the class files that these services reach, as every starting replica and {@code @SimTest} do. It logs a
-     * warning about unreadable code and about hazards inside libraries. See docs/reference/determinism.md.
+     * Scans the bytecode that services can reach for nondeterministic calls, such as reading the system clock. Every
+     * replica runs this check at startup, and so does every {@code @SimTest}. Unreadable code and suspicious calls
+     * inside libraries only cause a logged warning. See docs/reference/determinism.md.
      *
-     * @throws IllegalArgumentException with the file, line and replacement of each call whose result differs between replicas
+     * @param mounts the services to scan
+     * @throws IllegalArgumentException if a call can produce different results on different replicas; the message lists
+     *     each call's file and line, and a replacement
      */
     public static void checkDeterminism(List<Mount> mounts) {
         mounts.forEach(DeterminismCheck::run);
     }
 
-    /** The class of the object that the author of a mounted service wrote. */
+    /**
+     * Returns the application class that implements a service.
+     *
+     * @param mount the service to inspect
+     * @return the class, such as {@code Tickets.class} for {@code Services.mount(Tickets::new)}
+     */
     public static Class<?> implementationClass(Mount mount) {
         Service service = mount.factory().apply(new StateSpace(mount.name(), new Journal()));
         return (service instanceof Dispatcher typed ? typed.implementation() : service).getClass();
     }
 
     /**
-     * All that a typed service holds between two commands: its maps and cells, then its timers. Empty for other services.
-     * The stream reads the state as it goes, so consume it before the next command.
+     * Lists the entire state of a typed service. Call it between commands, and consume the stream before the next
+     * command, because the stream reads the state lazily.
+     *
+     * @param service a running instance, for example from {@link #define}
+     * @return the contents of the maps and cells, followed by the timers; empty if the service is not typed
      */
     @API(status = API.Status.INTERNAL)
     public static Stream<StateEntry> entries(Service service) {
@@ -148,7 +233,12 @@ public final class Services {
                 : Stream.empty();
     }
 
-    /** As {@link #entries}, only the pending timers, in the order in which they fall due. */
+    /**
+     * Lists the pending timers of a typed service. Call it between commands.
+     *
+     * @param service a running instance, for example from {@link #define}
+     * @return the timers in the order of their due times; empty if the service is not typed
+     */
     @API(status = API.Status.INTERNAL)
     public static List<StateEntry> timers(Service service) {
         return service instanceof TypedService typed ? typed.timers().entries().toList() : List.of();

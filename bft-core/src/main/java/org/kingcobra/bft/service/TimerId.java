@@ -4,10 +4,12 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.schema.Namespace;
 
 /**
- * Names a timer, for {@link Invocation#cancel}. A service may store it.
+ * Identifies a scheduled timer. A service can store this immutable id in its state, and pass it to
+ * {@link Invocation#cancel} later.
  *
- * @param dueMicros the agreed time for which it was first set, in microseconds since the epoch. A delay can end up to 5 s later
- * @param number counted by the service; timers that are due together fire in this order
+ * @param dueMicros the agreed time for which the timer was first scheduled, in microseconds since the epoch; a timer
+ *     from {@link Invocation#after} can become due up to 5 s later
+ * @param number a sequence number within the service; timers with equal due times fire in this order
  */
 @Namespace("kingcobra")
 @API(status = API.Status.STABLE)

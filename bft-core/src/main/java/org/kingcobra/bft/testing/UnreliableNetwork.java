@@ -19,30 +19,40 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
 /**
- * Fault injection for client code: a seeded network between clients and a {@link ServiceHarness}, which loses and delays requests,
- * answers and pushed events. See docs/how-to/test-client-code.md.
+ * A simulated network that injects faults between clients and a {@link ServiceHarness}, for testing client code such as
+ * retry loops. It loses and delays requests, answers and pushed events. See docs/how-to/test-client-code.md.
  *
  * <pre>{@code
- * UnreliableNetwork.forEachSeed(100, () -> ServiceHarness.with(Services.mount(Shop::new)), network -> {
- *     new Checkout(network.client("shop")).pay("order-1"); // the code under test
- *     network.settle(); // delayed requests execute
- *     assertEquals(1, network.harness().client("shop").call(new Charges()).size());
+ * UnreliableNetwork.forEachSeed(100, () -> ServiceHarness.with(Services.mount(Tickets::new)), network -> {
+ *     Client shop = network.client("shop");
+ *     while (true) { // the retry loop under test
+ *         try {
+ *             RequestIds.call(shop, "offer-1", new Tickets.Offer("Hamlet", 10));
+ *             break;
+ *         } catch (ClientException e) {
+ *             network.advance(Duration.ofSeconds(1));
+ *         }
+ *     }
+ *     network.settle(); // delivers delayed requests
+ *     assertEquals(10, network.harness().service(Tickets.class).leftFor("Hamlet").tickets());
  * });
  * }</pre>
  *
- * <p>Its clients fail as real ones do. A command or query that times out throws an
+ * <p>The network's clients fail like real ones. A request that times out throws an
  * {@link org.kingcobra.bft.IndeterminateOutcomeException}, and may still execute after later calls of any client.
  * {@link Client#retry} never executes it twice. Until a client has connected, a call may throw a
  * {@link org.kingcobra.bft.NotSentException}.
  *
- * <p>Time is virtual. It passes while a call or an {@code EventFollower} waits, and the services' agreed time follows it. An
- * {@link AssertionError} ends the test if a service or a listener throws, or if the clients send more than 10,000 requests.
+ * <p>Time is virtual, so timeouts cost no real time. It advances while a call or an {@code EventFollower} waits, and
+ * the services' clock follows it. The test fails with an {@link AssertionError} if a service or listener throws, or the
+ * clients send more than 10,000 requests.
  *
- * <p>The network starts no thread. Use it from one thread: then the same seed and the same calls give the same faults.
+ * <p>The network and its clients are not thread-safe, and start no threads. The same seed and the same calls always
+ * produce the same faults.
  */
 @API(status = API.Status.STABLE)
 public final class UnreliableNetwork {
-    /** What happens to one call or retry. */
+    /** The fault that the network injects into one call or retry. */
     public enum Fault {
         /** The answer arrives within milliseconds. */
         NONE,
@@ -54,7 +64,7 @@ public final class UnreliableNetwork {
         LOSE_ANSWER,
         /** The call times out, and the request executes afterwards. */
         DELAY_REQUEST,
-        /** The request executes, and the call times out. The answer arrives afterwards, and serves a retry. */
+        /** The request executes, and the call times out. The answer arrives later, and a retry returns it. */
         DELAY_ANSWER
     }
 
@@ -90,14 +100,16 @@ public final class UnreliableNetwork {
     }
 
     /**
-     * Runs a test with consecutive seeds, and stops at the first failure. The system property {@code kingcobra.sim.seed} sets the first
-     * seed: an integer or {@code random}, by default 1. {@code kingcobra.sim.effort} multiplies the number of runs.
+     * Runs a test repeatedly with consecutive seeds, and stops at the first failure. The system property
+     * {@code kingcobra.sim.seed} sets the first seed to an integer or to {@code random}; the default is 1. The property
+     * {@code kingcobra.sim.effort} multiplies the number of runs.
      *
-     * @param runs the number of seeds
+     * @param runs the number of seeds to try
      * @param harnesses creates a new harness for each run
-     * @param test must keep no state from one run to the next
-     * @throws AssertionError if a run throws. Its message is one line with the seed, the faults and the option that replays them
-     * @throws IllegalArgumentException if there is no run, or a system property is invalid
+     * @param test the test body, which must keep no state between runs
+     * @throws AssertionError if a run throws; the one-line message contains the seed, the faults and the option that
+     *     reproduces them
+     * @throws IllegalArgumentException if {@code runs} is less than 1, or a system property is invalid
      */
     public static void forEachSeed(int runs, Supplier<ServiceHarness> harnesses, SeededTest test) {
         checkArgument(runs >= 1, "expected at least 1 run, got %s", runs);
@@ -121,12 +133,13 @@ public final class UnreliableNetwork {
     }
 
     /**
-     * Sets the probability that a request or a pushed event suffers a random fault. Some faults begin an outage, in which up to 12
-     * requests in a row time out.
+     * Sets the probability that a request or pushed event suffers a random fault. Some faults start an outage, in which
+     * up to 12 consecutive requests time out.
      *
-     * @param rate from 0 to 1, by default 0.3. With 0, only {@linkplain #inject injected} faults occur
+     * @param rate from 0 to 1, by default 0.3; with 0, only {@linkplain #inject injected} faults occur
      * @return this network
-     * @throws IllegalStateException after the first {@link #client} or {@link #inject}
+     * @throws IllegalArgumentException if the argument is out of range
+     * @throws IllegalStateException if {@link #client} or {@link #inject} has already been called
      */
     public UnreliableNetwork faultRate(double rate) {
         checkUnused();
@@ -136,11 +149,12 @@ public final class UnreliableNetwork {
     }
 
     /**
-     * Sets how long the clients wait for an answer.
+     * Sets how long clients wait for an answer, in virtual time.
      *
-     * @param timeout from 10 ms to a day, by default the 15 seconds of a real client
+     * @param timeout from 10 ms to one day; the default is 15 seconds, as for a real client
      * @return this network
-     * @throws IllegalStateException after the first {@link #client} or {@link #inject}
+     * @throws IllegalArgumentException if the argument is out of range
+     * @throws IllegalStateException if {@link #client} or {@link #inject} has already been called
      */
     public UnreliableNetwork timeout(Duration timeout) {
         checkUnused();
@@ -149,12 +163,13 @@ public final class UnreliableNetwork {
     }
 
     /**
-     * Sets how long after the timeout a delayed request or answer may arrive. The group refuses a command that is more than ten minutes
-     * old.
+     * Sets how long after the timeout a delayed request or answer may arrive. The group refuses a command that is more
+     * than ten minutes old.
      *
-     * @param delay from 10 ms to a day, by default 9.5 minutes
+     * @param delay from 10 ms to one day, by default 9.5 minutes
      * @return this network
-     * @throws IllegalStateException after the first {@link #client} or {@link #inject}
+     * @throws IllegalArgumentException if the argument is out of range
+     * @throws IllegalStateException if {@link #client} or {@link #inject} has already been called
      */
     public UnreliableNetwork maxDelay(Duration delay) {
         checkUnused();
@@ -163,14 +178,15 @@ public final class UnreliableNetwork {
     }
 
     /**
-     * Lets {@code submit} and {@code retry} return incomplete futures, so that calls overlap and overtake each other. By default they
-     * wait in virtual time, and return completed futures.
+     * Makes asynchronous calls, such as {@code submit}, return incomplete futures, so that requests can overlap and
+     * overtake each other. By default, these calls wait in virtual time and return completed futures.
      *
-     * <p>Time then passes in {@code join} and {@code get} of such a future and of its dependent stages. It cannot pass in other waits,
-     * such as for {@code CompletableFuture.allOf} or a latch: call {@link #settle} first, or they block forever.
+     * <p>Virtual time then advances inside {@code join} and {@code get} of those futures and their dependent stages. It
+     * cannot advance during other waits, such as on {@code CompletableFuture.allOf} or a latch. Call {@link #settle}
+     * before such a wait, or it blocks forever.
      *
      * @return this network
-     * @throws IllegalStateException after the first {@link #client} or {@link #inject}
+     * @throws IllegalStateException if {@link #client} or {@link #inject} has already been called
      */
     public UnreliableNetwork pendingFutures() {
         checkUnused();
@@ -200,38 +216,49 @@ public final class UnreliableNetwork {
     }
 
     /**
-     * Creates a client instance. A second one of the same name is like a restarted process: it shares the key and the request ids, but
-     * cannot retry the first one's operations.
+     * Creates a client whose messages are subject to faults. A second client with the same name behaves like a
+     * restarted process. It shares the key and the request ids, but cannot use {@link Client#retry} for the first
+     * client's operations.
      *
-     * @param name selects the key, as in {@link ServiceHarness#identity}
+     * @param name the label from which {@link ServiceHarness#identity} derives the key
+     * @return a new client instance on this network
      */
     public Client client(String name) {
         return new LossyClient(harness, scheduler, started(), name, ServiceHarness.identity(name));
     }
 
-    /** As {@link #client(String)}, for any identity. */
+    /**
+     * Creates a client like {@link #client(String)}, with a specific key.
+     *
+     * @param identity the key pair that signs the client's commands
+     * @return a new client instance on this network
+     */
     public Client client(Identity identity) {
         return new LossyClient(harness, scheduler, started(), identity.id().abbreviated(), identity);
     }
 
     /**
-     * Chooses the faults of the next requests. Random faults resume afterwards.
+     * Specifies the faults of the next requests, to test one particular scenario. Random faults resume afterwards.
      *
-     * @param next one for each command, query or retry that any client sends, in order
+     * @param next one fault for each command, query or retry that any client sends, in order
      */
     public void inject(Fault... next) {
         started().inject(List.of(next));
     }
 
-    /** Lets time pass until every delayed request, answer and event has arrived, and no call waits. Call it before asserting. */
+    /**
+     * Advances virtual time until all delayed messages have arrived and no call is pending. Call it before assertions,
+     * because a delayed request can still change the state.
+     */
     public void settle() {
         scheduler.settle();
     }
 
     /**
-     * Lets time pass, in which delayed messages arrive and the services' timers fire. Use it in place of {@code Thread.sleep}, and of
-     * {@link ServiceHarness#advance}, which delivers no message.
+     * Advances virtual time, delivering delayed messages and firing the services' timers. Use it instead of
+     * {@code Thread.sleep}, and instead of {@link ServiceHarness#advance}, which delivers no messages.
      *
+     * @param duration how much virtual time passes
      * @throws IllegalArgumentException if the duration is negative
      */
     public void advance(Duration duration) {
@@ -239,27 +266,43 @@ public final class UnreliableNetwork {
         scheduler.advance(TimeUnit.MICROSECONDS.convert(duration));
     }
 
-    /** The virtual clock, for client code with deadlines. Agreed time lags behind it by less than 200 ms. */
+    /**
+     * Returns the virtual clock, for client code that computes deadlines.
+     *
+     * @return a live clock; the services' agreed time lags behind it by less than 200 ms
+     */
     public InstantSource clock() {
         return () -> Instant.EPOCH.plus(scheduler.epochMicros(), ChronoUnit.MICROS);
     }
 
-    /** The harness. Its own clients suffer no faults, so use them for the set-up and for assertions. */
+    /**
+     * Returns the harness that runs the services.
+     *
+     * @return the harness, whose own clients bypass the faults and so suit test setup and assertions
+     */
     public ServiceHarness harness() {
         return harness;
     }
 
-    /** The seed, from which a test can derive random choices of its own. */
+    /**
+     * Returns the seed that determines this network's faults.
+     *
+     * @return the seed, from which a test can derive reproducible random choices of its own
+     */
     public long seed() {
         return seed;
     }
 
-    /** A description of each fault so far, oldest first. The wording may change. */
+    /**
+     * Describes the faults that have occurred so far, for debugging.
+     *
+     * @return one description per fault, oldest first; the wording may change between releases
+     */
     public List<String> faults() {
         return faults == null ? List.of() : faults.log();
     }
 
-    /** The seed and the last 30 faults, in one line. */
+    /** Returns the seed and the last 30 faults, on one line. */
     @Override
     public String toString() {
         List<String> all = faults();

@@ -58,6 +58,7 @@ class StableJavadocTest {
             import java.util.*;
             import java.util.concurrent.*;
             import java.util.function.*;
+            import net.jqwik.api.*;
             import org.junit.jupiter.api.Test;
 
             class NAME {

@@ -3,36 +3,41 @@ package org.kingcobra.sim.fault;
 import org.apiguardian.api.API;
 
 /**
- * The ways in which a Byzantine client misbehaves. Its signed envelopes may be executed, but the run does not wait for
- * them.
+ * The attacks that a simulated Byzantine client can make; pass them to {@code Sim.byzantineClients}. The group may
+ * execute such a client's validly signed requests, but the simulation does not wait for their answers.
+ *
+ * <p>Several attacks target <em>operation numbers</em>, the sequence numbers with which the group deduplicates a
+ * client's commands.
  */
 @API(status = API.Status.STABLE)
 public enum ClientFaultKind {
-    /** Sends different operations under one number to different replicas. */
+    /** Equivocates: sends different commands with the same operation number to different replicas. */
     CONFLICTING,
-    /** Sends each envelope once, to one replica only. */
+    /** Sends each request only once, and to only one replica. */
     PARTIAL,
-    /** Sends each envelope many times, and many others with it. */
+    /** Attempts a denial of service: sends each request many times, along with many additional requests. */
     FLOODING,
-    /** Sends old envelopes again. */
+    /** Makes a replay attack: sends old signed requests again. */
     REPLAYING,
-    /** Signs in the name of a replica, with its own key. */
+    /** Impersonates a replica, but signs with its own key. */
     FORGING,
     /** Sends random bytes, and signs operations that no service can decode. */
     GARBAGE,
     /** Stops sending. */
     VANISHING,
-    /** Leaves numbers out, goes back, and raises its floor beyond what it awaits. */
+    /** Skips operation numbers, returns to earlier ones, and acknowledges answers that it has not received. */
     GAPS,
-    /** Uses numbers below 1 and close to the largest. */
+    /** Uses operation numbers below 1 or close to the maximum value. */
     ABSURD_NUMBERS,
-    /** Uses numbers beyond its window. */
+    /** Uses operation numbers beyond the window that the group currently accepts from it. */
     FAR_AHEAD,
     /**
-     * Sends under many new keys, or as many new instances of its own key, so that others are evicted from the client
-     * table.
+     * Makes a Sybil attack: uses many new keys, or many instances of its own key, to evict other clients from the
+     * deduplication table.
      */
     CROWD,
-    /** Sends any core command, such as one of a replica or of the authority, with pieces from elsewhere in the run. */
+    /**
+     * Sends internal commands, such as those reserved for replicas or the authority, built from data seen in the run.
+     */
     CORE_COMMANDS
 }

@@ -3,23 +3,41 @@ package org.kingcobra.sim.fault;
 import org.apiguardian.api.API;
 import org.kingcobra.sim.fault.Fault.Cases;
 
-/** The kinds of faults, and how each is read from text. */
+/** The kinds of faults that the simulator can inject. {@code Sim.onlyFaults} restricts a test to some of them. */
 @API(status = API.Status.STABLE)
 public enum FaultKind {
+    /** A replica crashes, and may lose data that it has not synced to disk. */
     CRASH("crash", text -> new Fault.Crash(text.node(), text.micros(), text.occasion())),
+    /** A crashed replica restarts, possibly with a damaged or empty disk. */
     RESTART("restart", text -> new Fault.Restart(text.node(), text.micros(), text.constant(DiskOutcome.class))),
+    /**
+     * A replica's process freezes, as in a long garbage collection. Its clock keeps running, and its messages queue up.
+     */
     PAUSE("pause", text -> new Fault.Pause(text.node(), text.window())),
+    /** Clock skew: a replica's clock jumps forward, and then runs too fast or too slowly. */
     SKEW("skew", text -> new Fault.Skew(text.node(), text.window(), text.ppm(), text.micros())),
+    /**
+     * A network partition splits the nodes into sets, which may overlap. Only nodes in a common set can communicate.
+     */
     PARTITION("part", text -> new Fault.Partition(text.window(), text.groups())),
+    /** An asymmetric partition drops the messages between some nodes in one direction only. */
     ONE_WAY("oneway", text -> new Fault.OneWay(text.window(), text.nodes(), text.nodes())),
+    /** All network links delay, lose, duplicate and corrupt messages. */
     LINKS(
             "links",
             text -> new Fault.Links(
                     text.window(), new LinkPolicy(text.micros(), text.micros(), text.ppm(), text.ppm(), text.ppm()))),
+    /** The messages from one node to another are held back for a period, and then delivered in a burst. */
     CLOG("clog", text -> new Fault.Clog(text.window(), text.node(), text.node())),
+    /** The disk of a running replica suffers a {@link DiskFaultKind}. */
     DISK("disk", text -> new Fault.DiskFault(text.node(), text.window(), text.constant(DiskFaultKind.class))),
+    /** A replica deliberately violates the protocol. */
     BYZANTINE("byz", text -> new Fault.Byzantine(text.node(), text.window(), text.constant(Behaviour.class))),
+    /**
+     * Two copies of a replica run with the same key and reach different peers, so they may send conflicting messages.
+     */
     TWINS("twins", text -> new Fault.Twins(text.node(), text.window())),
+    /** A client makes one of the attacks in {@link ClientFaultKind}. */
     CLIENT("client", text -> new Fault.ClientFault(text.node(), text.window(), text.constant(ClientFaultKind.class)));
 
     private interface Reader {
@@ -120,9 +138,12 @@ public enum FaultKind {
         SLOW,
         /** A sync takes 300 ms. */
         STALLING,
-        /** No sync ends before the period does. */
+        /** Every sync blocks until the fault ends. */
         HUNG,
-        /** At the beginning and the end of the period, a bit flips in a page of a typed map. At most f disks of a run do that. */
+        /**
+         * Bit rot: when the fault starts and when it ends, one bit flips in a stored page of a service's map. This
+         * affects no more replicas in a run than the group tolerates.
+         */
         ROTTING
     }
 }

@@ -15,34 +15,41 @@ import org.kingcobra.sim.junit.SequenceStage;
 import org.kingcobra.sim.junit.Sim;
 
 /**
- * A random command sequence for a typed service, as a parameter of a jqwik property. It is the first stage of {@code @SimTest}, with
- * the same generator, checks, shrinking and report.
+ * A random sequence of requests to a typed service, for property-based tests with jqwik. It runs the first stage of
+ * {@code @SimTest}, with the same generator, checks, shrinking and failure report.
  *
- * <pre>
- * &#64;Property(tries = 500)
- * void noShowIsOversold(&#64;ForAll("sequences") CommandSequence sequence) {
+ * <pre>{@code
+ * @Property(tries = 500)
+ * void noShowIsOversold(@ForAll("sequences") CommandSequence sequence) {
  *     sequence.check();
  * }
  *
- * &#64;Provide
- * Arbitrary&lt;CommandSequence&gt; sequences() {
- *     return CommandSequence.of(sim -&gt; sim.service(Tickets::new)
- *             .always(tickets -&gt; assertTrue(tickets.leftFor("a").tickets() &gt;= 0)));
+ * @Provide
+ * Arbitrary<CommandSequence> sequences() {
+ *     return CommandSequence.of(sim -> sim.service(Tickets::new)
+ *             .always(tickets -> assertTrue(tickets.leftFor("a").tickets() >= 0)));
  * }
- * </pre>
+ * }</pre>
  *
- * <p>A request depends on earlier answers, so the steps are generated while the sequence runs. For the same reason the sequence shrinks
- * itself, and jqwik does not. It is not thread-safe.
+ * <p>A request can depend on earlier answers, so the requests are generated while the sequence runs. For the same
+ * reason, a failing sequence is shrunk by the simulator instead of jqwik.
+ *
+ * <p>This class is not thread-safe.
  */
 @API(status = API.Status.STABLE)
 public final class CommandSequence {
     /**
-     * The body of a {@code @SimTest}, as a lambda or a method reference. It is serializable only so that its method can be found, which
-     * the replica calls again in classes of its own.
+     * Configures the test, like the body of a {@code @SimTest} method. It must be a lambda or a method reference. The
+     * interface is serializable only so that the simulator can locate the method, and call it again in a replica's
+     * class loader.
      */
     @FunctionalInterface
     public interface Description extends Serializable {
-        /** Names the service and its invariants. */
+        /**
+         * Declares the service under test and its invariants.
+         *
+         * @param sim a new configuration, on which to call {@link Sim#service}
+         */
         void describe(Sim sim);
     }
 
@@ -59,9 +66,13 @@ public final class CommandSequence {
     }
 
     /**
-     * The sequences of a test. The description's examples run at once.
+     * Creates a jqwik generator of sequences. Any {@linkplain Sim#example fixed examples} of the description run
+     * immediately.
      *
-     * @throws IllegalArgumentException if the description names no typed service, or the service is not deterministic
+     * @param description declares the service under test and its invariants
+     * @return the arbitrary to return from a {@code @Provide} method
+     * @throws IllegalArgumentException if the description is not a lambda or method reference, declares no typed
+     *     service, or declares a nondeterministic service
      */
     public static Arbitrary<CommandSequence> of(Description description) {
         SequenceStage stage = stageOf(description);
@@ -95,9 +106,10 @@ public final class CommandSequence {
     }
 
     /**
-     * Runs the sequence. After its last try, the property warns of each request that never succeeded, and fails if none has.
+     * Runs this sequence, and checks the invariants. After its last try, the property warns about each type of request
+     * that never succeeded, and fails if none succeeded.
      *
-     * @throws AssertionError with the shrunk case, if the sequence violates an invariant
+     * @throws AssertionError if an invariant is violated; the message contains the shrunk case
      */
     public void check() {
         stage.run(seed, number);

@@ -5,19 +5,24 @@ import org.kingcobra.bft.Ordered;
 import org.kingcobra.bft.Reply;
 
 /**
- * A condition that must hold after every operation, under any faults. It inspects a state machine that executes the
- * group's operations once and in order. The simulator itself checks that the replicas agree with that machine.
+ * A condition that a state machine must satisfy after every operation, whatever faults occur. Pass it to
+ * {@link Sim#stateMachine}. It inspects a reference instance, which executes the group's operations once and in order.
+ * The simulator separately checks that the replicas agree with that instance.
  *
- * @param <M> the state machine of the test
+ * <p>Implementations should be stateless, which makes them thread-safe and keeps the runs of a test independent.
+ *
+ * @param <M> the type of the state machine under test
  */
 @FunctionalInterface
 @API(status = API.Status.STABLE)
 public interface Invariant<M> {
     /**
-     * Throws an {@link AssertionError} if the condition does not hold. It must change nothing.
+     * Checks the condition after one operation.
      *
-     * @param command the operation that was executed last
-     * @param reply the reply to it
+     * @param machine the reference instance, which the check must not modify
+     * @param command the operation that has just been executed
+     * @param reply the state machine's reply to that operation
+     * @throws AssertionError if the condition is violated
      */
     void check(M machine, Ordered command, Reply reply);
 }

@@ -8,9 +8,11 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A stream of random numbers that depends only on its seed and name: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014). A
- * draw from one stream does not shift another. It does not use the JDK's generators, which may change. It is not
- * thread-safe.
+ * A reproducible pseudorandom number generator for simulations. Its output depends only on a seed and a name, so using
+ * one stream never affects another. It implements SplitMix64 (Steele, Lea and Flood, OOPSLA 2014) itself, because the
+ * JDK's generators may change between releases.
+ *
+ * <p>This class is neither thread-safe nor cryptographically secure.
  */
 @API(status = API.Status.STABLE)
 public final class RandomStream {
@@ -23,7 +25,13 @@ public final class RandomStream {
         this.state = state;
     }
 
-    /** The stream of a seed and a name. Equal arguments give equal streams. */
+    /**
+     * Creates a stream.
+     *
+     * @param seed the seed of the simulation run
+     * @param name distinguishes the streams that share the seed
+     * @return a new stream; equal arguments produce equal sequences of numbers
+     */
     public static RandomStream named(long seed, String name) {
         Digest digest = Digest.hasher()
                 .add(seed)
@@ -32,6 +40,11 @@ public final class RandomStream {
         return new RandomStream(digest.bytes().asReadOnlyByteBuffer().getLong());
     }
 
+    /**
+     * Generates 64 random bits.
+     *
+     * @return a uniformly distributed number, which may be negative
+     */
     public long nextLong() {
         state += GOLDEN_GAMMA;
         long mixed = (state ^ (state >>> 30)) * 0xBF58476D1CE4E5B9L;
@@ -40,9 +53,11 @@ public final class RandomStream {
     }
 
     /**
-     * A uniform number from 0 to {@code bound - 1}, with a bias below 2^-32.
+     * Generates a uniformly distributed integer, with a bias below 2<sup>-32</sup>.
      *
-     * @throws IllegalArgumentException if the bound is below 1
+     * @param bound the exclusive upper bound
+     * @return a number from 0 to {@code bound - 1}
+     * @throws IllegalArgumentException if {@code bound} is less than 1
      */
     public int below(int bound) {
         checkArgument(bound >= 1, "expected a bound of at least 1, got %s", bound);
@@ -50,11 +65,16 @@ public final class RandomStream {
     }
 
     /**
-     * An exponentially distributed whole number with this mean, at most 64 times as large. It uses no floating point,
-     * whose functions may differ between machines. The position of the first one bit gives the number of halvings.
+     * Generates an approximately exponentially distributed integer, for example as a message delay. It uses only
+     * integer arithmetic, because floating-point functions may differ between machines.
+     *
+     * @param mean the approximate mean, in any unit; not negative
+     * @return a number from 0 to 64 times the mean
+     * @throws ArithmeticException if the mean is so large that the computation overflows
      */
     public long exponential(long mean) {
         long drawn = nextLong();
+        // The position of the first one bit is the number of halvings.
         int halvings = Long.numberOfLeadingZeros(drawn | 1);
         long within = (drawn << halvings << 1) >>> 44; // These 20 bits give the position within the halving.
         long doubledLog2 = ((long) halvings << 20) + (1 << 20) - within;
@@ -62,15 +82,25 @@ public final class RandomStream {
     }
 
     /**
-     * A uniformly drawn element.
+     * Chooses a random element of a list.
      *
+     * @param <T> the type of the elements
+     * @param from the candidates
+     * @return one of the candidates, each with equal probability
      * @throws IllegalArgumentException if the list is empty
      */
     public <T> T pick(List<T> from) {
         return from.get(below(from.size()));
     }
 
-    /** A uniformly drawn constant of the enum. */
+    /**
+     * Chooses a random constant of an enum.
+     *
+     * @param <E> the enum type
+     * @param type the class whose constants are the candidates
+     * @return one of the candidates, each with equal probability
+     * @throws IllegalArgumentException if the enum has no constants
+     */
     public <E extends Enum<E>> E pick(Class<E> type) {
         return pick(List.of(type.getEnumConstants()));
     }

@@ -3,97 +3,129 @@ package org.kingcobra.sim.report;
 import org.apiguardian.api.API;
 
 /**
- * A coverage mark: a path of the protocol that a run has taken, or a fault that took effect. A test can demand that
- * some of its runs reach a mark.
+ * A coverage mark, which records that a simulation run reached a path of the protocol, or that a fault took effect.
+ * With {@code Sim.mustReach}, a test can require that at least one of its runs reaches a mark.
  */
 @API(status = API.Status.STABLE)
 public enum Mark {
+    /** A replica executed a batch that consensus had decided. */
     DECIDED,
-    /** A new leader has sent its SYNC. */
+    /** A new leader took over, by sending the SYNC message that ends a view change. */
     LEADER_CHANGED,
-    /** A new leader has sent its SYNC after at least one regency that did not start. */
+    /** A new leader took over after at least one view change had failed to install a leader. */
     LEADER_CHANGED_TWICE,
-    /** A correct replica has left a leader that it suspected of a fault. */
+    /** A correct replica abandoned a leader that it suspected of being faulty. */
     LEADER_REPLACED,
-    /** A correct replica has left a leader without such a suspicion. */
+    /**
+     * A correct replica moved to the next leader without suspecting the previous one, as in regular leader rotation.
+     */
     TERM_COMPLETED,
+    /** A replica signed and sent a checkpoint of its state. */
     CHECKPOINT_SIGNED,
-    /** A checkpoint was skipped at a multiple of K, because too little was logged since the last one. */
+    /** A periodic checkpoint was skipped, because the log had grown too little since the previous one. */
     CHECKPOINT_DEFERRED,
+    /** A lagging replica caught up by downloading a snapshot from its peers. */
     STATE_TRANSFERRED,
+    /** A replica sent a batch to a peer that was missing it. */
     BATCH_FETCHED,
+    /** A replica sent a consensus decision to a peer that was missing it. */
     DECISION_FETCHED,
+    /** A replica forwarded a client's pending request. */
     ENVELOPE_FORWARDED,
+    /** A client retransmitted a request. */
     CLIENT_RETRIED,
-    /** Two instances of one key had envelopes in flight at the same time. */
+    /** Two client instances with the same key had requests in flight at the same time. */
     INSTANCES_OVERLAPPED,
-    /** An instance ended with an envelope in flight, and another took over. */
+    /** A client instance was killed with a request in flight, and a new instance replaced it. */
     INSTANCE_KILLED,
     /** A call timed out or was cancelled before it was sent. */
     CALL_NOT_SENT,
     /** A call timed out or was cancelled after it was sent, and was retried. */
     CALL_INDETERMINATE,
-    /** A client has accepted the answer to a fast read. */
+    /** A client accepted the answer to a fast read, which is a query that bypasses consensus. */
     READ_FAST,
-    /** A fast read has failed, and was ordered instead. */
+    /** A fast read failed, so the query went through consensus instead. */
     READ_IN_ORDER,
+    /** A correct replica restarted with all its votes still on disk. */
     RESTARTED_FROM_DISK,
+    /** A correct replica restarted after its disk had lost votes. */
     RESTARTED_WITHOUT_DISK,
-    /** The peers of a replica with an empty folder have confirmed its token. */
+    /** A replica started with an empty data folder, and its peers confirmed that this was its first start. */
     FIRST_BOOT_CONFIRMED,
-    /** Such a replica has learnt from its peers that it may have voted before. */
+    /** A replica started with an empty data folder, and learned from its peers that it may have voted before. */
     LATER_BOOT_RECOGNISED,
-    /** A confirmed first boot has met a history in which another folder of its replica may have voted. */
+    /** After a confirmed first start, a replica discovered that it may already have voted from another data folder. */
     FIRST_BOOT_WITHDRAWN,
-    /** A starting replica has refused a false proof of a founding, or a malformed message of one. */
+    /** A starting replica rejected an invalid proof or a malformed message about the group's bootstrap. */
     FALSE_START_REFUSED,
-    /** A peer has shown a replica a vote that its old copy of a folder lacks. */
+    /**
+     * A replica detected that its data folder was an old copy, because a peer presented a vote that the folder lacked.
+     */
     OUTDATED_FOLDER_SET_ASIDE,
+    /** A replica stopped because its data and that of its peers belonged to different histories of the group. */
     STOPPED_BESIDE_ANOTHER_HISTORY,
     /** A replica restarted with a newer format version. */
     UPGRADED,
-    /** A service switched to a new version, which all voters may have announced. */
+    /** A new version of a service became active, for example because all voting replicas had announced it. */
     VERSION_SWITCHED,
-    /** The authority ordered that while a correct voter had the old release. */
+    /** The authority activated a new service version while a correct voting replica still ran the old release. */
     VERSION_ORDERED,
-    /** A replica got the old release of the services back. */
+    /** A replica was rolled back to the old release of the services. */
     RELEASE_ROLLED_BACK,
-    /** A replica stopped because it lacked a version in force. */
+    /** A replica stopped because its release did not support an active service version. */
     STOPPED_WITHOUT_VERSION,
-    /** A restarted leader has stepped down at once. */
+    /** A leader restarted, and immediately stepped down. */
     STEPPED_DOWN,
-    /** A replica has resumed after its disk had refused writes. */
+    /** A replica resumed after its disk had temporarily rejected writes. */
     WENT_ON,
+    /** A new membership began, for example after a reconfiguration or after a replica rejoined. */
     MEMBERSHIP_CHANGED,
-    /** The authority has added all spare replicas and removed as many. */
+    /** The authority added all spare replicas to the group, and removed the same number. */
     GREW_AND_SHRANK,
+    /** The authority replaced a replica that was proven faulty. */
     CONVICTED_REPLICA_REPLACED,
-    /** The replicated record holds a conviction. */
+    /** The group recorded proof that a replica is faulty. */
     REPLICA_CONVICTED,
+    /** The group excluded a replica from leader rotation. */
     LEADER_SKIPPED,
+    /** A standby replica took over the vote of a convicted replica. */
     STANDBY_TOOK_OVER,
-    /** A successor has taken the vote of its predecessor. */
+    /** A key rotation completed: the replica with the new key took over its predecessor's vote. */
     KEY_ROTATED,
-    /** The authority has removed a successor that never started. */
+    /** The authority cancelled a key rotation, because the replica with the new key never started. */
     ROTATION_CANCELLED,
-    /** Agreed time has advanced, because f+1 replicas had sent clock readings. */
+    /** The group's agreed time advanced, because f+1 replicas had reported their clocks. */
     TIME_AGREED,
+    /** A replica reported proof that a peer had signed conflicting messages. */
     EVIDENCE_OF_EQUIVOCATION,
+    /** A replica reported proof of a fault other than equivocation, such as a proposal with a forged request. */
     EVIDENCE_OF_FORGERY,
     /** All replicas were down at the same time. */
     ALL_REPLICAS_CRASHED,
+    /** A replica crashed during a view change. */
     CRASHED_IN_LEADER_CHANGE,
+    /** A replica crashed shortly after a checkpoint. */
     CRASHED_NEAR_CHECKPOINT,
+    /** A faulty link dropped a message. */
     MESSAGE_LOST,
+    /** A faulty link duplicated a message. */
     MESSAGE_DUPLICATED,
+    /** A faulty link altered a message. */
     MESSAGE_CORRUPTED,
+    /** A network partition, in one or both directions, blocked a message. */
     MESSAGE_CUT_OFF,
+    /** A clogged link held back a message. */
     MESSAGE_CLOGGED,
+    /** A replica's process was paused. */
     PAUSED,
+    /** A replica's clock was skewed. */
     SKEWED,
-    /** A running replica has found a damaged page, and has started again from its log. */
+    /** A running replica detected a corrupt page on disk, and restarted from its write-ahead log. */
     PAGE_DAMAGED,
+    /** A replica's disk suffered write failures. */
     DISK_FAILED,
+    /** A replica's disk was slow to sync. */
     DISK_SLOW,
+    /** A replica's disk was full. */
     DISK_FULL
 }

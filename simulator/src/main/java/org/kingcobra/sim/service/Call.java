@@ -5,25 +5,49 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Requester;
 
 /**
- * One command or query that the group has answered. A check of {@link ServiceSim#after} gets it, and must not keep it.
+ * A completed command or query, as a postcondition of {@link ServiceSim#after} sees it.
  *
- * @param <Q> the class of the request
- * @param <R> the class of its answer
+ * <p>A call is not thread-safe, and is valid only inside the check that receives it.
+ *
+ * @param <Q> the type of the request
+ * @param <R> the type of its answer
  */
 @API(status = API.Status.STABLE)
 public interface Call<Q, R> {
-    /** The client and its party. A governed command that has its approvals comes from {@code ClientId.AUTHORITY}, without a party. */
+    /**
+     * Returns the sender of the request.
+     *
+     * @return the client and its party; for a command that the parties have approved, {@code ClientId.AUTHORITY}
+     *     without a party
+     */
     Requester caller();
 
-    /** The command or query. */
+    /**
+     * Returns the request that was executed.
+     *
+     * @return the command or query, as the service received it
+     */
     Q request();
 
-    /** The value, or the refusal. */
+    /**
+     * Returns the outcome of the request.
+     *
+     * @return the result, or the reason for the refusal
+     */
     Answer<R> answer();
 
-    /** The services as the request found them. The first use rebuilds that state, so ask only where the check needs it. */
+    /**
+     * Returns the state directly before the request. The first use rebuilds that state, so call this only if the check
+     * requires it.
+     *
+     * @return a read-only view of all services
+     */
     ServiceView before();
 
-    /** The services as the request left them. */
+    /**
+     * Returns the state directly after the request.
+     *
+     * @return a read-only view of all services
+     */
     ServiceView after();
 }

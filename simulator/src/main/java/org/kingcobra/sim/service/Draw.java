@@ -16,8 +16,18 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * A generator draws one client's next request from this. A generator must use no other source of randomness and keep no state,
- * so that a schedule can be replayed.
+ * The source of randomness and context for a request generator in a simulation test. The simulator calls the generator
+ * whenever a client is ready to send its next request.
+ *
+ * <pre>{@code
+ * sim.service(Tickets::new, draw -> {
+ *     String show = draw.pick(List.of("Hamlet", "Macbeth"));
+ *     return draw.below(4) == 0 ? new Tickets.Offer(show, 5) : new Tickets.Buy(show, 1 + draw.below(3));
+ * });
+ * }</pre>
+ *
+ * <p>A generator must use no other source of randomness and keep no state, or failures cannot be replayed. This class
+ * is not thread-safe; use an instance only inside the generator.
  */
 @API(status = API.Status.STABLE)
 public final class Draw {
@@ -40,12 +50,24 @@ public final class Draw {
         this.group = context.group();
     }
 
-    /** A number from 0 to {@code bound - 1}. */
+    /**
+     * Generates a random integer.
+     *
+     * @param bound the exclusive upper bound, which must be positive
+     * @return a number from 0 to {@code bound - 1}
+     */
     public int below(int bound) {
         return random.below(bound);
     }
 
-    /** One element of a list that is not empty. */
+    /**
+     * Chooses a random element of a list.
+     *
+     * @param <T> the type of the elements
+     * @param from the candidates
+     * @return one of the candidates
+     * @throws IllegalArgumentException if the list is empty
+     */
     public <T> T pick(List<T> from) {
         checkArgument(
                 !from.isEmpty(),
@@ -53,42 +75,67 @@ public final class Draw {
         return random.pick(from);
     }
 
-    /** The client that will send the request. */
+    /**
+     * Returns the client that will send the request.
+     *
+     * @return the public key that the service sees as its caller
+     */
     public ClientId client() {
         return identity().id();
     }
 
-    /** The same client with its key, for documents that a service verifies. */
+    /**
+     * Returns the key pair of the client that will send the request.
+     *
+     * @return the identity, with which the generator can sign documents that the service verifies
+     */
     public Identity identity() {
         return ServiceWorkload.client(client);
     }
 
-    /** The client's position in {@link #clients()}. */
+    /**
+     * Returns the number of the client that will send the request.
+     *
+     * @return its zero-based index in {@link #clients()}
+     */
     public int clientNumber() {
         return client;
     }
 
-    /** The clients of this schedule, without the operator. */
+    /**
+     * Returns all clients of the current run. There may be only one, unless the test sets their number.
+     *
+     * @return their public keys, excluding the {@linkplain ServiceSim#operator operator} that sends the setup
+     */
     public List<ClientId> clients() {
         return group.clients();
     }
 
     /**
-     * The party of the client that will send the request.
+     * Returns the organization (party) of the client that will send the request.
      *
-     * @throws IllegalStateException in a group without parties
+     * @return one of the names in {@link #parties()}
+     * @throws IllegalStateException if the group has no parties
      */
     public String party() {
         return group.partyOf(client())
                 .orElseThrow(() -> new IllegalStateException("expected a group of parties, but it has one owner"));
     }
 
-    /** The names of all parties. In a schedule with few clients, the last parties have none. */
+    /**
+     * Returns the organizations (parties) that run the simulated group.
+     *
+     * @return the names of all parties; in a run with few clients, the last parties have no client
+     */
     public List<String> parties() {
         return context.parties();
     }
 
-    /** How many requests this client has drawn before. */
+    /**
+     * Returns how many requests have already been generated for this client.
+     *
+     * @return the count, which is 0 for the client's first request
+     */
     public int number() {
         return number;
     }
@@ -102,23 +149,46 @@ public final class Draw {
         return Instant.EPOCH.plus(nowMicros(), ChronoUnit.MICROS);
     }
 
-    /** Agreed time, in microseconds. It begins at 0. */
+    /**
+     * Returns the time that the services currently see.
+     *
+     * @return the agreed time in microseconds, which starts at 0 in each run
+     */
     @API(status = API.Status.INTERNAL)
     public long nowMicros() {
         return group.nowMicros();
     }
 
-    /** The answers of this class that the client has received, the oldest first. */
+    /**
+     * Returns the answers of a given type that this client has received.
+     *
+     * @param <T> the type of the answers
+     * @param type the class by which to filter the answers
+     * @return an unmodifiable list, oldest first
+     */
     public <T> List<T> answers(Class<T> type) {
         return answers.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    /** One of {@link #answers}, most often a recent one; empty if there is none yet. */
+    /**
+     * Chooses an answer that this client has received, for example to cancel a reservation by its id.
+     *
+     * @param <T> the type of the answers
+     * @param type the class by which to filter the answers
+     * @return a random matching answer, with a bias toward recent ones; empty if there is none yet
+     */
     public <T> Optional<T> earlier(Class<T> type) {
         return pickRecent(answers(type));
     }
 
-    /** As {@link #earlier}, from the answers to all clients and to the set-up. So a buyer learns of an offer, and a rival of an id. */
+    /**
+     * Chooses an answer that any client or the setup has received. For example, a buyer can respond to another client's
+     * offer, or an attacker can try another client's id.
+     *
+     * @param <T> the type of the answers
+     * @param type the class by which to filter the answers
+     * @return a random matching answer, with a bias toward recent ones; empty if there is none yet
+     */
     public <T> Optional<T> overheard(Class<T> type) {
         return pickRecent(context.answers().stream()
                 .filter(type::isInstance)
@@ -133,21 +203,27 @@ public final class Draw {
     }
 
     /**
-     * A value of a type that {@link RecordCodec} lists. Many parts come from earlier successful requests and their answers.
-     * Other texts are {@code a}, {@code b}, {@code c} or the {@link ServiceSim#parties named parties}. Most numbers are 1 to 5, and
-     * some are boundary values. Decimals have cents. Dates lie around the agreed time, and at month ends.
-     * {@link ServiceSim#values} replaces the domain of a type.
+     * Generates a random value of a type. Many fields reuse values from earlier successful requests and their answers,
+     * so that requests refer to existing data.
      *
-     * @throws IllegalArgumentException if a constructor refuses all such values
+     * <p>Other strings are {@code a}, {@code b}, {@code c} or the {@linkplain ServiceSim#parties names of the parties}.
+     * Most numbers are between 1 and 5, and some are boundary values. Decimals have two fractional digits. Dates are
+     * near the agreed time, or at the end of a month. {@link ServiceSim#values} overrides these defaults for a type.
+     *
+     * @param <T> the type of the value
+     * @param type any class that {@link RecordCodec} can serialize
+     * @return the generated value, never {@code null}
+     * @throws IllegalArgumentException if the type is unsupported, or a constructor rejects all generated values
      */
     public <T> T any(Class<T> type) {
         return Primitives.wrap(type).cast(any(RecordCodec.of(type)));
     }
 
     /**
-     * Any command or query that the tested service declares, drawn as by {@link #any}.
+     * Generates a random request for the service under test. This is the default generator.
      *
-     * @throws IllegalStateException if the service declares none
+     * @return one of the service's declared commands or queries, with fields generated as by {@link #any}
+     * @throws IllegalStateException if the service declares no requests
      */
     public Object anyRequest() {
         lastOfAnyRequest = any(context.nextRequestType(random));

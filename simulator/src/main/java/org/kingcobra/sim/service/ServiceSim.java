@@ -30,19 +30,37 @@ import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
 /**
- * The simulation test of a typed service (docs/how-to/test-a-service.md). {@code Sim.service} returns one.
+ * Declares the setup and the invariants for the simulation test of a typed service. {@code Sim.service} returns an
+ * instance. See docs/how-to/test-a-service.md.
  *
- * <p>One more instance of the services executes the group's commands alone and in order. Each replica must have its answers,
- * events and state, and each read one of its answers. The checks of {@link #always}, {@link #after} and {@link #atEnd} look at
- * this instance.
+ * <pre>{@code
+ * @SimTest
+ * void ticketsAreAccountedFor(Sim sim) {
+ *     sim.service(Tickets::new)
+ *             .setUp(new Tickets.Offer("a", 5))
+ *             .always(tickets -> assertTrue(tickets.leftFor("a").tickets() >= 0))
+ *             .after(Tickets.Buy.class, call -> call.answer().value().ifPresent(left -> {
+ *                 long before = call.before().ask(new Tickets.LeftFor(call.request().show())).tickets();
+ *                 assertEquals(before - call.request().tickets(), left.tickets());
+ *             }));
+ * }
+ * }</pre>
  *
- * <p>The group belongs to the {@link #parties} {@code a}, {@code b}, {@code c} and {@code d}. If the set-up or a client sends
- * a governed command, the group refuses it. The parties then propose and approve that command, and the sender gets its answer.
+ * <p>In addition to the replicas, the simulator runs a <em>reference instance</em> of the services, which executes the
+ * group's commands sequentially. The replicas' answers, events and state must match that instance, and each query must
+ * return one of its answers. The checks of {@link #always}, {@link #after} and {@link #atEnd} inspect the reference
+ * instance.
  *
- * <p>A request is a {@link org.kingcobra.bft.Command}, a {@link org.kingcobra.bft.Query}, a generated protobuf message, or a
- * {@link RequestedOperation} for a service that brings its own bytes.
+ * <p>By default, four organizations run the simulated group: the {@link #parties} {@code a}, {@code b}, {@code c} and
+ * {@code d}. If the setup or a client sends a command that requires their approval, the group first refuses it. The
+ * parties then propose and approve that command automatically, and the sender receives its answer.
  *
- * @param <S> the class of the service
+ * <p>A request may be a {@link org.kingcobra.bft.Command}, a {@link org.kingcobra.bft.Query} or a generated Protocol
+ * Buffers message. For a service that does its own serialization, use a {@link RequestedOperation}.
+ *
+ * <p>This class is not thread-safe. Finish the configuration before the simulation starts.
+ *
+ * @param <S> the type of the service under test
  */
 @API(status = API.Status.STABLE)
 public final class ServiceSim<S> {
@@ -70,7 +88,14 @@ public final class ServiceSim<S> {
         this.generator = generator;
     }
 
-    /** For a test without JUnit, which passes {@link #workload()} to the simulation. The generator returns a request. */
+    /**
+     * Creates a simulation test without JUnit. To run it, pass its {@link #workload()} to the simulation.
+     *
+     * @param <S> the type of the service under test
+     * @param factory creates a new instance of the service, such as {@code Tickets::new}
+     * @param generator returns a client's next request, such as {@code Draw::anyRequest}
+     * @return a new test without setup or invariants
+     */
     @SuppressWarnings("unchecked") // It is the class of an S.
     public static <S> ServiceSim<S> of(Function<Definition, S> factory, Function<Draw, ?> generator) {
         Mount mount = Services.mount(factory);
@@ -78,9 +103,14 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * As {@link #of(Function, Function)}, for a service that has its own name, tag or configuration.
+     * Creates a simulation test without JUnit, for a service that has a custom name, tag or configuration.
      *
-     * @throws IllegalArgumentException if the mounted service is not of this type
+     * @param <S> the type of the service under test
+     * @param type the class that implements the service
+     * @param mount the service as the replicas run it
+     * @param generator returns a client's next request, such as {@code Draw::anyRequest}
+     * @return a new test without setup or invariants
+     * @throws IllegalArgumentException if the mounted service is not an instance of {@code type}
      */
     public static <S> ServiceSim<S> of(Class<S> type, Mount mount, Function<Draw, ?> generator) {
         Class<?> mounted = Services.implementationClass(mount);
@@ -92,21 +122,35 @@ public final class ServiceSim<S> {
         return new ServiceSim<>(type, mount, generator);
     }
 
-    /** The client that sends the set-up. It is the same in every schedule, so a service can have it as its mint or owner. */
+    /**
+     * Returns the client that sends the {@linkplain #setUp setup requests}.
+     *
+     * @return an identity that is the same in every run, so a test can configure it as a service's owner or mint
+     */
     public static Identity operator() {
         return ServiceWorkload.OPERATOR;
     }
 
-    /** A client by its number, from 0. It is the same in every schedule that has this many clients. */
+    /**
+     * Returns the identity of a simulated client.
+     *
+     * @param number the client's zero-based index
+     * @return an identity that is the same in every run that includes this client
+     */
     public static Identity client(int number) {
         return ServiceWorkload.client(number);
     }
 
     /**
-     * Names the parties. Client 0 and the operator belong to the first, client 1 to the second, and so on in turn. A majority
-     * governs the group. Drawn texts take these names too.
+     * Sets the organizations (parties) that run the group, instead of {@code a}, {@code b}, {@code c} and {@code d}.
+     * Clients are assigned to them round-robin, and a majority of them approves governed commands. Generated strings
+     * also use these names.
      *
-     * @throws IllegalArgumentException unless there are at most 16 different names of lower-case letters, digits and hyphens
+     * @param first the name of the party to which client 0 and the operator belong
+     * @param others the names of the remaining parties
+     * @return this test
+     * @throws IllegalArgumentException unless there are at most 16 distinct names, made of lower-case letters, digits
+     *     and hyphens
      */
     public ServiceSim<S> parties(String first, String... others) {
         List<String> names = List.copyOf(Lists.asList(first, others));
@@ -115,13 +159,23 @@ public final class ServiceSim<S> {
         return this;
     }
 
-    /** The group has one owner, who approves governed commands. It serves any key, and no client has a party. */
+    /**
+     * Simulates a group with a single owner, who approves governed commands. The group accepts any client key, and no
+     * client belongs to a party.
+     *
+     * @return this test
+     */
     public ServiceSim<S> withoutParties() {
         parties = List.of();
         return this;
     }
 
-    /** Mounts further services, such as the ledger. */
+    /**
+     * Adds further services to the simulated group.
+     *
+     * @param mounts the services on which the service under test depends, such as the ledger
+     * @return this test
+     */
     public ServiceSim<S> with(Mount... mounts) {
         others.addAll(List.of(mounts));
         isChecked = false;
@@ -130,8 +184,14 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * {@link Draw#any} and {@link Draw#anyRequest} take these values wherever they need this type, beside ids from earlier
-     * answers. Use it for a type whose constructor rejects the default values, or to exclude extreme numbers.
+     * Specifies the values that {@link Draw#any} and {@link Draw#anyRequest} use for a type, in addition to ids from
+     * earlier answers. Use it if a constructor rejects the default values, or to exclude extreme numbers.
+     *
+     * @param <T> the type of the values
+     * @param valueType the class of the request fields that receive these values
+     * @param first a value that the generator may choose
+     * @param others further values that it may choose
+     * @return this test
      */
     @SafeVarargs
     @SuppressWarnings("varargs") // The list only reads them.
@@ -140,22 +200,38 @@ public final class ServiceSim<S> {
         return this;
     }
 
-    /** The {@link #operator()} sends these requests in order, before any other client starts. A refusal fails the test. */
+    /**
+     * Adds requests that prepare the initial state of each run. The {@link #operator()} sends them before any other
+     * client starts. The test fails if one is refused.
+     *
+     * @param requests the requests, in execution order
+     * @return this test
+     */
     public ServiceSim<S> setUp(Object... requests) {
         List<Object> copy = List.of(requests);
         setUp.add(clients -> copy);
         return this;
     }
 
-    /** As {@link #setUp}, with one request for each client of the schedule. The operator sends them too. */
+    /**
+     * Adds one setup request for each client, for example to open its account. The operator sends these requests, as in
+     * {@link #setUp}.
+     *
+     * @param request creates the request from a client's public key
+     * @return this test
+     */
     public ServiceSim<S> setUpEachClient(Function<ClientId, ?> request) {
         setUp.add(clients -> clients.stream().map(request).toList());
         return this;
     }
 
     /**
-     * Each run begins with this earlier release, under the service's name. In a schedule, an operator then upgrades one replica after
-     * another, and rolls some back for a while. Clients send the new requests from the first moment.
+     * Tests a rolling upgrade from an earlier release, with which each run then starts. In a simulated group, the
+     * replicas are upgraded one at a time, and some are temporarily rolled back. Clients send the new release's
+     * requests from the beginning.
+     *
+     * @param factory creates the earlier release of the service, which is mounted under the current service's name
+     * @return this test
      */
     public ServiceSim<S> upgradingFrom(Function<Definition, ?> factory) {
         earlier = Optional.of(
@@ -163,20 +239,37 @@ public final class ServiceSim<S> {
         return this;
     }
 
-    /** This must hold after the set-up, and then after every command and every clock reading. It throws if it does not. */
+    /**
+     * Adds an invariant, which is checked after the setup, after every command, and whenever the services' clock
+     * advances.
+     *
+     * @param check inspects the service without modifying it, and throws to fail the test
+     * @return this test
+     */
     public ServiceSim<S> always(Consumer<? super S> check) {
         return always((service, view) -> check.accept(service));
     }
 
-    /** As {@link #always(Consumer)}, with a view of all services. */
+    /**
+     * Adds an invariant that spans several services. It is checked at the same points as {@link #always(Consumer)}.
+     *
+     * @param check inspects the service and a view of all services without modifying them, and throws to fail the test
+     * @return this test
+     */
     public ServiceSim<S> always(BiConsumer<? super S, ServiceView> check) {
         always.add(check);
         return this;
     }
 
     /**
-     * This must hold for each command or query of this class, whether it was done or refused. It throws if it does not. It sees
-     * the caller, the request, the answer, and the state before and after.
+     * Adds a postcondition for one type of request, which is checked whether the request succeeded or was refused.
+     *
+     * @param <Q> the type of the request
+     * @param <R> the type of its answer
+     * @param request the class of the commands or queries to check
+     * @param check receives the caller, the request, the answer, and the state before and after; it throws to fail the
+     *     test
+     * @return this test
      */
     @SuppressWarnings("unchecked") // The request is a Q, so its answer is an R.
     public <Q extends Request<R>, R> ServiceSim<S> after(Class<Q> request, Consumer<? super Call<Q, R>> check) {
@@ -187,26 +280,45 @@ public final class ServiceSim<S> {
         });
     }
 
-    /** As {@link #after}, for all typed requests to all mounted services. */
+    /**
+     * Adds a postcondition for every typed request to any service, whether it succeeded or was refused.
+     *
+     * @param check receives the caller, the request, the answer, and the state before and after; it throws to fail the
+     *     test
+     * @return this test
+     */
     public ServiceSim<S> afterEach(Consumer<Call<?, ?>> check) {
         afterEach.add(check);
         return this;
     }
 
-    /** This must hold when all clients have finished and all timers were due. It throws if it does not. */
+    /**
+     * Adds a check of the final state, which runs after all clients have finished and all timers have become due.
+     *
+     * @param check inspects the service without modifying it, and throws to fail the test
+     * @return this test
+     */
     public ServiceSim<S> atEnd(Consumer<? super S> check) {
         return atEnd((service, view) -> check.accept(service));
     }
 
-    /** As {@link #atEnd(Consumer)}, with a view of all services. */
+    /**
+     * Adds a check of the final state that spans several services. It runs at the same point as
+     * {@link #atEnd(Consumer)}.
+     *
+     * @param check inspects the service and a view of all services without modifying them, and throws to fail the test
+     * @return this test
+     */
     public ServiceSim<S> atEnd(BiConsumer<? super S, ServiceView> check) {
         atEnd.add(check);
         return this;
     }
 
     /**
-     * This much agreed time passes after the last command, for leases and other deadlines that are no timers.
+     * Lets time pass after the last command, so that leases and other deadlines that are not timers can expire.
      *
+     * @param duration how much agreed time passes, by default zero
+     * @return this test
      * @throws IllegalArgumentException if the duration is negative
      */
     public ServiceSim<S> idleAtEnd(Duration duration) {
@@ -215,13 +327,22 @@ public final class ServiceSim<S> {
         return this;
     }
 
-    /** An exception of this class in a service does not fail the test. */
+    /**
+     * Allows services to throw a type of exception. By default, any exception in a service fails the test.
+     *
+     * @param exception the class of exceptions to tolerate
+     * @return this test
+     */
     public ServiceSim<S> expectingException(Class<? extends Throwable> exception) {
         expected.add(exception);
         return this;
     }
 
-    /** The workload of the simulation. Later calls of the other methods change it too. */
+    /**
+     * Returns this test in the form that the simulator runs.
+     *
+     * @return a workload that also reflects later changes to this test
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public Workload workload() {
         return new ServiceWorkload(this, Size.USUAL, step -> {});
@@ -279,7 +400,7 @@ public final class ServiceSim<S> {
         return parties;
     }
 
-    /** The usual parties are named like the usual texts, so they add none. */
+    /** The default party names are among the default strings, so they add none. */
     List<String> furtherTexts() {
         return parties.equals(USUAL_PARTIES) ? List.of() : parties;
     }

@@ -9,32 +9,59 @@ import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Query;
 import org.kingcobra.bft.model.ClientId;
 
-/** All services of a test, between two commands. A check looks at them and must change nothing. */
+/**
+ * A read-only view of all services in a simulation test, between two commands. The checks of {@link ServiceSim} use it
+ * to inspect the state, and must not modify anything.
+ *
+ * <p>A view is not thread-safe. Use it only inside the check that receives it.
+ */
 @API(status = API.Status.STABLE)
 public interface ServiceView {
     /**
-     * The mounted service of this class.
+     * Returns a service, so that a check can inspect its state directly.
      *
-     * @throws IllegalStateException if there is none
+     * @param <T> the type of the service
+     * @param type the class that implements the service
+     * @return the instance, which the check must not modify
+     * @throws IllegalStateException if no such service is mounted
      */
     <T> T service(Class<T> type);
 
     /**
-     * The answer of the service that handles this query. The reader is {@link ClientId#AUTHORITY}, which has no party.
+     * Runs a query on behalf of {@link ClientId#AUTHORITY}, which belongs to no party.
      *
-     * @throws org.kingcobra.bft.RefusedException if it refuses
+     * @param <R> the type of the answer
+     * @param query a query that one of the mounted services handles
+     * @return the service's answer in the state of this view
+     * @throws org.kingcobra.bft.RefusedException if the service refuses the query
      */
     default <R> R ask(Query<R> query) {
         return askAs(ClientId.AUTHORITY, query).orThrow();
     }
 
-    /** The value or the refusal that the service gives to this reader. */
+    /**
+     * Runs a query on behalf of a specific client, for example to check access control.
+     *
+     * @param <R> the type of the answer
+     * @param reader the client that the service sees as the sender
+     * @param query a query that one of the mounted services handles
+     * @return the result or the refusal that this client would receive
+     */
     <R> Answer<R> askAs(ClientId reader, Query<R> query);
 
-    /** The party of a client or of the operator. It is empty in a group of one owner. */
+    /**
+     * Returns the organization (party) to which a client belongs.
+     *
+     * @param client the public key of a simulated client or of the operator
+     * @return the party's name, or empty in a group without parties
+     */
     Optional<String> partyOf(ClientId client);
 
-    /** The clients of this schedule, without the operator. A Byzantine client may also send commands under other keys. */
+    /**
+     * Returns the clients of the current run. A Byzantine client may also send commands with keys that are not listed.
+     *
+     * @return their public keys, excluding the {@linkplain ServiceSim#operator operator} that sends the setup
+     */
     List<ClientId> clients();
 
     /**
@@ -46,7 +73,11 @@ public interface ServiceView {
         return Instant.EPOCH.plus(nowMicros(), ChronoUnit.MICROS);
     }
 
-    /** Agreed time, in microseconds. It begins at 0. */
+    /**
+     * Returns the time that the services see.
+     *
+     * @return the agreed time in microseconds, which starts at 0 in each run
+     */
     @API(status = API.Status.INTERNAL)
     long nowMicros();
 }
