@@ -15,7 +15,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Replica {{ $labels.replica }} is not ready. /readyz gives the reason."
+          summary: "Replica {{ $labels.replica }} is not ready. /readyz reports the reason."
       - record: job:kingcobra_group:present
         expr: group by (job) (up{job=~"kingcobra.*", job!~"kingcobra-gateway.*"})
       # A replica with a slow disk still votes, unless that disk hangs.
@@ -41,7 +41,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The group has no quorum, or the scraped replicas cannot reach it. Run kingcobra status, and bring replicas or links back."
+          summary: "The group has no quorum, or the scraped replicas cannot reach it. Run kingcobra status, and restart the failed replicas or repair the network."
       # The failure of a party's own replica says nothing about the group.
       - record: job:kingcobra_unobserved:present
         expr: job:kingcobra_group:present unless on (job) instance:kingcobra_serving:present unless job:kingcobra_no_quorum:present
@@ -73,7 +73,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Requests are pending, and nothing executes. Run kingcobra status."
+          summary: "Requests are pending, but the group is not executing any. Run kingcobra status."
       # The increase of a counter would miss the failures before its first scrape. Refused and invalid requests raise nothing.
       - alert: KingCobraHandlerFails
         expr: min by (job, service, request) (kingcobra_request_failure_age_seconds < 300)
@@ -100,7 +100,7 @@ groups:
         for: 5m
         labels: {severity: critical, evidence: proof}
         annotations:
-          summary: "Proof: replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} is convicted, and still votes. kingcobra convictions says what to do."
+          summary: "Proof: replica {{ $labels.peer }}{{ with $labels.party }} of {{ . }}{{ end }} is convicted, and still votes. Run kingcobra convictions for the next steps."
       - alert: KingCobraAbsentReplica
         expr: quantile by (job, peer, party) (0.5, kingcobra_absent_seconds) >= 3600
         for: 5m
@@ -112,18 +112,18 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Standbys replace no further replica. Find the cause of the convictions, then run kingcobra govern resume."
+          summary: "Automatic replacement by standbys is paused. Find the cause of the convictions, then run kingcobra govern resume."
       - alert: KingCobraSuspiciousPeer
         expr: sum by (job, peer) (increase(kingcobra_misbehaviour_total{kind!="proof"}[15m])) > 0
         labels: {severity: warning, evidence: testimony}
         annotations:
-          summary: "Testimony: a scraped replica distrusts replica {{ $labels.peer }}, without proof. Its log gives the reason."
+          summary: "Testimony: a scraped replica suspects replica {{ $labels.peer }}, without proof. Its log reports the reason."
       # A gateway or a Spring application reports this. A wrong answer that its client can prove becomes a conviction.
       - alert: KingCobraWrongAnswers
         expr: delta(kingcobra_client_suspicions[15m]) > 0
         labels: {severity: warning, evidence: testimony}
         annotations:
-          summary: "Testimony: the client in {{ $labels.instance }} has seen wrong answers, without proof. Its log names the replica."
+          summary: "Testimony: the client in {{ $labels.instance }} has seen wrong answers, without proof. Its log identifies the replica."
       - alert: KingCobraDiverged
         expr: increase(kingcobra_divergences_total[1h]) > 0
         labels: {severity: critical}
@@ -144,7 +144,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The group keeps answering BUSY. Send less, or fuller envelopes."
+          summary: "The group is overloaded, and keeps answering BUSY. Reduce the load, or batch more operations into each envelope."
       - alert: KingCobraClockOffset
         expr: abs(kingcobra_clock_offset_seconds) > 60
         for: 5m
@@ -194,7 +194,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The store '{{ $labels.store }}' is 40 % full, and one client alone gets half. Remove entries, or raise its capacity."
+          summary: "The store '{{ $labels.store }}' is 40 % full, and a single client can use only half of it. Remove entries, or raise its capacity."
       - alert: KingCobraHeapFillsUp
         expr: sum by (job, instance) (jvm_memory_used_bytes{job=~"kingcobra.*", area="heap"}) / sum by (job, instance) (jvm_memory_max_bytes{area="heap"}) > 0.85
         for: 10m
@@ -218,7 +218,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The last job of {{ $labels.namespace }}/{{ $labels.cronjob }} has taken no backup. Read its log and its events."
+          summary: "The last job of {{ $labels.namespace }}/{{ $labels.cronjob }} failed to take a backup. Read its log and its events."
       - alert: KingCobraBackupMissed
         expr: time() - kube_cronjob_next_schedule_time > 3600 and on (namespace, cronjob) cronjob:kingcobra_backup:present
         for: 5m
@@ -250,12 +250,12 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "The group orders repeats, or envelopes of keys without a party. Check on the dashboard who leads at those times."
+          summary: "The group is ordering duplicate requests, or requests from keys that belong to no party. Check on the dashboard which replica leads at those times."
       - alert: KingCobraPartySuspended
         expr: quantile by (job, party) (0.5, kingcobra_party_suspended) > 0
         labels: {severity: warning}
         annotations:
-          summary: "The parties have suspended {{ $labels.party }}, so the group refuses its clients. kingcobra govern suspend --lift ends that."
+          summary: "The parties have suspended {{ $labels.party }}, so the group refuses its clients. Run kingcobra govern suspend --lift to end the suspension."
       # Each replica takes the names from its own key folder, so they need to agree only on the kind.
       # Anybody can create a key, a channel or a type. So an unknown owner raises only "info", and no client raises "critical".
       - record: job_subject:kingcobra_service_warnings:max
@@ -293,7 +293,7 @@ groups:
         for: 5m
         labels: {severity: info}
         annotations:
-          summary: "The readings of the sensor {{ $labels.subject }} lean to one side. Check its calibration."
+          summary: "The readings of the sensor {{ $labels.subject }} are consistently too high or too low. Check its calibration."
       - alert: KingCobraStaleChannel
         expr: job_subject:kingcobra_service_warnings:max{kind="stale_channel"}
         for: 2m
@@ -317,4 +317,4 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} cannot read the detections of its services. Its log gives the reason."
+          summary: "{{ $labels.instance }} cannot read the detections of its services. Its log reports the reason."

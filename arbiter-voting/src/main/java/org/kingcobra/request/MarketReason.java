@@ -9,7 +9,7 @@ import org.kingcobra.bft.model.Reason;
  * signed replies, and must never change.
  */
 enum MarketReason implements Reason {
-    DISPUTE_FEE_HELD("beside the price, an order holds {0} for the fee of a dispute"),
+    DISPUTE_FEE_HELD("in addition to the price, an order locks {0} for the fee of a dispute"),
     COINS_VALUE("the coins are worth {0}"),
     COURT_NOT_MOUNTED("mount the court, or define the type without a dispute window"),
     TYPE_NUMBER_RESERVED(
@@ -18,7 +18,7 @@ enum MarketReason implements Reason {
     PRICE_LIMIT("expected at most {0}"),
     TYPE_RECORDS_DIFFER("use the records with which {0} was defined, or another type number"),
     MAY_NOT_TRADE("client {0} may not trade"),
-    TYPE_TERMS_DIFFER("the type has other terms than the order: look it up again"),
+    TYPE_TERMS_DIFFER("the type's terms differ from those of the order: look it up again"),
     OFFERED_WARRANTY("the offer has a warranty of {0}: ask for less, or choose another seller"),
     NO_MATCHING_SELLER("no other seller in good standing offers it on these terms: look at the offers"),
     WARRANTY_NOT_LOCKED(

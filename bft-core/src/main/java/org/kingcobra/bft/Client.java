@@ -100,7 +100,7 @@ public interface Client extends AutoCloseable {
      * @throws UnsupportedOperationException if this implementation gathers no receipts. The library's own clients do
      */
     default Receipt<ByteString> receipt(int service, ByteString payload) {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " gathers no receipts");
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not collect receipts");
     }
 
     /**
@@ -109,7 +109,7 @@ public interface Client extends AutoCloseable {
      * @throws UnsupportedOperationException if this implementation gathers no receipts. The library's own clients do
      */
     default Receipt<ByteString> readReceipt(int service, ByteString query) {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " gathers no receipts");
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not collect receipts");
     }
 
     /**
@@ -122,7 +122,7 @@ public interface Client extends AutoCloseable {
      * @throws UnsupportedOperationException unless the client is connected to real replicas
      */
     default Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
-        throw new UnsupportedOperationException(getClass().getSimpleName() + " renews no receipts");
+        throw new UnsupportedOperationException(getClass().getSimpleName() + " does not renew receipts");
     }
 
     /**

@@ -72,8 +72,8 @@ public final class ClientFolder implements ClientMemory, AutoCloseable {
             }
             for (int later = at + 1; later < bytes.size(); later++) {
                 if (isEntry(bytes, later)) {
-                    throw new IOException(
-                            "expected an entry at byte " + at + " of " + folder.resolve(FILE) + ": restore the file");
+                    throw new IOException("the client's file " + folder.resolve(FILE) + " is damaged at byte " + at
+                            + ": restore the file");
                 }
             }
             file.truncate(at);

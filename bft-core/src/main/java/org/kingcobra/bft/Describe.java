@@ -61,7 +61,7 @@ public record Describe(int page) implements Query<Describe.Page> {
                 failures++;
             }
         }
-        throw new NotSentException("the replicas did not describe their services alike and in time, in " + TRIES
-                + " tries: try again, or check the group's status");
+        throw new NotSentException("the replicas did not return matching service descriptions in time, after " + TRIES
+                + " attempts: try again, or check the group's status");
     }
 }

@@ -133,17 +133,17 @@ public record FaultRecord(List<Entry> replicas, List<Conviction> convictions, in
         String subject = "Convicted voters: " + convicted + ". ";
         int f = size().f();
         if (convicted.size() > f || replacementsLeft == 0) {
-            return Optional.of(
-                    subject + "More than f = " + f + " replicas have been convicted, so a service is probably"
-                            + " not deterministic. The group skips only " + f + " as leader, and replaces "
-                            + (replacementsLeft == 0 ? "no more" : "at most " + replacementsLeft + " more")
-                            + ". Follow " + Split.PAGE
-                            + " first. Then run 'kingcobra govern lift ID REASON' for each sound"
-                            + " replica, and 'kingcobra govern resume' to let standbys replace the others.");
+            return Optional.of(subject + "More than f = " + f
+                    + " replicas have been convicted, so a service is probably not deterministic. The group"
+                    + " skips only " + f + " as leader, and replaces "
+                    + (replacementsLeft == 0 ? "no more" : "at most " + replacementsLeft + " more") + ". Follow "
+                    + Split.PAGE + " first. Then run 'kingcobra govern lift ID REASON' for each correct replica, and"
+                    + " 'kingcobra govern resume' to let standbys replace the others.");
         } else if (eligibleStandbys().isEmpty()) {
-            return Optional.of(subject + "The group has no standby"
-                    + (standbys().isEmpty() ? "" : " of the same party") + ". Run 'kingcobra govern replace',"
-                    + " or 'lift' if the cause is mended. For a bad release, see " + Split.PAGE + ".");
+            return Optional.of(
+                    subject + "The group has no standby" + (standbys().isEmpty() ? "" : " of the same party")
+                            + ". Run 'kingcobra govern replace', or 'lift' if the cause is fixed. For a bad release, see "
+                            + Split.PAGE + ".");
         }
         return Optional.of(subject + "One of the standbys " + eligibleStandbys()
                 + " takes over when it has caught up. If that does not happen, check that they run.");

@@ -25,8 +25,8 @@ public interface Governance {
         private final long proposal;
 
         MoreApprovalsNeededException(long proposal, String message) {
-            super(message + ". The others use kingcobra govern approve " + proposal
-                    + ", unless all send the same card or id");
+            super(message + ". The other key holders approve it with kingcobra govern approve " + proposal
+                    + ", or by sending the same card or id");
             this.proposal = proposal;
         }
 

@@ -140,7 +140,7 @@ public record GroupConfig(
     public GroupConfig {
         checkArgument(
                 rules.commitIn(genesis.nonce()).equals(genesis.nonce()),
-                "expected the rules with which the group was made: they cannot be changed");
+                "a group's rules cannot be changed after its creation");
         checkArgument(chain.groupId().equals(genesis.groupId()), "expected the chain of this group");
         checkArgument(!addresses.isEmpty(), "expected the address of at least one replica");
         addresses = ImmutableSortedMap.copyOf(addresses);
@@ -165,7 +165,7 @@ public record GroupConfig(
         Charter charter = genesis.charter();
         checkArgument(
                 charter.parties().isEmpty() || charter.settings().equals(services),
-                "expected the settings on which the parties have agreed: they cannot be changed");
+                "the settings on which the parties have agreed cannot be changed");
         checkArgument(
                 charter.origin().equals(succession.map(Succession::origin)),
                 "expected the succession that the group id covers");

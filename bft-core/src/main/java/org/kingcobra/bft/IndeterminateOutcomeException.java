@@ -20,8 +20,8 @@ public final class IndeterminateOutcomeException extends ClientException {
     public static IndeterminateOutcomeException unanswered(OperationId operation, long waitedMillis) {
         return new IndeterminateOutcomeException(
                 operation,
-                "no f+1 equal replies to operation " + operation.number() + " within " + waitedMillis
-                        + " ms: it may or may not take effect; retry with the same id");
+                "operation " + operation.number() + " timed out after " + waitedMillis
+                        + " ms without f+1 matching replies: it may or may not take effect; retry with the same id");
     }
 
     /** f+1 replicas answered BUSY until the timeout. The operation may still be ordered. */
@@ -30,7 +30,7 @@ public final class IndeterminateOutcomeException extends ClientException {
         return new IndeterminateOutcomeException(
                 operation,
                 "the group is overloaded and left operation " + operation.number() + " unanswered for " + waitedMillis
-                        + " ms: it may or may not take effect; send less, and retry with the same id");
+                        + " ms: it may or may not take effect; reduce the load, and retry with the same id");
     }
 
     /** The caller's thread was interrupted while it waited. The operation may still be ordered. */

@@ -54,7 +54,8 @@ public record KeyFolder(Path path) {
     private Identity fromAgent(String name) throws IOException {
         String socket = System.getenv("SSH_AUTH_SOCK");
         if (socket == null) {
-            throw new IOException(name + ".pub names a key in an SSH agent: start the agent, and set SSH_AUTH_SOCK");
+            throw new IOException(
+                    name + ".pub refers to a key in an SSH agent: start the agent, and set SSH_AUTH_SOCK");
         }
         return AgentIdentity.open(path.resolve(name + ".pub"), Path.of(socket));
     }
@@ -128,14 +129,14 @@ public record KeyFolder(Path path) {
                     String digits =
                             Files.readString(file, StandardCharsets.ISO_8859_1).strip();
                     if (!digits.matches("\\p{XDigit}{64}")) {
-                        throw new GroupStartException(
-                                "expected 64 hexadecimal digits in " + file + ": correct the file, or delete it");
+                        throw new GroupStartException("the public key file " + file
+                                + " does not contain 64 hexadecimal digits: correct the file, or delete it");
                     }
                     names.put(MoreFiles.getNameWithoutExtension(file), new ClientId(ByteString.fromHex(digits)));
                 }
             }
         } catch (IOException e) {
-            throw new GroupStartException("cannot read the names in " + path + ": " + e, e);
+            throw new GroupStartException("cannot read the key names in " + path + ": " + e, e);
         }
         return names;
     }

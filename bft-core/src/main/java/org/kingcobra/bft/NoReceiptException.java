@@ -16,8 +16,8 @@ public final class NoReceiptException extends ClientException {
     @API(status = API.Status.INTERNAL)
     public NoReceiptException(Reply reply, int signers, int quorum) {
         super("the group has answered " + reply.statusName() + ", but only " + signers + " of the " + quorum
-                + " signatures for a receipt came in time. The answer stands, so do not repeat a command."
-                + " Check the replicas, then ask for the receipt of a query that shows its effect");
+                + " signatures for a receipt came in time. The answer is final, so do not repeat a command. Check"
+                + " the replicas, then ask for the receipt of a query that shows its effect");
         this.reply = reply;
     }
 

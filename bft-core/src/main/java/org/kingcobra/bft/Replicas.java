@@ -71,9 +71,9 @@ public final class Replicas {
     static <T> T load(Class<T> service) {
         return ServiceLoader.load(service, Replicas.class.getClassLoader())
                 .findFirst()
-                .orElseThrow(
-                        () -> new GroupStartException(
-                                "expected META-INF/services of bft-core on the class path: keep these files when you repackage the jar"));
+                .orElseThrow(() -> new GroupStartException(
+                        "the META-INF/services files of bft-core are missing from the class path:"
+                                + " keep these files when you repackage the jar"));
     }
 
     /** The library's implementation of this class. It is looked up as a service, so the API imports no internals. */

@@ -117,8 +117,9 @@ public record Split(long batch, boolean isExact, boolean isOfStates, List<List<I
                 + switch (cause) {
                     case SERVICE -> "That is too many for faulty replicas, so a service is to blame, and no party.";
                     case MINORITY ->
-                        "The minority has another release, a service that depends on its host, or was tampered with.";
-                    case UNKNOWN -> "Too few have reported to blame anybody.";
+                        "The minority runs a different release, has a service that depends on its host,"
+                                + " or was tampered with.";
+                    case UNKNOWN -> "Too few replicas have reported to determine the cause.";
                 }
                 + " Follow " + PAGE + ".";
     }

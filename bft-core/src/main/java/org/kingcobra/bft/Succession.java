@@ -100,7 +100,7 @@ public record Succession(
             return predecessor
                     .succession()
                     .map(earlier -> earlier.reasonAgainst(trusted))
-                    .orElse(Optional.of("it does not succeed group "
+                    .orElse(Optional.of("it is not the successor of group "
                             + trusted.genesis().groupId().abbreviated()));
         } else if (trusted.historyId().isPresent() && !trusted.historyId().equals(predecessor.historyId())) {
             return Optional.of("it continues another history of the group");

@@ -21,32 +21,32 @@ enum LedgerReason implements Reason {
             "the coins that may move now make up only {0}: they are too small, so call MergeCoins until it answers 0"),
     COINS_NOT_MOVABLE(
             "the coins that may move now make up only {0}: try again in the next period, or pay an amount that the denominations allow"),
-    BALANCE_TOO_LOW("expected free coins worth {0}, found {1}"),
-    ESCROW_DEPOSIT_MISSING("now an escrow locks coins worth {0}, which the payer does not have"),
-    ESCROW_SHARE_USED(
-            "now an escrow locks coins worth {0}, because the party that asks for it has used up its share: settle earlier trades"),
-    LATEST_DEADLINE("expected one up to {0}"),
+    BALANCE_TOO_LOW("the command requires {0}, but the free coins are worth {1}"),
+    ESCROW_DEPOSIT_MISSING("an escrow currently requires a deposit of coins worth {0}, which the payer does not have"),
+    ESCROW_SHARE_USED("an escrow currently requires a deposit of coins worth {0}, because the party that asks for"
+            + " it has used up its share: settle earlier trades"),
+    LATEST_DEADLINE("expected a deadline of at most {0}"),
     ESCROW_VALUE("the escrow holds {0}"),
     NO_ROOM_FOR_COINS(
             "the heap has no room for more coins: merge or retire small coins, or recover into a group with a larger heap"),
     NO_ROOM_FOR_KEYS(
             "the heap has no room for a new receiver of this account: pay a key that has had money or belongs to a party, or recover into a group with a larger heap"),
-    RECEIVER_KEY_OUTDATED("ask the receiver for its present key"),
+    RECEIVER_KEY_OUTDATED("ask the receiver for its current key"),
     GRANT_MISSING("the service with tag {0} needs a Money.Grant to take another key's money"),
     KEY_NOT_REVOKED("the key is not revoked"),
     KEY_WITHOUT_CONSENT("the key has not consented to its permit: permit it again, and let it pay"),
-    NOT_THE_PARTY_KEY("expected the own key of {0}, or the authority once that party has left"),
+    NOT_THE_PARTY_KEY("only the key of {0} itself may do this, or the authority once that party has left"),
     NO_SUCH_HOPS("expected existing hops"),
 
     // Minting
     PROOF_OF_WORK_DIGITS("expected proof of work of {0} digits for each coin"),
     MINT_LIMIT("expected at most {0}"),
-    PROOF_OF_WORK_REQUIRED("this ledger demands a proof for each coin: send Mint"),
+    PROOF_OF_WORK_REQUIRED("this ledger requires proof of work for each coin: send Mint"),
     AMOUNT_NOT_MINTABLE("the denominations make up only {0} in one command: mint that amount"),
 
     // Receipts, slips and transactions
     LATEST_EXPIRY("expected goods that expire by {0}"),
-    RECEIPTS_FULL("all places are taken; try again later"),
+    RECEIPTS_FULL("the ledger has no room for another receipt: try again later"),
     RECEIPT_DEPOSIT("a new receipt now locks free coins of its issuer worth {0}"),
     TOO_MANY_LOCKED_COINS(
             "the escrows of this party lock too many scattered coins; close some, or send MergeCoins first"),

@@ -196,7 +196,7 @@ class EscrowTest {
         OpenEscrow another = new OpenEscrow(List.of(spend(1_045, 0, BOB)), DEADLINE_MICROS);
         crowded.refused(LedgerStatus.TOO_MANY_ESCROWS, dave, another);
         assertEquals(
-                "now an escrow locks coins worth 41, which the payer does not have",
+                "an escrow currently requires a deposit of coins worth 41, which the payer does not have",
                 crowded.does(dave, another).explanation());
         crowded.done(dave, new Money.Release(EscrowId.of(new OperationId(dave.id(), 1))));
         assertEquals(44, crowded.ledger().balance(dave.id()), "the deposit comes back");

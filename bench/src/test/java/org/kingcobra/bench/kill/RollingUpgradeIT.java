@@ -161,7 +161,7 @@ public class RollingUpgradeIT {
         group.awaitEqual();
         assertEquals(List.of(), client.faults());
         CommandRun status = statusOnceReady();
-        assertContains("service shop: version 2 in force", status.out());
+        assertContains("service shop: version 2 active", status.out());
         assertEquals(ExitCode.OK, status.status(), status.out());
         for (int id = 0; id < ProcessGroup.REPLICAS; id++) {
             assertEquals(

@@ -103,7 +103,7 @@ class LoadRunIT {
             String config = "--config=" + folder.resolve(GroupConfig.FILE_NAME);
 
             bench(ExitCode.OK, "\"ok\":20,", config, "--operation=shop.Restocking", "--as=alice", "--clients=2");
-            bench(ExitCode.USAGE, "name one with --as", config, "--operation=shop.Restocking");
+            bench(ExitCode.USAGE, "specify one with --as", config, "--operation=shop.Restocking");
             bench(
                     ExitCode.USAGE,
                     "does not fit the group's services",

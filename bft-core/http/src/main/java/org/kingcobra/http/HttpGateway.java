@@ -210,7 +210,7 @@ public final class HttpGateway implements AutoCloseable {
             } catch (SSLException | IllegalArgumentException e) {
                 throw new IllegalArgumentException(
                         "the files for TLS cannot be read (" + e.getMessage()
-                                + "): give a certificate chain and its private key",
+                                + "): provide a certificate chain and its private key",
                         e);
             }
         }
@@ -316,13 +316,15 @@ public final class HttpGateway implements AutoCloseable {
                 checkArgument(servesCommands, "a relay cannot leave out commands: limit its services instead");
                 checkArgument(
                         address.getAddress().isLoopbackAddress() || tls.isPresent(),
-                        "anybody on the way to %s could read the calls: listen on 127.0.0.1, or give TLS",
+                        "anybody on the network path to %s could read the calls: listen on 127.0.0.1, or"
+                                + " configure TLS",
                         HostAndPort.fromParts(host, address.getPort()));
                 return this;
             }
             checkArgument(
                     address.getAddress().isLoopbackAddress() || (tls.isPresent() && token.isPresent()),
-                    "anybody who reaches %s could use the gateway's key: listen on 127.0.0.1, or give TLS and a token",
+                    "anybody who reaches %s could use the gateway's key: listen on 127.0.0.1, or"
+                            + " configure TLS and a token",
                     HostAndPort.fromParts(host, address.getPort()));
             return this;
         }
@@ -369,7 +371,7 @@ public final class HttpGateway implements AutoCloseable {
                 services.stream()
                         .filter(name -> !known.contains(name))
                         .forEach(name ->
-                                log.accept("the group has no typed service " + name + ": name some of " + known));
+                                log.accept("the group has no typed service " + name + ": choose from " + known));
             } catch (ClientException | CompletionException | RefusedException e) {
                 log.accept("the group did not list its services, so the names " + services
                         + " are not checked: compare them with /openapi.json");

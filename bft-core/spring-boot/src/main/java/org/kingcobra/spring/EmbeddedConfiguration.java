@@ -71,7 +71,7 @@ final class EmbeddedConfiguration {
             return options;
         } else if (folder.isBlank()) {
             throw new SetupException(
-                    "The property kingcobra.embedded.folder is empty.", "Name a folder, or remove the property.");
+                    "The property kingcobra.embedded.folder is empty.", "Specify a folder, or remove the property.");
         }
         return SetupException.checked(
                 "kingcobra.embedded.folder and kingcobra.engine.durability",

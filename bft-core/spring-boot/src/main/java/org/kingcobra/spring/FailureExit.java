@@ -40,7 +40,7 @@ final class FailureExit {
             Uninterruptibles.sleepUninterruptibly(CHECK_INTERVAL);
         }
         if (context.isActive()) {
-            LOG.error("The application runs nothing else, so it ends with the status {}", STATUS);
+            LOG.error("The application runs nothing else, so it exits with status {}", STATUS);
             Runtime.getRuntime().exit(STATUS); // The shutdown hook of Spring Boot closes the context.
         }
     }

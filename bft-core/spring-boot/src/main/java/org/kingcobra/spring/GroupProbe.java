@@ -76,7 +76,7 @@ final class GroupProbe implements AutoCloseable {
             // The advice to repeat an operation does not apply to a probe.
             return Optional.of(
                     cause instanceof IndeterminateOutcomeException || cause instanceof NoQuorumReplyException
-                            ? "too few replicas have answered alike and in time"
+                            ? "too few replicas returned matching answers in time"
                             : String.valueOf(cause.getMessage()));
         }
     }
@@ -84,7 +84,7 @@ final class GroupProbe implements AutoCloseable {
     private void report(Optional<String> found) {
         problem = found;
         if (found.isPresent() && !hasWarned) {
-            LOG.warn("The group is out of reach: {}. Check it with 'kingcobra status'", found.get());
+            LOG.warn("The group is unreachable: {}. Check it with 'kingcobra status'", found.get());
         } else if (found.isEmpty() && hasWarned) {
             LOG.info("The group answers again");
         }

@@ -88,7 +88,8 @@ final class PositionRow {
             // If a handler has caught an SQL error, PostgreSQL turns the commit into a silent rollback. This read fails
             // instead.
             checkState(
-                    select().equals(Optional.of(to)), "the handler has ended the transaction: let its exceptions pass");
+                    select().equals(Optional.of(to)),
+                    "the handler has ended the transaction: let its exceptions propagate");
             return true;
         });
     }

@@ -75,9 +75,11 @@ final class JcaProvider implements SignatureProvider {
             if (candidate.verify(key, message, candidate.sign(seed, message))) {
                 return Optional.of(candidate);
             }
-            LOG.warn("{} refuses its own Ed25519 signatures here: a slower provider is taken", name);
+            LOG.warn(
+                    "{} cannot verify its own Ed25519 signatures on this host: falling back to a slower provider",
+                    name);
         } catch (GeneralSecurityException | IllegalStateException e) {
-            LOG.warn("{} makes no Ed25519 signatures here: a slower provider is taken", name, e);
+            LOG.warn("{} cannot create Ed25519 signatures on this host: falling back to a slower provider", name, e);
         }
         return Optional.empty();
     }

@@ -79,13 +79,16 @@ public final class KeyFiles {
      */
     public static void write(Path file, Identity identity, char[] password) throws KeyFileException {
         checkArgument(password.length > 0, "expected a password");
-        checkArgument(identity instanceof SigningKey, "expected an identity whose private key is here");
+        checkArgument(
+                identity instanceof SigningKey,
+                "cannot export this identity, because its private key is held by an external signer");
         byte[] content = encode((SigningKey) identity, password);
         try {
             Files.createFile(file, ownerOnly(file));
             Files.write(file, content);
         } catch (FileAlreadyExistsException e) {
-            throw new KeyFileException("expected no file at " + file + ": a key is never overwritten", e);
+            throw new KeyFileException(
+                    "the key file " + file + " already exists, and a key is never overwritten: choose another name", e);
         } catch (IOException e) {
             throw new KeyFileException("cannot write " + file + ": " + e.getMessage(), e);
         }
@@ -109,9 +112,9 @@ public final class KeyFiles {
             }
             return identity;
         } catch (UnrecoverableKeyException e) {
-            throw new KeyFileException("expected the password of the key in " + file, e);
+            throw new KeyFileException("wrong or missing password for the key in " + file, e);
         } catch (GeneralSecurityException e) {
-            throw new KeyFileException("expected a key and a certificate in " + file + ": " + e.getMessage(), e);
+            throw new KeyFileException("cannot read the key and the certificate in " + file + ": " + e.getMessage(), e);
         }
     }
 
@@ -172,8 +175,8 @@ public final class KeyFiles {
         try {
             long size = Files.size(file);
             if (size > FILE_BYTES_MAX) {
-                throw new KeyFileException(
-                        "expected a key file of at most " + FILE_BYTES_MAX + " bytes, " + file + " has " + size);
+                throw new KeyFileException("the file " + file + " is too large for a key file: it has " + size
+                        + " bytes, and the limit is " + FILE_BYTES_MAX + ". Check the path");
             }
             // Bouncy Castle derives no AES key from an empty password.
             KeyStore store = password.length == 0
@@ -183,11 +186,11 @@ public final class KeyFiles {
             return store;
         } catch (IOException e) {
             String expected = e.getCause() instanceof UnrecoverableKeyException
-                    ? "expected the password of " + file
-                    : "expected a PKCS#12 key file at " + file + ": " + e;
+                    ? "wrong or missing password for " + file
+                    : "cannot read the PKCS#12 key file " + file + ": " + e;
             throw new KeyFileException(expected, e);
         } catch (GeneralSecurityException | RuntimeException e) {
-            throw new KeyFileException("expected a PKCS#12 key file at " + file + ": " + e.getMessage(), e);
+            throw new KeyFileException("cannot read the PKCS#12 key file " + file + ": " + e.getMessage(), e);
         }
     }
 
@@ -196,13 +199,15 @@ public final class KeyFiles {
         for (String alias : java.util.Collections.list(store.aliases())) {
             if (store.isKeyEntry(alias)) {
                 if (!found.isEmpty()) {
-                    throw new KeyFileException("expected one key in " + file + ", found several");
+                    throw new KeyFileException(
+                            "the key file " + file + " contains several keys: use a file with exactly one key");
                 }
                 found = alias;
             }
         }
         if (found.isEmpty()) {
-            throw new KeyFileException("expected a private key in " + file + ", found none");
+            throw new KeyFileException(
+                    "the key file " + file + " contains no private key: use a file with exactly one key");
         }
         return found;
     }
@@ -212,12 +217,13 @@ public final class KeyFiles {
             PrivateKeyInfo info = PrivateKeyInfo.getInstance(key.getEncoded());
             if (info == null
                     || !info.getPrivateKeyAlgorithm().getAlgorithm().equals(EdECObjectIdentifiers.id_Ed25519)) {
-                throw new KeyFileException("expected an Ed25519 key in " + file + ", found " + key.getAlgorithm());
+                throw new KeyFileException("the key in " + file + " uses the unsupported algorithm "
+                        + key.getAlgorithm() + ": use an Ed25519 key");
             }
             return ByteString.copyFrom(
                     ASN1OctetString.getInstance(info.parsePrivateKey()).getOctets());
         } catch (IOException e) {
-            throw new KeyFileException("expected an Ed25519 key in " + file, e);
+            throw new KeyFileException("the key in " + file + " is not supported: use an Ed25519 key", e);
         }
     }
 
@@ -228,8 +234,8 @@ public final class KeyFiles {
                 .getPublicKeyData()
                 .getBytes();
         if (!Arrays.equals(certified, identity.id().key().toByteArray())) {
-            throw new KeyFileException(
-                    "expected the certificate of " + identity.id() + " in " + file + ", found one of another key");
+            throw new KeyFileException("the certificate in " + file + " does not match the private key of "
+                    + identity.id() + ": restore the file");
         }
     }
 

@@ -204,7 +204,7 @@ public final class EventFollower<E> implements AutoCloseable {
 
     private static <E> void addCases(Class<? extends E> type, List<EventType<E>> cases) {
         if (type.isInterface()) {
-            checkArgument(type.isSealed(), "%s is not sealed: name the classes of its events", type.getName());
+            checkArgument(type.isSealed(), "%s is not sealed: specify the classes of its events", type.getName());
             for (Class<?> each : type.getPermittedSubclasses()) {
                 addCases(each.asSubclass(type), cases);
             }
@@ -332,7 +332,7 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     private Optional<EventPage<E>> awaitPage(Duration timeout) throws InterruptedException {
-        checkState(!isClosed, "the follower of %s is closed: make a new one", service);
+        checkState(!isClosed, "the follower of %s is closed: create a new one", service);
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
@@ -385,7 +385,7 @@ public final class EventFollower<E> implements AutoCloseable {
             }
         } catch (IllegalArgumentException | IllegalStateException e) {
             LOG.warn(
-                    "the follower of {} gets no pushes, so events come up to a second late: {}",
+                    "the follower of {} receives no notifications, so events arrive up to a second late:" + " {}",
                     service,
                     e.getMessage());
         }

@@ -23,7 +23,8 @@ final class CommandText {
             case CLIENT_POLICY ->
                 command.getClientPolicy().getRestricted() ? "serve only the permitted clients" : "serve every client";
             case PERMIT -> "permit the client " + hex(command.getPermit());
-            case REVOKE -> "revoke the client " + hex(command.getRevoke()) + ", and ban it for good if it is a party's";
+            case REVOKE ->
+                "revoke the client " + hex(command.getRevoke()) + ", and ban it permanently if it belongs to a party";
             case AUTHORITY -> ofTransfer(command);
             case FREE_STORAGE ->
                 SafeText.line("delete all that " + command.getFreeStorage().getParty()

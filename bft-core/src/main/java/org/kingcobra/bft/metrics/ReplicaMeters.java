@@ -143,7 +143,12 @@ public final class ReplicaMeters implements MeterBinder {
         bindUsage(registry, party, "keys", "Client keys of a party", PartyUsage::keys);
         bindUsage(registry, party, "stored.bytes", "Bytes that a party stores", PartyUsage::storedBytes);
         bindUsage(registry, party, "ordered.bytes", "Ordered bytes that a party has signed", PartyUsage::orderedBytes);
-        bindUsage(registry, party, "disputable.bytes", "Those that a rival can cause", PartyUsage::disputableBytes);
+        bindUsage(
+                registry,
+                party,
+                "disputable.bytes",
+                "Ordered bytes of a party that another party could have caused",
+                PartyUsage::disputableBytes);
         bindUsage(registry, party, "suspended", "1 if a party is suspended", usage -> usage.isSuspended() ? 1L : 0L);
         Supplier<Duration> time = () -> metrics.threadTime().getOrDefault(party, Duration.ZERO);
         FunctionCounter.builder(
@@ -179,12 +184,12 @@ public final class ReplicaMeters implements MeterBinder {
     private static String help(Count count) {
         return switch (count) {
             case BATCHES -> "Batches executed";
-            case ENVELOPES -> "Signed envelopes in those batches";
-            case ORDERED_BYTES -> "Bytes of those envelopes";
+            case ENVELOPES -> "Signed envelopes in executed batches";
+            case ORDERED_BYTES -> "Bytes of the envelopes in executed batches";
             case BUSY_ANSWERS -> "Envelopes refused for lack of capacity";
             case LEADER_CHANGES -> "Leaders that were replaced on suspicion of a fault";
             case COMPLETED_TERMS -> "Terms that ended with a regular hand-over";
-            case STATE_TRANSFERS -> "States taken from peers";
+            case STATE_TRANSFERS -> "Completed state transfers from peers";
             case DIVERGENCES -> "Checkpoints that differed from those of a quorum";
             case DAMAGED_FILES -> "Files that were found damaged, and are replaced";
         };
@@ -199,7 +204,7 @@ public final class ReplicaMeters implements MeterBinder {
             case IS_VOTER -> "1 if this replica is one of the voters";
             case PENDING_ENVELOPES -> "Envelopes that are not executed yet";
             case LAG_BATCHES -> "Batches by which f+1 replicas are ahead";
-            case CLOCK_OFFSET_SECONDS -> "This replica's clock less agreed time";
+            case CLOCK_OFFSET_SECONDS -> "This replica's clock minus agreed time";
             case FAULTS_TOLERATED -> "How many more replicas may fail";
             case CONVICTIONS -> "Convictions of replicas since the group began";
             case CONVICTED_VOTERS -> "Voters that are convicted now";
@@ -207,8 +212,8 @@ public final class ReplicaMeters implements MeterBinder {
             case REPLACEMENTS_LEFT -> "Convicted voters that standbys may still replace";
             case DISK_PENDING_SYNC_SECONDS -> "Age of the oldest unfinished sync of the log or the history";
             case HISTORY_BYTES -> "Bytes in the history folder";
-            case HISTORY_FIRST_BATCH -> "The oldest batch that the retention has left";
-            case HISTORY_MISSING_BATCHES -> "Batches in the newest hole of the history folder";
+            case HISTORY_FIRST_BATCH -> "The oldest batch that the history still retains";
+            case HISTORY_MISSING_BATCHES -> "Batches in the newest gap of the history folder";
         };
     }
 

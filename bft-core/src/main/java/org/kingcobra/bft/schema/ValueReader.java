@@ -227,13 +227,15 @@ final class ValueReader {
         if (Arrays.equals(given, tidy)) {
             return;
         }
-        require(struct.type().isRecord(), "expected nanos of less than a second, with the usual sign");
+        require(struct.type().isRecord(), "expected nanos of less than a second, with the canonical sign");
         require(
                 Arrays.equals(tidy, fieldsOf(struct, struct.constructor().apply(given))),
-                "expected the constructor to make equal records of equal fields: use no clock and no random numbers in it");
+                "the constructor creates different records from equal fields: use no clock and no random"
+                        + " numbers in it");
         require(
                 Arrays.equals(tidy, fieldsOf(struct, struct.constructor().apply(tidy))),
-                "expected the constructor to leave tidy fields as they are: compute in a factory method instead");
+                "the constructor changes fields that it has already normalized: compute in a factory"
+                        + " method instead");
     }
 
     private static Object[] fieldsOf(Struct struct, Object value) {
@@ -372,7 +374,7 @@ final class ValueReader {
             require(
                     (!isRequest && converted.scalar() != Scalar.INT32)
                             || converted.toScalar().apply(value).equals(scalar),
-                    "expected a value in its range and in its usual spelling");
+                    "expected a value in its range and in its canonical form");
             return value;
         } else if (shape instanceof Enumeration enumeration) {
             int ordinal = int32();
@@ -410,13 +412,13 @@ final class ValueReader {
             case FLOAT -> {
                 int bits = input.readRawLittleEndian32();
                 float value = Float.intBitsToFloat(bits);
-                require(!isRequest || Float.floatToIntBits(value) == bits, "expected the usual quiet NaN");
+                require(!isRequest || Float.floatToIntBits(value) == bits, "expected the canonical quiet NaN");
                 yield (Object) value;
             }
             case DOUBLE -> {
                 long bits = input.readRawLittleEndian64();
                 double value = Double.longBitsToDouble(bits);
-                require(!isRequest || Double.doubleToLongBits(value) == bits, "expected the usual quiet NaN");
+                require(!isRequest || Double.doubleToLongBits(value) == bits, "expected the canonical quiet NaN");
                 yield (Object) value;
             }
             case STRING -> isRequest ? text() : input.readStringRequireUtf8();

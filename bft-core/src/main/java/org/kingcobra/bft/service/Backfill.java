@@ -128,7 +128,7 @@ final class Backfill<K, V> {
                 return Reply.DONE;
             } catch (RefusedException e) { // No client would see the refusal, so it goes to the log.
                 throw new IllegalStateException(
-                        "a migration or an index has refused a stored value: mend that value", e);
+                        "a migration or an index has refused a stored value: fix that value", e);
             } finally {
                 map.work().count(OVERDRAFT_STEPS);
             }

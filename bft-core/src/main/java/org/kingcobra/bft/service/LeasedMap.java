@@ -49,7 +49,7 @@ public final class LeasedMap<K, V> {
      * @throws IllegalArgumentException if the key has an entry
      */
     public void open(K key, V value, Invocation call, Enum<?> ownerHasTooMany, Enum<?> full) {
-        checkArgument(!entries.contains(key), "%s has an entry already: ask contains() first", key);
+        checkArgument(!entries.contains(key), "%s has an entry already: check contains() first", key);
         if (!entries.admitsWrite()) {
             return;
         }

@@ -206,7 +206,8 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         Optional<SortKey> removed = before.map(indexKey -> indexKey.followedBy(key));
         checkState(
                 removed.map(posting -> postings.get(posting) != null).orElse(true),
-                "the function of the index %s gives another key for a stored value than before: let it use the value alone",
+                "the function of the index %s returns a different key for a stored value than before:"
+                        + " compute the key from the value alone",
                 name);
         boolean moves = !after.equals(before);
         if (!isRewrite && (moves || isBuilding())) {
@@ -242,7 +243,7 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
                         || isDropped()
                         || !builds.subSet(version, false, state.version(), true).isEmpty()
                         || indexKeyOf(stored.value(), version).equals(indexKeyOf(migrated, state.version())),
-                "a migration changes a key of the index %s: name that index in migrate(...)",
+                "a migration changes a key of the index %s: pass that index to migrate(...)",
                 name);
     }
 

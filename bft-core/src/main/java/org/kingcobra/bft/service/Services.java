@@ -78,7 +78,7 @@ public final class Services {
         String name = CaseFormat.UPPER_CAMEL.to(CaseFormat.LOWER_HYPHEN, type.getSimpleName());
         checkArgument(
                 name.matches("[a-z][a-z0-9-]*"),
-                "%s gives no name to a service: call Services.mount(name, factory)",
+                "cannot derive a service name from %s: call Services.mount(name, factory)",
                 type.getName());
         return mount(name, factory, settings);
     }

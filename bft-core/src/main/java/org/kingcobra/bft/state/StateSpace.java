@@ -50,7 +50,10 @@ public final class StateSpace {
      * @throws IllegalStateException in the mount's factory, which runs before the version is known
      */
     public int version() {
-        checkState(version > 0, "%s has no version in force yet: ask in a command or a read, not in the factory", name);
+        checkState(
+                version > 0,
+                "%s has no active version yet: call this in a command or a read, not in the factory",
+                name);
         return version;
     }
 

@@ -83,7 +83,7 @@ public final class WorkMeter {
     /** The current command costs more than its client may ask of this batch. */
     public static final class ExhaustedException extends RuntimeException {
         private ExhaustedException() {
-            super("the command costs more work than its client may ask of one batch", null, false, false);
+            super("the command exceeds its client's work limit for one batch", null, false, false);
         }
     }
 }

@@ -10,14 +10,14 @@ import org.kingcobra.bft.model.ClientId;
 record RestartedReplica(BatchExecutor original, BatchExecutor restored) {
     void repeat(DecidedBatch batch) {
         restored.apply(batch);
-        require(restored.chainHead().equals(original.chainHead()), "has another answer or event");
+        require(restored.chainHead().equals(original.chainHead()), "has a different answer or event");
         require(restored.stateRoots().equals(original.stateRoots()), "has another state");
     }
 
     void repeat(ClientId reader, RequestedOperation query, Reply expected) {
         require(
                 restored.read(reader, query.service(), query.payload()).equals(expected),
-                "has another answer to this query");
+                "has a different answer to this query");
     }
 
     private static void require(boolean agrees, String difference) {

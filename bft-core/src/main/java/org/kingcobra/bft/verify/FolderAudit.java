@@ -88,7 +88,7 @@ final class FolderAudit {
 
     private static List<Path> replicaFolders(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
-            throw new IOException(path + " is no folder: name the data folders of replicas");
+            throw new IOException(path + " is not a folder: specify the data folders of replicas");
         }
         try (Stream<Path> children = Files.list(path)) {
             List<Path> within = isOfAReplica(path)
@@ -127,8 +127,8 @@ final class FolderAudit {
         long groups =
                 stated.stream().map(ConfigurationChain::groupId).distinct().count();
         if (groups != 1) {
-            throw new IOException("the folders name " + (groups == 0 ? "no group" : groups + " different groups")
-                    + ": name the data folders of replicas, and their group's own group.yaml");
+            throw new IOException("the folders belong to " + (groups == 0 ? "no group" : groups + " different groups")
+                    + ": specify the data folders of replicas, and their group's own group.yaml");
         }
         return stated.get(0).genesisOnly();
     }
@@ -156,7 +156,8 @@ final class FolderAudit {
                             .count()
                     > 1) {
                 warnings.add("The folders disagree about configuration " + next
-                        + ", so votes from there on were not audited. Name a group.yaml that holds the true one.");
+                        + ", so votes from there on were not audited. Specify a group.yaml that contains the"
+                        + " correct one.");
                 return longest.upTo(next - 1);
             }
         }
@@ -238,8 +239,9 @@ final class FolderAudit {
             compared += comparison.comparedSequences();
         }
         if (histories.size() > 1) {
-            warnings.add("The folders name " + histories.size()
-                    + " histories. Each was audited alone, because votes of different histories contradict nothing.");
+            warnings.add("The folders contain " + histories.size()
+                    + " histories. Each was audited separately, because votes of different histories contradict"
+                    + " nothing.");
         }
         return new ForkAudit(
                 chain,

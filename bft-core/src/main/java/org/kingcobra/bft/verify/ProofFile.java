@@ -84,7 +84,7 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
      * @throws IllegalArgumentException unless the fault {@link ReplicaFault#isProof() is proof} by itself. A false reply is not: see {@link #fetch}
      */
     public static ProofFile of(ReplicaFault fault, ConfigurationChain chain) {
-        checkArgument(fault.isProof(), "expected a fault that convinces a stranger, got %s", fault.kind());
+        checkArgument(fault.isProof(), "expected a fault that a third party can verify, got %s", fault.kind());
         checkArgument(
                 fault.kind() != ReplicaFault.Kind.CONTRADICTS_ITS_BATCH,
                 "only the group can judge a well-formed reply: fetch its conviction with ProofFile.fetch");
@@ -151,7 +151,7 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
             reader.end();
             return Decoded.valid(file);
         } catch (IllegalArgumentException e) {
-            return Decoded.invalid("it is damaged or cut short: " + e.getMessage());
+            return Decoded.invalid("it is damaged or truncated: " + e.getMessage());
         }
     }
 

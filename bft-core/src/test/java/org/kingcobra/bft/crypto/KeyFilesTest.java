@@ -81,7 +81,7 @@ class KeyFilesTest {
                 OPENSSL_KEY,
                 HexFormat.of().formatHex(KeyFiles.read(file, given).id().key().toByteArray()),
                 options);
-        refused("expected the password of", () -> KeyFiles.read(file, PASSWORD));
+        refused("wrong or missing password for", () -> KeyFiles.read(file, PASSWORD));
 
         Security.insertProviderAt(new BouncyCastleProvider(), 1);
         try {
@@ -124,19 +124,19 @@ class KeyFilesTest {
     void theErrorNamesAWrongPassword() throws Exception {
         Path file = directory.resolve("alice.p12");
         KeyFiles.write(file, ALICE, PASSWORD);
-        refused("expected the password of", () -> KeyFiles.read(file, "battery staple".toCharArray()));
+        refused("wrong or missing password for", () -> KeyFiles.read(file, "battery staple".toCharArray()));
     }
 
     @Test
     void theErrorNamesAFileOfAnotherFormat() throws Exception {
         Path file = directory.resolve("notes.txt");
-        refused("expected a PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
+        refused("cannot read the PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
         Files.writeString(file, "these are no keys");
-        refused("expected a PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
+        refused("cannot read the PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
         Files.writeString(file, "");
-        refused("expected a PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
+        refused("cannot read the PKCS#12 key file", () -> KeyFiles.read(file, PASSWORD));
         Files.write(file, new byte[KeyFiles.FILE_BYTES_MAX + 1]);
-        refused("expected a key file of at most", () -> KeyFiles.read(file, PASSWORD));
+        refused("is too large for a key file", () -> KeyFiles.read(file, PASSWORD));
     }
 
     @Test
@@ -154,13 +154,13 @@ class KeyFilesTest {
     void aKeyOfAnotherKindIsRefused() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         Path file = store(generator.generateKeyPair().getPrivate(), certificate(ALICE));
-        refused("expected an Ed25519 key", () -> KeyFiles.read(file, PASSWORD));
+        refused("use an Ed25519 key", () -> KeyFiles.read(file, PASSWORD));
     }
 
     @Test
     void aSeedThatDoesNotMatchItsCertificateIsRefused() throws Exception {
         Path file = store(privateKey(BOB), certificate(ALICE));
-        refused("expected the certificate of " + BOB.id(), () -> KeyFiles.read(file, PASSWORD));
+        refused("does not match the private key of " + BOB.id(), () -> KeyFiles.read(file, PASSWORD));
     }
 
     @Test
@@ -168,7 +168,7 @@ class KeyFilesTest {
         KeyStore store = KeyStore.getInstance("PKCS12");
         store.load(null, PASSWORD);
         store.setCertificateEntry("somebody", certificate(ALICE));
-        refused("expected a private key", () -> KeyFiles.read(save(store), PASSWORD));
+        refused("contains no private key", () -> KeyFiles.read(save(store), PASSWORD));
     }
 
     @Test

@@ -67,10 +67,10 @@ class GroupSettingTest {
     void aWrongChangeOpensNoProposal() {
         ServiceHarness group = group();
         assertEquals(
-                "the service rejects this value of shop.max: give one like '5'",
+                "the service rejects this value of shop.max: use a value like '5'",
                 change(group, "a", "shop.max", "many").explanation());
         assertEquals(
-                "the service has no such setting: name one of shop.max",
+                "the service has no such setting: choose one of shop.max",
                 change(group, "a", "shop.mxa", "1").explanation());
         assertTrue(change(group, "a", "shop.fee", "1").explanation().startsWith("shop.fee is fixed"));
         assertTrue(

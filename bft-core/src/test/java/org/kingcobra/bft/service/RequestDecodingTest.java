@@ -95,7 +95,7 @@ class RequestDecodingTest {
 
     @Test
     void theReasonOfAConstructorReachesTheCaller() {
-        assertEquals("the constructor of Price refuses its fields: the amount must be positive", outcome(pay("-1.00")));
+        assertEquals("the constructor of Price rejects its fields: the amount must be positive", outcome(pay("-1.00")));
         assertTrue(execute(trick("closed")).is(Refusal.CLOSED));
         assertTrue(outcome(trick("long")).matches("[ -~]{100,4000}"));
     }
@@ -117,7 +117,7 @@ class RequestDecodingTest {
 
     @Test
     void aConstructorThatChangesTidyFieldsOrDrawsThemIsRefused() {
-        assertTrue(outcome(trick("+")).contains("to leave tidy fields as they are"));
+        assertTrue(outcome(trick("+")).contains("changes fields that it has already normalized"));
         assertTrue(outcome(trick("random")).contains("no random numbers"));
     }
 

@@ -231,8 +231,8 @@ class ServiceIndexTest {
             service.since(2).migrate(invoices, ServiceIndexTest::inCents);
             service.since(3).migrate(invoices, old -> old, index);
         });
-        assertFails("name that index", () -> call(new WithAmount(7)));
-        assertFails("name that index", this::readClockOnce);
+        assertFails("pass that index", () -> call(new WithAmount(7)));
+        assertFails("pass that index", this::readClockOnce);
         harness.switchTo(1, 3);
         settle();
         assertEquals(List.of(7L), call(new WithAmount(700)));
@@ -322,7 +322,7 @@ class ServiceIndexTest {
         harness = ServiceHarness.with(
                 release((service, invoices) -> invoices.index("size", Integer.class, invoice -> invoices.size())));
         call(new Fill(0, 1));
-        assertFails("let it use the value alone", () -> call(new Clear()));
+        assertFails("compute the key from the value alone", () -> call(new Clear()));
     }
 
     @Test

@@ -9,10 +9,11 @@ import org.kingcobra.bft.model.Reason;
  * part of signed replies, and must never change.
  */
 enum FusionReason implements Reason {
-    PERIOD_FIXED("the period numbers the rounds: delete the channel, and create it again"),
-    ROUNDS_CLOSE_BY_TIME("the rounds of this channel close by themselves"),
-    ALARM_PREMISE(
-            "at most {0} of the sensors may be faulty, and an honest one misses the true value with a chance of at most 0.27 % in each measurement, whatever came before"),
+    PERIOD_FIXED("the period cannot be changed, because round numbers depend on it: delete the channel, and create it"
+            + " again"),
+    ROUNDS_CLOSE_BY_TIME("the rounds of this channel close automatically"),
+    ALARM_PREMISE("at most {0} of the sensors may be faulty, and an honest one misses the true value with a"
+            + " probability of at most 0.27 % in each measurement, whatever came before"),
     ;
 
     private final String sentence;

@@ -111,13 +111,13 @@ class RecordCodecTest {
                         "WithSet.field has the type java.util.HashSet<java.lang.String>, which is an implementation: declare it as a Set"),
                 Arguments.of(WithMap.class, "declare it as a NavigableMap"),
                 Arguments.of(
-                        WithBytes.class, "WithBytes.field has the type byte[], which can be changed: use a ByteString"),
+                        WithBytes.class, "WithBytes.field has the type byte[], which is mutable: use a ByteString"),
                 Arguments.of(WithObject.class, "WithObject.field has the type java.lang.Object"),
                 Arguments.of(WithInterface.class, "WithInterface.field has the type java.lang.Runnable"),
                 Arguments.of(WithClass.class, "WithClass.field has the type java.lang.StringBuilder"),
                 Arguments.of(WithCollection.class, "WithCollection.field has the type java.util.Collection"),
                 Arguments.of(WithWildcard.class, "WithWildcard.field has the type"),
-                Arguments.of(WithVariable.class, "WithVariable, which does not say what it holds"),
+                Arguments.of(WithVariable.class, "WithVariable, whose element type is unknown"),
                 Arguments.of(
                         WithZone.class,
                         "WithZone.field has the type java.time.ZonedDateTime, whose zone rules differ between hosts: use an OffsetDateTime"),
@@ -132,7 +132,7 @@ class RecordCodecTest {
                 Arguments.of(NewConstantFirst.class, "NewConstantFirst"),
                 Arguments.of(NoConstants.class, "NoConstants"),
                 Arguments.of(Open.class, "Mutable, which is neither a record nor an enum"),
-                Arguments.of(Twins.class, "would travel under one number in Twins"));
+                Arguments.of(Twins.class, "would be serialized with the same number in Twins"));
     }
 
     @ParameterizedTest

@@ -238,7 +238,7 @@ class InventoryUpgradeIT {
             }
             await(() -> CommandRun.of("status", "--config", groupFile())
                     .out()
-                    .contains("service inventory: version 2 in force"));
+                    .contains("service inventory: version 2 active"));
 
             assertEquals("\"1\"", call(0, "Cancel", cancel));
             assertEquals("kingcobra: REFUSED NO_SUCH_HOLD", call(1, "Cancel", cancel));

@@ -114,7 +114,9 @@ public final class ServiceOptions {
                 for (Mount mount : typed) {
                     checkArgument(
                             !usesMoney(Services.implementationClass(mount)),
-                            "the service %s uses Money, but the group has no ledger: found it with kingcobra init --standard-services=ledger, or use --add-standard-services=ledger",
+                            "the service %s uses Money, but the group has no ledger: create it with"
+                                    + " kingcobra init --standard-services=ledger, or use"
+                                    + " --add-standard-services=ledger",
                             mount.name());
                 }
             }
@@ -160,7 +162,7 @@ public final class ServiceOptions {
                         genesis);
             } catch (ClassNotFoundException | NoClassDefFoundError e) {
                 throw new UsageException(SafeText.line("cannot load " + name
-                        + ": check the name, and name its jars or folders with --class-path (" + e + ")"));
+                        + ": check the name, and specify its jars or folders with --class-path (" + e + ")"));
             } catch (LinkageError e) {
                 throw new UsageException(SafeText.line("cannot load " + name + ": " + Throwables.getRootCause(e)));
             } catch (IllegalArgumentException e) {

@@ -67,7 +67,7 @@ final class ReplicaSection {
                 .sorted(Comparator.comparingLong(SelfReport::sequence).reversed())
                 .toList();
         if (reports.size() < needed) {
-            return "Too few voters report to believe a batch number.";
+            return "Too few voters have reported to confirm a batch number.";
         }
         SelfReport reached = reports.get(needed - 1);
         long equal =

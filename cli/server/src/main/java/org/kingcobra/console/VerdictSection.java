@@ -261,7 +261,7 @@ final class VerdictSection {
                                 absent -> new ArrayList<>())
                         .add(ballot.arbiter()));
         return Html.of(
-                "{} drawn from {}.{}",
+                "{} selected at random from {}.{}",
                 Html.count(panel.seats(), "seat"),
                 Html.count(panel.rollSize(), "arbiter"),
                 byVote.entrySet().stream()

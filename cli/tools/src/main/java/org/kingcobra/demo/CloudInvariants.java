@@ -21,7 +21,7 @@ final class CloudInvariants {
         checks.add(InvariantCheck.of(
                 "coin-conservation",
                 view.supply().isConserved() && view.audit().isEmpty(),
-                "the books are wrong: " + view.supply() + " " + view.audit()));
+                "the ledger does not balance: " + view.supply() + " " + view.audit()));
         checks.add(none("evidence-verifies-offline", "the evidence fails against", view.unverified()));
         checks.add(none(
                 "victims-are-paid",

@@ -169,9 +169,10 @@ final class Narrator {
         MemberRecord record = record(seller);
         List<String> honest = population.with(Conduct.HONEST, population.sellers());
         return Chapter.of(
-                "An outage is no offence",
+                "An outage is not an offence",
                 line(
-                        "%s is down, and %d orders expire. The court admits no claim of denial, because it served nobody.",
+                        "%s is down, and %d orders expire. The court rejects claims of denial, because"
+                                + " the seller served nobody.",
                         seller, market.refusedDisputes(seller)),
                 line(
                         "Its quality of service is %.2f, against %.2f without an outage. %s",

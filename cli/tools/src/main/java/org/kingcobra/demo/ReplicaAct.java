@@ -70,7 +70,7 @@ final class ReplicaAct {
 
     Chapter chapter() {
         String act = Chapter.line(
-                "replica-%d refuses an order that the others accept. The customer still gets the true answer.",
+                "replica-%d refuses an order that the others accept. The customer still gets the correct" + " answer.",
                 tampered);
         String end = conviction()
                 .map(found -> Chapter.line(

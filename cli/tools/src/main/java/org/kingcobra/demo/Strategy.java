@@ -36,7 +36,7 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
             new Strategy("wash", "cheats under five keys in turn, and hides its coins", Strategy::wash),
             new Strategy("below", "cheats in every tenth trade", Strategy::below),
             new Strategy("lazy", "has arbiters that abstain or vote wrongly", Strategy::lazy),
-            new Strategy("unknown", "cheats in a type that no judge knows", Strategy::unknown),
+            new Strategy("unknown", "cheats in a service type that no judge knows", Strategy::unknown),
             new Strategy("sybils", "disputes good goods under many keys", Strategy::sybils),
             new Strategy("notes", "asks twice the others' price", Strategy::notes),
             new Strategy("lot", "bribes 4 of 12 arbiters, and withholds its nonce", Strategy::lot),
@@ -51,7 +51,7 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
             new Strategy("squat", "locks a rival's warranties with orders that are refunded", Strategy::squat),
             new Strategy("switch", "takes the dispute window of its own type away", Strategy::switchTerms),
             new Strategy("flood", "holds many free trades among its own keys", Strategy::flood),
-            new Strategy("ruin", "burns the warranties of a rival that mends its defect too late", Strategy::ruin));
+            new Strategy("ruin", "burns the warranties of a rival that fixes its defect too late", Strategy::ruin));
 
     private static final int TRADES = 20;
     private static final int CASES = 8;

@@ -119,7 +119,8 @@ public final class Draw {
      */
     public String party() {
         return group.partyOf(client())
-                .orElseThrow(() -> new IllegalStateException("expected a group of parties, but it has one owner"));
+                .orElseThrow(() -> new IllegalStateException(
+                        "this generator requires a group of parties, but the group has one owner"));
     }
 
     /**

@@ -276,7 +276,9 @@ class SimRunsTest {
     void aTestWithoutAServiceFailsAndNamesTheMissingCall() {
         IllegalStateException thrown = assertThrows(
                 IllegalStateException.class, () -> runs(new Sim(), 1).run());
-        assertEquals("expected the test to call service(...), stateMachine(...) or workload(...)", thrown.getMessage());
+        assertEquals(
+                "the test has nothing to simulate: call service(...), stateMachine(...) or workload(...)",
+                thrown.getMessage());
     }
 
     @Test

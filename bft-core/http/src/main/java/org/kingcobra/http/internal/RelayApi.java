@@ -224,7 +224,8 @@ public final class RelayApi extends GatewayApi {
                     : new HttpProblem(
                             HttpResponseStatus.CONFLICT,
                             e.verdict().name(),
-                            "The group cannot take this operation number. Draw a new instance, and GET " + PATH + ".");
+                            "The group cannot accept this operation number. Generate a new instance, and" + " GET "
+                                    + PATH + ".");
         }
     }
 

@@ -221,7 +221,7 @@ class OpenApiIT {
     void theProblemOfAConstructorHasItsReason() throws Exception {
         String problem = post("Register", "{\"email\":\"ann\"}");
 
-        assertTrue(problem.contains("the constructor of Register refuses its fields: an address needs an @"), problem);
+        assertTrue(problem.contains("the constructor of Register rejects its fields: an address needs an @"), problem);
         assertEquals(
                 List.of(),
                 violations("Register", "/responses/default/content/application~1problem+json/schema", problem));

@@ -181,8 +181,8 @@ public final class BackupFile {
                 sha256.update(buffer, 0, read);
             }
             if (!Arrays.equals(sha256.digest(), in.readNBytes(Digest.BYTES))) {
-                throw new IOException(
-                        file + " is damaged, cut short or no backup: its checksum does not match. Use another copy");
+                throw new IOException(file
+                        + " is damaged, truncated or not a backup: its checksum does not match. Use another" + " copy");
             } else if (!Arrays.equals(magic, MAGIC)) {
                 throw new IOException(file + " is a backup of another format: read it with the release that wrote it");
             }

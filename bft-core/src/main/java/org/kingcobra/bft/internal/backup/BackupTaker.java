@@ -120,7 +120,7 @@ public final class BackupTaker {
      */
     public Backups.Backup take(Path file, Duration timeout) throws IOException, InterruptedException {
         if (Files.exists(file)) {
-            throw new IOException(file + " exists, and no backup replaces a file: choose another name");
+            throw new IOException(file + " exists, and a backup never overwrites a file: choose another name");
         }
         Stopwatch failing = Stopwatch.createUnstarted(donors.ticker());
         while (true) {
@@ -314,8 +314,8 @@ public final class BackupTaker {
                 .get(0);
         StateSummary summary = StateSummary.parseFrom(manifest.summary());
         if (summary.getSpacesCount() == 0) {
-            throw new IOException("a service has failed to give its state at batch " + sequence
-                    + ": read a replica's log, and mend the service");
+            throw new IOException("a service failed to write its snapshot at batch " + sequence
+                    + ": read a replica's log, and fix the service");
         }
         Range<Integer> listing = TileListing.pagesIn(summary);
         List<Digest> digests = pageDigests(sequence, manifest);
@@ -418,7 +418,7 @@ public final class BackupTaker {
                 waitedNanos.merge(donor, PAUSE.toNanos(), Long::sum);
             }
         }
-        throw new Unavailable("no replica gives " + piece + ": run 'kingcobra status', and try again");
+        throw new Unavailable("no replica can provide " + piece + ": run 'kingcobra status', and try again");
     }
 
     /** A donor that fails or is late has given an empty response. */

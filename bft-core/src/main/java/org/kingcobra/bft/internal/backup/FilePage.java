@@ -72,7 +72,7 @@ record FilePage(Path path, FileChannel file, long position, int size, Digest dig
                 return Page.from(stored);
             } catch (IOException e) {
                 throw new UncheckedIOException(
-                        "cannot write a temporary file (" + e + "): name a folder with space in java.io.tmpdir", e);
+                        "cannot write a temporary file (" + e + "): set java.io.tmpdir to a folder with free space", e);
             }
         }
     }

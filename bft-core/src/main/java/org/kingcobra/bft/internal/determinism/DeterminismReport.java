@@ -71,9 +71,8 @@ final class DeterminismReport {
             System.getLogger(DeterminismCheck.class.getName())
                     .log(
                             System.Logger.Level.WARNING,
-                            "The service " + service
-                                    + " is not fully checked for determinism. Review this code by docs/reference/determinism.md:"
-                                    + listed(review));
+                            "The service " + service + " is not fully checked for determinism. Review this code against"
+                                    + " docs/reference/determinism.md:" + listed(review));
         }
         if (!errors.isEmpty()) {
             throw new IllegalArgumentException(

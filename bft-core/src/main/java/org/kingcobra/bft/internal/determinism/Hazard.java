@@ -104,7 +104,8 @@ enum Hazard {
             [+][(](L[^;]*;|[BCIJSZ])*([DF]|Ljava/lang/(Double|Float);)
             """),
     CURRENCIES(
-            "depends on the currencies that the host's JDK knows: take a Currency from a record, or name a common one by a constant",
+            "depends on the currencies that the host's JDK knows: take a Currency from a record, or"
+                    + " specify a common one as a constant",
             "java/util/Currency.get(Instance|Available|Numeric)|java/util/Currency.availableCurrencies"),
     WORDING("uses a sentence that a release of KingCobra may reword: use the status, or Reply.text()", """
             org/kingcobra/(bft/Reply|bft/Answer|court/Verdict).explanation

@@ -62,8 +62,8 @@ final class FinalCheckpoint {
             LOG.info("the group has stopped on a checkpoint, so its next start replays no command");
         } catch (ExecutionException | TimeoutException | ClientException | IllegalStateException e) {
             LOG.warn(
-                    "the group stops without a final checkpoint ({}). Nothing is lost, but the next start replays"
-                            + " the log, and refuses a handler that has changed without a new version",
+                    "the group stops without a final checkpoint ({}). Nothing is lost, but the next start"
+                            + " replays the log, and fails if a handler has changed without a new version",
                     e instanceof TimeoutException
                             ? "no progress within " + STEP_TIMEOUT_SECONDS + " s"
                             : e.getMessage());

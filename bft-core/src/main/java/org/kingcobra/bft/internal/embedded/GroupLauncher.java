@@ -51,7 +51,7 @@ public final class GroupLauncher implements Replicas.Launcher {
         LocalGroup<?> group;
         if (!engine.equals(EmbeddedGroup.ENGINE)) {
             checkArgument(
-                    options.folder().isEmpty(), "expected engine %s for a group in a folder", EmbeddedGroup.ENGINE);
+                    options.folder().isEmpty(), "a group in a folder requires the engine %s", EmbeddedGroup.ENGINE);
             List<Self> replicas = IntStream.range(0, identities.size())
                     .mapToObj(replicaId -> new Self(genesis, replicaId, identities.get(replicaId)))
                     .toList();
@@ -62,8 +62,8 @@ public final class GroupLauncher implements Replicas.Launcher {
         } else {
             GroupFolder folder = GroupFolder.open(options.folder().get().path(), genesis, identities, options);
             if (options.nonce().isPresent() && !folder.genesis().equals(genesis)) {
-                throw new GroupStartException(
-                        "expected " + genesis + " in " + folder.path() + ", found " + folder.genesis());
+                throw new GroupStartException("the folder " + folder.path() + " belongs to " + folder.genesis()
+                        + ", but the options specify " + genesis + ": correct the options, or choose another folder");
             }
 
             Map<Integer, String> outdated =
@@ -79,7 +79,10 @@ public final class GroupLauncher implements Replicas.Launcher {
             return group;
         } catch (CompletionException e) {
             group.close();
-            throw new GroupStartException("the group did not agree on its services and a time: " + e.getCause(), e);
+            throw new GroupStartException(
+                    "the group did not start, because its replicas did not agree on their services and the time: "
+                            + e.getCause(),
+                    e);
         }
     }
 
@@ -111,9 +114,8 @@ public final class GroupLauncher implements Replicas.Launcher {
         return providers().stream()
                 .filter(known -> known.name().equals(engine))
                 .findFirst()
-                .orElseThrow(() ->
-                        new GroupStartException("expected an engine named " + engine + " on the class path, found "
-                                + engineNames() + ": add its module, such as org.kingcobra:bft-bftsmart"));
+                .orElseThrow(() -> new GroupStartException("unknown engine " + engine + "; the class path provides "
+                        + engineNames() + ": add its module, such as org.kingcobra:bft-bftsmart"));
     }
 
     private static List<EngineProvider> providers() {

@@ -207,7 +207,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
     public Client client(Identity identity) {
         checkArgument(
                 configurations().lastWith(identity.id()).isEmpty(),
-                "expected an identity that is no replica of the group");
+                "a client cannot use the key of a replica: generate a separate identity");
         return attach(identity, nextInstance(), clientOptions, budget);
     }
 
@@ -235,7 +235,7 @@ public abstract class LocalGroup<R extends ReplicaHandle> extends ClientRuntime 
             }
             checkArgument(
                     instances.count(identity.id()) < Limits.CONNECTED_INSTANCES_MAX,
-                    "expected at most %s open clients of %s: close one",
+                    "too many open clients: the limit is %s for %s. Close one",
                     Limits.CONNECTED_INSTANCES_MAX,
                     identity.id());
             long next = nextNumbers.getOrDefault(identity.id(), firstNumber);

@@ -143,7 +143,7 @@ public final class CertifiedHistory {
         long named = last == HistoryReplay.TO_THE_END ? first - 1 : last;
         if (lastBatch() < named) {
             throw new HistoryException("the history is proven only up to batch " + lastBatch()
-                    + ", and not up to batch " + named + ": add a newer history folder, or name an earlier batch");
+                    + ", and not up to batch " + named + ": add a newer history folder, or specify an earlier batch");
         }
         return this;
     }
@@ -172,9 +172,9 @@ public final class CertifiedHistory {
     public List<String> notes() {
         List<String> notes = new ArrayList<>();
         if (newest().group().historyId().isEmpty()) {
-            notes.add(
-                    "The group.yaml names no history, so these files may be of another first start with the same keys: check that kingcobra status prints 'history: "
-                            + newest().historyId() + "', and add that line.");
+            notes.add("The group.yaml specifies no history, so these files may belong to a different group"
+                    + " start with the same keys: check that kingcobra status prints 'history: " + newest().historyId()
+                    + "', and add that line.");
         }
         for (int i = 1; i < spans.size(); i++) {
             HistoryProof.Span lost = spans.get(i - 1);

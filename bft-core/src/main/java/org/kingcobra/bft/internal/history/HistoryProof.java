@@ -134,12 +134,12 @@ final class HistoryProof {
         List<Digest> histories =
                 folders.stream().map(HistoryFolder::historyId).distinct().toList();
         if (histories.isEmpty() && group.succession().isEmpty()) {
-            throw new HistoryException(
-                    "the history of group " + id.abbreviated()
-                            + " is missing, from batch 1 on: name the folder that one of its replicas got with --history, or begin with a later batch");
+            throw new HistoryException("the history of group " + id.abbreviated()
+                    + " is missing, from batch 1 on: specify the --history folder of one of its replicas,"
+                    + " or begin with a later batch");
         } else if (histories.size() > 1) {
             throw new HistoryException("the folders hold several histories of the group, " + histories
-                    + ": add the line 'history: ID' of the true one to the group.yaml");
+                    + ": add the line 'history: ID' of the correct one to the group.yaml");
         }
         return folders;
     }

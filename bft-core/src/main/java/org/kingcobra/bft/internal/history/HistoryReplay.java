@@ -51,7 +51,7 @@ public final class HistoryReplay {
     private static final long STACK_BYTES = 256L * Limits.ENVELOPE_BYTES_MAX;
 
     private static final String USE_THE_RELEASE =
-            ": give a release that runs every version as the group did, or begin at a later backup";
+            ": use a release that runs every version as the group did, or begin at a later backup";
 
     /** One executed operation, with the party that its caller had then. */
     public record Call(
@@ -203,7 +203,7 @@ public final class HistoryReplay {
         Succession from = group.succession().orElseThrow();
         if (!Successor.stateOf(old).equals(from.state())) {
             throw new DiffersException("after batch " + old.sequence()
-                    + " the given services hold another state than the recovery began with" + USE_THE_RELEASE);
+                    + " the given services have a state that differs from the recovered state" + USE_THE_RELEASE);
         }
         BatchExecutor next = executorOf(group, mounts);
         next.tiles().keepIn(old.tiles().store());
@@ -283,7 +283,8 @@ public final class HistoryReplay {
                         && !signed.roots().equals(executor.stateRoots()))
                 .isPresent()) {
             throw new DiffersException("after batch " + sequence
-                    + " the given services hold another state than the group has signed" + USE_THE_RELEASE);
+                    + " the given services have a state that differs from the one that the group signed"
+                    + USE_THE_RELEASE);
         }
         listener.executed(execution, calls, executor.agreedTimeMicros());
         listener.progress("batch", sequence, history.lastBatch());

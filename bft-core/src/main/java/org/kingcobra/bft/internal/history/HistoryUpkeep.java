@@ -209,7 +209,8 @@ public final class HistoryUpkeep implements AutoCloseable {
         index.add(file, range.start(), range.end());
         if (range.isDamaged() && !isStopping) {
             LOG.warn(
-                    "replica {} cannot read {} after batch {}, and takes later batches from its log or its peers",
+                    "replica {} cannot read {} after batch {}, and fetches later batches from its log or"
+                            + " its peers",
                     host.replicaId(),
                     file,
                     range.end().sequence());
@@ -236,9 +237,9 @@ public final class HistoryUpkeep implements AutoCloseable {
             warn("lacks " + hole.get()
                     + " in its history, and has no space to fetch them. Enlarge the disk, or set --history-max-size");
         } else if (hole.isPresent()) {
-            warn(
-                    "lacks " + hole.get()
-                            + " in its history, and asks its peers. If this lasts, copy the files of a complete history into its folder and restart it. See docs/how-to/audit-the-history.md");
+            warn("lacks " + hole.get()
+                    + " in its history, and asks its peers. If this persists, copy the files of a complete"
+                    + " history into its folder and restart it. See docs/how-to/audit-the-history.md");
         } else {
             if (completeTo.isEmpty() || warnedAtMicros.isPresent()) {
                 LOG.info("replica {} has a complete history in {}", host.replicaId(), folder.path());

@@ -44,7 +44,7 @@ final class FileReaders {
             if (Files.notExists(folder.resolve(file))) {
                 return new byte[0];
             }
-            throw new UncheckedIOException("expected to read " + folder.resolve(file) + ": " + e, e);
+            throw new UncheckedIOException("cannot read " + folder.resolve(file) + ": " + e, e);
         } finally {
             closeOldest();
         }
@@ -73,7 +73,7 @@ final class FileReaders {
             try {
                 in.close();
             } catch (IOException e) {
-                throw new UncheckedIOException("expected to close " + folder.resolve(file) + ": " + e, e);
+                throw new UncheckedIOException("cannot close " + folder.resolve(file) + ": " + e, e);
             }
         }
     }

@@ -78,10 +78,11 @@ final class Recovery {
     /** A newer log is not damaged. Taking it for damaged would discard its votes. */
     private void requireKnownFormat(SegmentHeader header) {
         if (Integer.compareUnsigned(header.format(), settings.format().number()) > 0) {
-            throw new GroupStartException(
-                    "expected a log of format version " + settings.format().number() + " or older, found version "
-                            + header.format() + " in " + SegmentWriter.file(header.index())
-                            + ": start this replica with that version, or with an empty data folder so that it rejoins");
+            throw new GroupStartException("the write-ahead log is too new: " + SegmentWriter.file(header.index())
+                    + " has format version " + header.format() + ", and this replica reads version "
+                    + settings.format().number()
+                    + " or older. Start it with the newer version, or with an empty data folder so that it"
+                    + " rejoins");
         }
     }
 
@@ -107,7 +108,7 @@ final class Recovery {
 
     private Result intact(long begin, Optional<Recovered.Snapshot> snapshot) {
         Damage damage = isTorn ? Damage.TORN_TAIL : Damage.NOTHING;
-        String reason = isTorn ? "expected a frame after frame " + chain.position() + ", found part of one" : "";
+        String reason = isTorn ? "its log has an incomplete frame after frame " + chain.position() : "";
         SegmentHeader header = last.orElseThrow().header();
         LogEnd end = new LogEnd(
                 chain,

@@ -369,7 +369,7 @@ final class ReplicaFolder implements Closeable {
                     path, () -> new FileInputStream(path.toFile()))) { // An interrupt would close a channel.
                 return ByteString.copyFrom(in.readNBytes((int) Math.min(bytes, Integer.MAX_VALUE)));
             } catch (IOException e) {
-                throw new UncheckedIOException("expected to read " + path + ": " + e.getMessage(), e);
+                throw new UncheckedIOException("cannot read " + path + ": " + e.getMessage(), e);
             }
         }
 

@@ -97,7 +97,7 @@ public final class SetAsideFolder {
         Files.writeString(
                 folder.resolve(NOTE),
                 "The replica has moved these files aside, because " + reason + ".\n" + end
-                        + "\n'kingcobra recover' reads them, if you name this folder or the replica's.\n",
+                        + "\n'kingcobra recover' reads them, if you specify this folder or the replica's.\n",
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.SYNC);

@@ -77,7 +77,7 @@ final class TileFolder {
             if (e instanceof EOFException || Files.notExists(subfolder(file).resolve(file))) {
                 return ByteString.EMPTY;
             }
-            throw new UncheckedIOException("expected to read " + subfolder(file).resolve(file) + ": " + e, e);
+            throw new UncheckedIOException("cannot read " + subfolder(file).resolve(file) + ": " + e, e);
         }
     }
 
@@ -101,7 +101,7 @@ final class TileFolder {
                 Files.move(damaged, damaged.resolveSibling(file + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("expected to rename the damaged file " + damaged + ": " + e, e);
+            throw new UncheckedIOException("cannot rename the damaged file " + damaged + ": " + e, e);
         }
     }
 

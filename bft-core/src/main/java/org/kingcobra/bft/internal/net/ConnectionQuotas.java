@@ -80,8 +80,8 @@ final class ConnectionQuotas {
                         && clients.put(holder, connection);
         return isAdmitted
                 ? Optional.empty()
-                : Optional.of("too many client connections: it takes " + limits.clients() + ", and "
-                        + limits.clientsPerAddress() + " of one address");
+                : Optional.of("too many client connections: the limit is " + limits.clients() + " in total, and "
+                        + limits.clientsPerAddress() + " from one address");
     }
 
     private static Object holderOf(Connection client) {

@@ -14,9 +14,9 @@ final class Greetings {
     static Optional<String> mismatch(LinkHelloOrBuilder own, LinkHello peers) {
         if (Math.min(own.getNewestFormat(), peers.getNewestFormat())
                 < Math.max(own.getOldestFormat(), peers.getOldestFormat())) {
-            return Optional.of("expected a format version from " + own.getOldestFormat() + " to "
-                    + own.getNewestFormat() + ", got " + peers.getOldestFormat() + " to " + peers.getNewestFormat()
-                    + ": upgrade the older side");
+            return Optional.of("incompatible format versions: one side supports " + own.getOldestFormat() + " to "
+                    + own.getNewestFormat() + ", and the other " + peers.getOldestFormat() + " to "
+                    + peers.getNewestFormat() + ": upgrade the older side");
         }
         return Optional.empty();
     }
@@ -41,8 +41,9 @@ final class Greetings {
         if (link == null || link.isEnded()) {
             return Optional.of("no link needs the connection");
         } else if (!link.key.equals(connection.key())) {
-            return Optional.of("expected key " + link.key.abbreviated() + " at its address, found key "
-                    + connection.key().abbreviated());
+            return Optional.of("the process at its address has the wrong key: "
+                    + connection.key().abbreviated() + " instead of " + link.key.abbreviated()
+                    + ". Check the addresses in group.yaml");
         } else if (!connection.hello().getRefusal().isEmpty()) {
             return Optional.of("it refused: " + connection.hello().getRefusal());
         }

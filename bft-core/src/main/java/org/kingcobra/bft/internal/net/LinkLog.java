@@ -39,7 +39,7 @@ final class LinkLog {
 
     void warn(PeerLink link, String problem) {
         if (link.lane == Lane.ORDER_LANE && mayWrite(link.replicaId)) {
-            LOG.warn("{} warns of replica {}: {}", name, link.replicaId, problem);
+            LOG.warn("{} reports a problem with replica {}: {}", name, link.replicaId, problem);
         }
     }
 
@@ -62,7 +62,7 @@ final class LinkLog {
         int count = lines.merge(source, 1, Integer::sum);
         if (count == LINES_PER_MINUTE + 1) {
             LOG.warn(
-                    "{} omits further lines on {} for up to a minute",
+                    "{} suppresses further log lines about {} for up to a minute",
                     name,
                     source == STRANGERS ? "incoming connections" : "replica " + source);
         }

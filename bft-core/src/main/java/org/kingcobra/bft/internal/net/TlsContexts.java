@@ -108,7 +108,7 @@ public final class TlsContexts {
                     .trustManager(new GroupTrust())
                     .build();
         } catch (SSLException e) {
-            throw new GroupStartException("expected TLS 1.3: " + e, e);
+            throw new GroupStartException("TLS 1.3 is not available: " + e, e);
         }
     }
 

@@ -51,7 +51,8 @@ public record TlsCredential(PrivateKey key, X509Certificate certificate) {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return certify(group, identity, generator.generateKeyPair(), from, until);
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("expected a Java runtime that signs with ECDSA P-256", e);
+            throw new IllegalStateException(
+                    "this Java runtime cannot sign with ECDSA P-256, which TLS requires: use a complete JRE", e);
         }
     }
 
@@ -94,17 +95,17 @@ public record TlsCredential(PrivateKey key, X509Certificate certificate) {
                 .map(entry -> NAME.matcher(String.valueOf(entry.get(1))))
                 .filter(Matcher::matches)
                 .findFirst()
-                .orElseThrow(() -> new CertificateException("expected a certificate that names a KingCobra identity"));
+                .orElseThrow(() -> new CertificateException("the TLS certificate contains no KingCobra identity"));
         Digest named = new Digest(ByteString.fromHex(name.group(1)));
         if (!named.equals(group)) {
-            throw new CertificateException("expected a certificate of group " + group.abbreviated()
-                    + ", got one of group " + named.abbreviated());
+            throw new CertificateException("the TLS certificate belongs to a different group: " + named.abbreviated()
+                    + " instead of " + group.abbreviated());
         }
         Instant from = certificate.getNotBefore().toInstant();
         Instant until = certificate.getNotAfter().toInstant();
         if (now.isBefore(from) || now.isAfter(until)) {
-            throw new CertificateException("expected a certificate that is valid now, got one from " + from + " to "
-                    + until + ": check both clocks");
+            throw new CertificateException("the TLS certificate is expired or not yet valid (valid from " + from
+                    + " to " + until + "): check both clocks");
         }
         ClientId identity = new ClientId(ByteString.fromHex(name.group(2)));
         if (!Ed25519.fastest()
@@ -112,7 +113,7 @@ public record TlsCredential(PrivateKey key, X509Certificate certificate) {
                         identity,
                         statement(group, certificate.getPublicKey(), from, until),
                         ByteString.fromHex(name.group(3)))) {
-            throw new CertificateException("expected a certificate that key " + identity.abbreviated() + " has signed");
+            throw new CertificateException("the TLS certificate is not signed by key " + identity.abbreviated());
         }
         return identity;
     }

@@ -315,7 +315,7 @@ public final class Transport implements AutoCloseable {
         Lane lane = connection.hello().getLane();
         if (lane == Lane.CLIENT_LANE || lane == Lane.MONITOR_LANE) {
             return quotas.isBanned(connection.key())
-                    ? Optional.of("this key has broken the protocol, and is banned for up to a minute")
+                    ? Optional.of("this key has violated the protocol, and is banned for up to a minute")
                     : quotas.admitClient(connection);
         }
         connection.link = links.values().stream()
@@ -324,8 +324,8 @@ public final class Transport implements AutoCloseable {
                 .orElse(null);
         return connection.link != null
                 ? Optional.empty()
-                : Optional.of("expected the key of another replica of the group, got key "
-                        + connection.key().abbreviated());
+                : Optional.of(
+                        "key " + connection.key().abbreviated() + " does not belong to another replica of the group");
     }
 
     /** Closes the key's connections as a client, and refuses further ones for a while. A replica's links stay. */

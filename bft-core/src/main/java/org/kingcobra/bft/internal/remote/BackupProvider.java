@@ -64,7 +64,8 @@ public final class BackupProvider implements Backups.Provider {
     public Backups.Backup take(ReplicaGroup group, Path file, Backups.Pace pace)
             throws IOException, InterruptedException {
         if (!(group instanceof EmbeddedGroup embedded)) {
-            throw new IllegalArgumentException("expected a group on the engine smart: others sign no state");
+            throw new IllegalArgumentException(
+                    "backups require the engine smart, because other engines do not sign their state");
         }
         BackupTaker.Donors donors =
                 (replica, request) -> replica < embedded.replicas().size()
@@ -187,7 +188,7 @@ public final class BackupProvider implements Backups.Provider {
                     .map(Address::parse)
                     .or(() -> known.config().map(config -> config.addresses().get(id)))
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "replica " + id + " has no known address: name the hosts of the new group")));
+                            "replica " + id + " has no known address: specify the hosts of the new group")));
         }
         return addresses;
     }
@@ -195,13 +196,13 @@ public final class BackupProvider implements Backups.Provider {
     private static void requireNew(Path folder, Path from) throws IOException {
         if (folder.toAbsolutePath().normalize().startsWith(from.toAbsolutePath().normalize())) {
             throw new IOException(
-                    folder + " lies in " + from + ", which a recovery only reads: choose a folder elsewhere");
+                    folder + " is inside " + from + ", which a recovery only reads: choose a folder elsewhere");
         }
         if (Files.exists(folder)) {
             try (Stream<Path> files = Files.list(folder)) {
                 if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
                     throw new IOException(
-                            folder + " is not empty, and a recovery replaces no file: choose a new folder");
+                            folder + " is not empty, and a recovery never overwrites a file: choose a new folder");
                 }
             }
         }
@@ -217,7 +218,7 @@ public final class BackupProvider implements Backups.Provider {
             throw new IOException(
                     "a recovery needs the old group's authority, which is " + authority.get() + ", but got the keys "
                             + keys.stream().map(key -> key.id().abbreviated()).toList()
-                            + ": give its key files, and the old group.yaml");
+                            + ": provide its key files, and the old group.yaml");
         }
     }
 

@@ -25,7 +25,8 @@ import org.kingcobra.bft.model.Digest;
 final class BootFile implements AutoCloseable {
     private static final String FOLDER = "boots";
     private static final String FOREIGN =
-            "it belongs to another replica or another group, and was not changed: name this replica's own folder, or an empty one";
+            "it belongs to another replica or another group, and was not changed: specify this replica's"
+                    + " own folder, or an empty one";
 
     private final Startup.Settings self;
     private final Path data;

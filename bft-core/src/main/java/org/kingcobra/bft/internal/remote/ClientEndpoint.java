@@ -142,7 +142,7 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
         checkArgument(
                 !config.genesis().replicas().contains(identity.id())
                         && !config.genesis().standbys().contains(identity.id()),
-                "expected an identity that is no replica of the group");
+                "a client cannot use the key of a replica: generate a separate identity");
         ClientEndpoint endpoint = start(config, identity, Lane.CLIENT_LANE, options.timeout());
         GroupClient client = endpoint.open(identity, options, endpoint.threads.budget(), endpoint.session);
         endpoint.refreshNumber();
@@ -231,13 +231,18 @@ final class ClientEndpoint extends RemoteGroup implements TransportHandler, Auto
     @Override
     public ClientException whyNotConnected() {
         Configuration newest = configurations().newest();
+        long ready = newest.voters().stream()
+                .map(reports::get)
+                .filter(report -> report != null && report.hasMark())
+                .count();
         return isRefused(ClientSessions.NOT_PERMITTED)
                 ? new ClientNotPermittedException(identity.id(), isRefused(ClientSessions.SUSPENDED))
-                : new NotSentException(
-                        "expected " + newest.size().quorum() + " ready replicas within " + timeout.toMillis() + " ms"
-                                + newest.voters().stream()
-                                        .map(replicaId -> "; replica " + replicaId + ": " + describe(replicaId))
-                                        .collect(Collectors.joining()));
+                : new NotSentException("no quorum: " + ready + " of "
+                        + newest.size().n() + " replicas were ready within " + timeout.toMillis() + " ms, and "
+                        + newest.size().quorum() + " are required"
+                        + newest.voters().stream()
+                                .map(replicaId -> "; replica " + replicaId + ": " + describe(replicaId))
+                                .collect(Collectors.joining()));
     }
 
     @Override

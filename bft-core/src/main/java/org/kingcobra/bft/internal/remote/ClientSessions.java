@@ -209,7 +209,7 @@ final class ClientSessions {
             return;
         }
         if (replica.replies().isReplica(connection.key())) {
-            connection.close("expected a client with a key that is no replica's");
+            connection.close("a client cannot use the key of a replica");
             return;
         }
         Session session = sessions.computeIfAbsent(instanceOf(connection), instance -> {

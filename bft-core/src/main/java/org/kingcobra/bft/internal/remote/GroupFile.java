@@ -74,7 +74,7 @@ final class GroupFile {
         } catch (IOException e) {
             throw new GroupStartException("cannot read " + file + ", which 'kingcobra init' writes: " + e, e);
         } catch (StackOverflowError e) { // The library has no limit of depth.
-            throw new GroupStartException(file + ": expected fewer levels of nesting", e);
+            throw new GroupStartException(file + ": the YAML is nested too deeply", e);
         } catch (YamlEngineException | IllegalArgumentException e) {
             throw new GroupStartException(file + ": " + e.getMessage(), e);
         }
@@ -119,7 +119,7 @@ final class GroupFile {
         Genesis genesis = genesis(first, settings, succession);
         checkArgument(
                 bytes(all.text("group")).equals(genesis.groupId().bytes()),
-                "expected the %s that the group id covers: restore the file",
+                "the group id does not match the %s in this file: restore the file",
                 genesis.charter().equals(Charter.NONE) ? "genesis" : "genesis, settings and succession");
         Section limits = all.section("rules");
         GroupConfig.Rules rules = new GroupConfig.Rules(
@@ -153,7 +153,7 @@ final class GroupFile {
                 chain = chain.extendedBy(ByteString.copyFrom(page.getValue()), Ed25519.fastest());
                 checkArgument(
                         chain.newest().number() == page.getKey(),
-                        "expected 'chain' to prove configuration %s: restore the file",
+                        "the field 'chain' does not prove configuration %s: restore the file",
                         page.getKey());
             }
         }

@@ -70,13 +70,12 @@ public final class NetworkLauncher implements Replicas.Networking {
 
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         if (Files.exists(file)) {
-            throw new GroupStartException(
-                    "expected a folder without a group, found " + file + ": choose another folder");
+            throw new GroupStartException("the folder already contains a group (" + file + "): choose another folder");
         }
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
-            throw new GroupStartException("cannot make the folder " + folder + ": " + e, e);
+            throw new GroupStartException("cannot create the folder " + folder + ": " + e, e);
         }
         config.saveIdentity(GroupConfig.AUTHORITY, authority);
         config.keys().saveName(GroupConfig.AUTHORITY, authority.id());
@@ -126,7 +125,8 @@ public final class NetworkLauncher implements Replicas.Networking {
             Class.forName("io.netty.handler.ssl.SslHandler", false, NetworkLauncher.class.getClassLoader());
         } catch (ClassNotFoundException e) {
             throw new GroupStartException(
-                    "expected Netty on the class path: add the dependency io.netty:netty-handler, 4.1 or 4.2", e);
+                    "Netty is missing from the class path: add the dependency io.netty:netty-handler, 4.1" + " or 4.2",
+                    e);
         }
     }
 }

@@ -165,7 +165,8 @@ final class PartyRecovery implements Backups.Rebuilt {
         String party = cards.get(replicaId(replicaKey)).party();
         Path file = folder.resolve(GroupConfig.FILE_NAME);
         if (Files.exists(file)) {
-            throw new IOException(file + " exists, and a recovery replaces no file: name the folder of your new card");
+            throw new IOException(
+                    file + " exists, and a recovery never overwrites a file: specify the folder of your new card");
         }
         for (int id : Maps.filterValues(
                         config.chain().newest().members(),
@@ -192,7 +193,8 @@ final class PartyRecovery implements Backups.Rebuilt {
                 succession.sequence());
         checkArgument(
                 consent.state().equals(succession.state()),
-                "%s has consented to another state than you have rebuilt: compare your releases, or leave its consent out",
+                "%s has consented to a state that differs from the one you rebuilt: compare your"
+                        + " releases, or leave its consent out",
                 party);
         checkArgument(
                 consent.successor().equals(genesis.groupId()),

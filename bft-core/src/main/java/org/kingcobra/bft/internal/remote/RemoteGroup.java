@@ -127,7 +127,10 @@ abstract class RemoteGroup extends ClientRuntime {
                 return Optional.of(Address.parse(holder.address()));
             }
         } catch (IllegalArgumentException e) {
-            LOG.warn("the address of replica {} is unusable, so move it: {}", replicaId, e.getMessage());
+            LOG.warn(
+                    "the address of replica {} is unusable ({}): correct it with 'kingcobra govern move'",
+                    replicaId,
+                    e.getMessage());
         }
         return Optional.empty();
     }
@@ -301,7 +304,7 @@ abstract class RemoteGroup extends ClientRuntime {
                     Limits.TOPIC_BYTES_MAX);
             checkState(
                     topics.size() < ClientSessions.TOPICS_MAX || topics.containsKey(topic),
-                    "expected at most %s topics for one client: close a subscription",
+                    "too many subscriptions: a client may have at most %s topics. Close a subscription",
                     ClientSessions.TOPICS_MAX);
             topics.computeIfAbsent(topic, unused -> new CopyOnWriteArraySet<>()).add(sink);
             broadcast(FrameKind.SUBSCRIBE, name);

@@ -124,11 +124,10 @@ final class Announcements {
         return all().filter(other -> !other.historyId.equals(historyId) && other.proof.isPresent())
                 .filter(other -> announcers(other, group).size() > spare(group))
                 .findFirst()
-                .map(other -> "its folder holds history " + historyId + ", but the replicas "
-                        + announcers(other, group)
+                .map(other -> "its folder holds history " + historyId + ", but the replicas " + announcers(other, group)
                         + " run history " + other.historyId
-                        + ", which a quorum has founded on empty folders. Its files are kept."
-                        + " If its own history is the true one: stop the others, then give them their own folders back, or run 'kingcobra recover' on this folder."
-                        + " If theirs is: move this folder away");
+                        + ", which a quorum has started on empty folders. Its files are kept. If its own history is"
+                        + " the correct one: stop the others, then restore their original folders, or run"
+                        + " 'kingcobra recover' on this folder. If their history is correct: move this folder away");
     }
 }

@@ -48,7 +48,8 @@ final class Announcing {
             executor.differencesFromFounders().stream()
                     .limit(WARNINGS_MAX - warned.size())
                     .filter(warned::add)
-                    .forEach(difference -> io.warn("waits for a quorum with equal services: " + difference));
+                    .forEach(difference ->
+                            io.warn("is waiting for a quorum of replicas with identical services: " + difference));
         }
         if (isRecorded || !order.takesPart() || order.isDiverged()) {
             againMicros = Long.MAX_VALUE;

@@ -90,14 +90,14 @@ final class AnswerLog {
             barrier.append(now);
         } else if (!before.equals(now)) {
             throw new UnfitServicesException(
-                    "this release would change the past: in the replay of batch " + sequence + ", its services "
-                            + difference(before, execution)
-                            + ". They have changed without a new version, or are not deterministic. Its files are kept."
-                            + " Keep the old handler, and declare the new one under the next version, with "
+                    "this release does not reproduce earlier results: in the replay of batch " + sequence
+                            + ", its services " + difference(before, execution)
+                            + ". They have changed without a new version, or are not deterministic. Its files are"
+                            + " kept. Keep the old handler, and declare the new one under the next version, with "
                             + nextVersions(services.get())
-                            + ". For an embedded group you can instead start the release that ran last, stop it cleanly, and then start this one."
-                            + " See docs/how-to/ship-a-change.md. If the release that ran last fails in the same way, see "
-                            + Split.PAGE,
+                            + ". For an embedded group you can instead start the release that ran last, stop it"
+                            + " cleanly, and then start this one. See docs/how-to/ship-a-change.md. If the release"
+                            + " that ran last fails in the same way, see " + Split.PAGE,
                     /* lacksVersion= */ false);
         }
         writesSinceCheckpoint += LogRecord.Executed.sumOf(checksums);
@@ -111,11 +111,11 @@ final class AnswerLog {
         String requests =
                 differing.isEmpty() ? String.join(" or ", now.checksums().keySet()) : String.join(" and ", differing);
         if (!before.chainHead().equals(now.chainHead())) {
-            return "give other answers or events than before for " + requests;
+            return "return different answers or events than before for " + requests;
         }
         return differing.isEmpty() && before.steps() != now.steps()
                 ? "do " + now.steps() + " steps of work instead of " + before.steps() + " for " + requests
-                : "store other values than before for " + requests;
+                : "store different values than before for " + requests;
     }
 
     private static String nextVersions(List<ServiceStatus> services) {

@@ -100,10 +100,10 @@ public record Boot(
             return Optional.empty();
         }
         List<String> repairs = hasLog
-                ? List.of(
-                        "distrusts its files, because " + amnesia.reason() + ". It has moved them to the folder "
-                                + SetAsideFolder.NAME
-                                + ", and asks its peers for the state. If 'kingcobra status' says that too few replicas vote, run 'kingcobra recover'")
+                ? List.of("cannot trust its files, because " + amnesia.reason() + ". It has moved them to the folder "
+                        + SetAsideFolder.NAME
+                        + ", and asks its peers for the state. If 'kingcobra status' says that too few"
+                        + " replicas vote, run 'kingcobra recover'")
                 : List.of();
         storage.delete(FirstBoot.TOKEN); // It is still here if no files were moved.
         ReplicaLog log = ReplicaLog.open(storage, settings).log();
@@ -230,13 +230,13 @@ public record Boot(
         }
         Snapshot snapshot = CheckpointStates.ofRestored(executor, checkpoint, chunkBytes)
                 .orElseThrow(() -> new GroupStartException(
-                        unfit(stored, "after restoring it, they fail to write it again or write other bytes")));
+                        unfit(stored, "after restoring it, they fail to write it again or write different bytes")));
         return Optional.of(new Restored(executor, snapshot));
     }
 
     private static String unfit(Recovered.Snapshot stored, String problem) {
-        return "expected services that fit the intact snapshot of batch " + stored.sequence() + ", but " + problem
-                + ". Nothing is lost: mend the service, or start the version that wrote the snapshot";
+        return "the services are incompatible with the intact snapshot of batch " + stored.sequence() + ": " + problem
+                + ". Nothing is lost: fix the service, or start the version that wrote the snapshot";
     }
 
     /** Reads the rosters from an executor's state. */

@@ -53,8 +53,8 @@ public final class BootRecords {
         return historyId(record)
                 .flatMap(held -> self.namedHistoryId()
                         .filter(named -> !named.equals(held))
-                        .map(named -> "it holds history " + held + ", but group.yaml names " + named
-                                + ". The folder was not changed: name the right one, or move this one away"));
+                        .map(named -> "it holds history " + held + ", but group.yaml specifies " + named
+                                + ". The folder was not changed: use the correct folder, or move this one away"));
     }
 
     /** The history that the folder belongs to; empty until the replica has founded or joined one. */

@@ -6,9 +6,9 @@ package org.kingcobra.bft.internal.replica;
  */
 public final class ForkException extends RuntimeException {
     ForkException(long fork, long executed) {
-        super(
-                "its folder reaches batch " + executed + ", but a quorum has ordered other batches from batch " + fork
-                        + " on, or earlier: replicas were started from old copies of their folders. Its files are kept."
-                        + " If this folder is the true one: stop the others, and run 'kingcobra recover' on it. Otherwise move it away");
+        super("its folder reaches batch " + executed + ", but a quorum has ordered other batches from batch " + fork
+                + " on, or earlier: replicas were started from old copies of their folders. Its files are"
+                + " kept. If this folder is the correct one: stop the others, and run 'kingcobra recover'"
+                + " on it. Otherwise move it away");
     }
 }

@@ -318,8 +318,8 @@ public final class ReplicaNode {
         }
         if (!hasWarnedOfVotes && log.filter(ReplicaLog::hasDroppedVotes).isPresent()) {
             hasWarnedOfVotes = true;
-            io.warn(
-                    "has dropped old votes, because its disk is full or fails. 'kingcobra find-fork' then reaches less far back: free some disk space");
+            io.warn("has dropped old votes, because its disk is full or fails. 'kingcobra find-fork' can"
+                    + " now audit fewer batches: free some disk space");
         }
         syncIf(barrier.wantsSync()); // Also on a full disk: a sync lets old files be deleted.
     }

@@ -161,7 +161,7 @@ final class FaultLog {
         long now = System.nanoTime();
         if (now - overloadLoggedNanos >= OVERLOAD_LOG_NANOS) {
             overloadLoggedNanos = now;
-            LOG.warn("the group is overloaded, so {} sends less and resends what was refused ({})", client, reasons);
+            LOG.warn("the group is overloaded, so {} slows down and resends what was refused ({})", client, reasons);
         }
     }
 

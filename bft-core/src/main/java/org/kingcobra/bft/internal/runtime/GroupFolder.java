@@ -78,7 +78,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
      */
     public static GroupFolder open(Path folder, Genesis ifNew, List<Identity> identitiesIfNew, GroupOptions options) {
         if (Files.exists(folder) && !Files.isDirectory(folder)) {
-            throw new GroupStartException("expected a directory for the group, found a file: " + folder);
+            throw new GroupStartException("the group's folder " + folder + " is a file: specify a directory");
         }
         try (FileStorage files = FileStorage.open(folder)) {
             if (!files.files().contains(GENESIS)) {
@@ -87,11 +87,12 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             Genesis genesis = decode(folder, files.read(GENESIS));
             if (!genesis.size().equals(ifNew.size())) {
                 throw new GroupStartException(
-                        "expected a group of " + ifNew.size().n() + " replicas in " + folder + ", found " + genesis);
+                        "cannot start " + ifNew.size().n() + " replicas in " + folder + ", which contains " + genesis
+                                + ": use the original number of replicas, or choose another folder");
             }
             if (!ifNew.authorityKeys().isEmpty() && !ifNew.authorityKeys().equals(genesis.authorityKeys())) {
                 throw new GroupStartException(
-                        "the group in " + folder + " was founded "
+                        "the group in " + folder + " was created "
                                 + (genesis.authorityKeys().isEmpty()
                                         ? "without an authority. To give it one, move its state to a new folder with Backups.recover"
                                         : "with the authority "
@@ -146,11 +147,10 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         lost.putAll(outdated);
         if (lost.size() > genesis.size().f()) {
             throw new GroupStartException("the group in " + path + " needs the votes of "
-                    + genesis.size().responsive()
-                    + " replicas, and too many have lost theirs (replica "
+                    + genesis.size().responsive() + " replicas, and too many have lost theirs (replica "
                     + Joiner.on("; replica ").withKeyValueSeparator(": ").join(lost)
-                    + "). No file was changed. Bring their files back, or found a new group on what is left: Backups.recover, or 'kingcobra recover --from "
-                    + path + "'");
+                    + "). No file was changed. Restore their files, or recover a new group from the remaining ones:"
+                    + " Backups.recover, or 'kingcobra recover --from " + path + "'");
         }
         return outdated;
     }
@@ -175,8 +175,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         EngineSettings first = settings.withBatchEnvelopesMax(rules.batchEnvelopesMax())
                 .withEnvelopeBytesMax(rules.envelopeBytesMax());
         if (!first.equals(settings)) {
-            throw new GroupStartException(
-                    "expected the limits of the group's first start, " + first + ", got " + settings);
+            throw new GroupStartException("the group's limits cannot change after its first start: it was created with "
+                    + first + ", but the options specify " + settings);
         }
         return rules;
     }
@@ -204,8 +204,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
             return rules;
         } catch (IOException | IllegalArgumentException e) {
             throw new GroupStartException(
-                    "expected the group's rules in " + file
-                            + ": restore the file, or found a new group with Backups.recover",
+                    "cannot read the group's rules in " + file
+                            + ": restore the file, or create a new group with Backups.recover",
                     e);
         }
     }
@@ -229,9 +229,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         for (int replicaId = 0; replicaId < genesis.size().n(); replicaId++) {
             Identity identity = KeyFiles.read(key(folder, replicaId), PASSWORD);
             if (!identity.id().equals(genesis.replicas().get(replicaId))) {
-                throw new GroupStartException(
-                        "expected the key of " + genesis.replicas().get(replicaId) + " in " + key(folder, replicaId)
-                                + ", found that of " + identity.id());
+                throw new GroupStartException("wrong key in " + key(folder, replicaId) + ": it belongs to "
+                        + identity.id() + " instead of " + genesis.replicas().get(replicaId) + ". Restore the file");
             }
             identities.add(identity);
         }
@@ -244,7 +243,7 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         for (int replicaId = 0; replicaId < identities.size(); replicaId++) {
             Path replica = replica(folder, replicaId);
             if (hasLog(replica) || !SetAsideFolder.in(replica).isEmpty()) {
-                throw new GroupStartException("expected the file " + GENESIS + " beside " + replica
+                throw new GroupStartException("the file " + GENESIS + " is missing beside " + replica
                         + ", which was in use: restore it, or choose another folder");
             }
         }
@@ -350,8 +349,8 @@ public record GroupFolder(Path path, Genesis genesis, List<Identity> identities)
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             // This is reported as an incomplete genesis below.
         }
-        throw new GroupStartException("expected the genesis of a group in " + folder.resolve(GENESIS)
-                + ", found something else: restore the file, or choose another folder");
+        throw new GroupStartException("the genesis file " + folder.resolve(GENESIS)
+                + " is invalid: restore the file, or choose another folder");
     }
 
     /** Writes a file atomically, and returns when it is on disk. */

@@ -85,9 +85,10 @@ final class HealthLog {
             case SPLIT ->
                 ": its results or its state differ from those of too many peers. A service is not deterministic,"
                         + " or its code differs. Leave it running, and follow " + Split.PAGE;
-            case NO_QUORUM -> ": it hears too few voters. If that lasts, run 'kingcobra status'";
-            case LAGGING -> ": it catches up with its peers. If that lasts, check its CPU, disk and links";
-            case NOT_VOTING -> ": the group has not admitted it as a voter yet. If that lasts, run 'kingcobra status'";
+            case NO_QUORUM -> ": too few voters are reachable. If this persists, run 'kingcobra status'";
+            case LAGGING -> ": it is catching up with its peers. If this persists, check its CPU, disk and links";
+            case NOT_VOTING ->
+                ": the group has not admitted it as a voter yet. If this persists, run 'kingcobra status'";
             case CLOCK_AHEAD -> ": it withholds its clock reading. Correct the clock, or confirm today's date";
         };
     }

@@ -94,7 +94,8 @@ public record HeapShares(long heapBytes, int replicas) {
                     throw new NotSentException(
                             hasEnded.getAsBoolean()
                                     ? "the client has ended while the call waited for memory"
-                                    : "unanswered operations have filled the clients' memory budget until the timeout: send less, or retry later");
+                                    : "unanswered operations have filled the clients' memory budget until"
+                                            + " the timeout: reduce the load, or retry later");
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

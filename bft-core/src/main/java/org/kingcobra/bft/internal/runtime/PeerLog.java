@@ -69,8 +69,8 @@ public final class PeerLog {
     public void paused(int peer) {
         if (warned.add(Map.entry(peer, Refusal.OVER_LIMIT))) {
             log.warn(
-                    "replica {} reads slowly from replica {}, which sends malformed frames or far more than a correct replica"
-                            + " needs: check that replica, and replace it if this goes on",
+                    "replica {} is throttling replica {}, which sends malformed frames or far more than a"
+                            + " correct replica needs: check that replica, and replace it if this persists",
                     replicaId,
                     peer);
         }
@@ -83,7 +83,7 @@ public final class PeerLog {
 
     public void suspect(int peer, String why) {
         monitor.note(peer, Conduct.SUSPICION);
-        log.warn("replica {} distrusts replica {}: {}", replicaId, peer, why);
+        log.warn("replica {} suspects replica {}: {}", replicaId, peer, why);
     }
 
     /** Keeps the first proof against each key. */

@@ -74,7 +74,7 @@ final class ProtocolLog {
         } else if (order.roundTrips().isFar(before.leader())) {
             return leader + " is much farther away than a quorum";
         }
-        return "a quorum has left " + leader;
+        return "a quorum has stopped following " + leader;
     }
 
     private void followTransfer(ReplicaNode node, OrderingReplica order) {

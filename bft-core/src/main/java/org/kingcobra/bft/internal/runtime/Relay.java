@@ -82,7 +82,7 @@ public final class Relay {
     public static Relay of(Client client) {
         checkArgument(
                 client instanceof Source source && source.relay().group.readsUnordered(),
-                "this client cannot relay: give a client of the library itself, on the engine smart");
+                "this client cannot relay: pass a client that the library created, on the engine smart");
         return ((Source) client).relay();
     }
 
@@ -157,7 +157,7 @@ public final class Relay {
         synchronized void begin(ClientId key, ByteString account) {
             if (byKey.count(key) >= ENVELOPES_PER_KEY_MAX || byAccount.count(account) >= ENVELOPES_MAX - byKey.size()) {
                 throw new NotSentException(
-                        "too many envelopes of this key or its party are on their way, so try later");
+                        "too many envelopes of this key or its party are in flight: try again later");
             }
             byKey.add(key);
             byAccount.add(account);
@@ -194,7 +194,7 @@ public final class Relay {
                 left -= roundMillis;
             }
             if (account.isEmpty() && state.receipt().isEmpty()) {
-                throw new NotSentException("no quorum of replicas has judged the envelope alike and in time");
+                throw new NotSentException("no quorum of replicas returned matching results for the envelope in time");
             }
             return state.receipt();
         }

@@ -219,7 +219,7 @@ public final class ReplicaClocks {
     private synchronized void logChange(Standing now, long readingMicros, long knownMicros) {
         if (now == Standing.PLAUSIBLE) {
             if (standing != now) {
-                LOG.info("the clock fits agreed time again");
+                LOG.info("the clock matches agreed time again");
             }
         } else {
             problem = "the clock shows " + instant(readingMicros) + ", and the group's time is " + instant(knownMicros)

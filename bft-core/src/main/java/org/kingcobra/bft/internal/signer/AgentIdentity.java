@@ -42,7 +42,7 @@ public record AgentIdentity(ClientId id, Path socket) implements Identity {
         Matcher line = Pattern.compile(TYPE + " ([A-Za-z0-9+/]{68})(\\s|$)").matcher(Files.readString(publicKey));
         if (!line.lookingAt()) {
             throw new IOException(
-                    publicKey + " holds no key of the type " + TYPE + ": make one with 'ssh-keygen -t ed25519'");
+                    publicKey + " holds no key of the type " + TYPE + ": create one with 'ssh-keygen -t ed25519'");
         }
         ByteString blob = ByteString.copyFrom(Base64.getDecoder().decode(line.group(1)));
         AgentIdentity key = new AgentIdentity(new ClientId(blob.substring(blob.size() - ClientId.BYTES)), socket);
@@ -88,7 +88,7 @@ public record AgentIdentity(ClientId id, Path socket) implements Identity {
             while (response.position() - Integer.BYTES < response.getInt(0)) {
                 selector.select(ready -> {}, TimeUnit.SECONDS.toMillis(TIMEOUT_SECONDS));
                 if (agent.read(response) <= 0) {
-                    throw new IOException("no complete response has come");
+                    throw new IOException("the response is incomplete");
                 }
             }
             return ByteString.copyFrom(response.flip());

@@ -11,17 +11,19 @@ public enum CoreReason implements Reason {
     APPROVALS_SO_FAR("proposal {0} has {1} of {2} approvals"),
     OTHER_CONFIGURATION("the command is for configuration {0}, and the newest is {1}"),
     NO_SUCH_PROPOSAL("no open proposal has this number and this command: see kingcobra govern pending"),
-    ID_HAS_RUN(
-            "proposal {0} has run under this id, with another command or an answer that is not kept: a new decision needs a new id"),
+    ID_HAS_RUN("proposal {0} has already run under this id, with a different command or with an answer that"
+            + " is no longer stored: a new decision needs a new id"),
     INVALID_PROPOSAL_ID("expected an id of at most 128 printable ASCII characters without spaces"),
-    TOO_MANY_APPROVALS("this key has {0} open approvals: have them completed, or retract them"),
+    TOO_MANY_APPROVALS(
+            "this key has {0} open approvals: ask the other key holders to approve those proposals, or retract"
+                    + " them"),
     PROPOSAL_TOO_LARGE("expected a command of at most {0} bytes: propose it in parts"),
 
     // Decoding a request
     CONSTRAINT_VIOLATED("{0} violates the constraint {1}"),
-    INVALID_REQUEST("expected a valid {0} as version {1} of {2} has it"),
+    INVALID_REQUEST("the request is not a valid {0} in version {1} of {2}"),
     INVALID_ENCODING("check its encoding"),
-    CONSTRUCTOR_FAILED("the constructor of {0} refuses its fields"),
+    CONSTRUCTOR_FAILED("the constructor of {0} rejects its fields"),
     INVALID_FIELD_ORDER("check the numbers and the order of the fields of {0}"),
     INVALID_FIELD("check the field {0} of {1}"),
     INVALID_NAMED_REQUEST("expected a NamedRequest"),
@@ -30,7 +32,7 @@ public enum CoreReason implements Reason {
     NOT_A_QUERY("{0} is a command"),
     GROUP_TYPES("{0} has these types in the group:\n{1}"),
     ANSWER_TYPES("the answer has these types in the group:\n{1}"),
-    HANDLERS_ONLY("expected a call from a service's handler"),
+    HANDLERS_ONLY("only a service's handler may send this request"),
 
     // Typed services
     NO_HANDLER("no active service handles {0}"),
@@ -43,12 +45,14 @@ public enum CoreReason implements Reason {
     TOPIC_TOO_LONG("expected an event whose name and subject take at most {0} bytes: use a shorter subject"),
     RETAINED_EVENTS_FULL(
             "this party has published its share of the retained events: wait for the next period, or retain more in a new version"),
-    INDEX_BUILDING("the group is still building the index {0}: ask again later"),
-    MAP_KEY_TOO_LONG("a key of {0} takes {1} bytes, and may take {2}: use a shorter one, or its digest"),
-    PARTY_STORAGE_FULL("this party would hold {0} bytes, with {1} left free"),
-    CLIENT_STORAGE_FULL("this client would hold {0} bytes, with {1} left free"),
-    SERVICE_CAPACITY_REACHED("remove entries, or raise the service's capacity in a new version"),
-    GROUP_CAPACITY_REACHED("remove entries, or recover into a group with a folder and a larger heap"),
+    INDEX_BUILDING("the group is still building the index {0}: try again later"),
+    MAP_KEY_TOO_LONG("a key of {0} takes {1} bytes, and the limit is {2}: use a shorter one, or its digest"),
+    PARTY_STORAGE_FULL("storage quota exceeded: this party would hold {0} bytes, with {1} left free"),
+    CLIENT_STORAGE_FULL("storage quota exceeded: this client would hold {0} bytes, with {1} left free"),
+    SERVICE_CAPACITY_REACHED(
+            "the service's storage is full: remove entries, or raise the service's capacity in a new version"),
+    GROUP_CAPACITY_REACHED(
+            "the group's storage is full: remove entries, or recover into a group with a folder and a larger heap"),
     NET_EVENT("event {0}.{1}"),
     PARTY_HAS_NOT_LEFT("expected a party that has left the group"),
     NO_SUCH_MAP("expected a typed service and one of its maps [{0}]"),
@@ -58,14 +62,14 @@ public enum CoreReason implements Reason {
 
     // Settings and versions
     SETTING_FIXED("{0} is fixed: a later version of the service must declare it with a parser"),
-    NO_SUCH_SETTING("the service has no such setting: name one of {0}"),
-    SETTING_TOO_LONG("the value is too long: give at most {0} characters"),
-    SETTING_REJECTED("the service rejects this value of {0}: give one like '{1}'"),
+    NO_SUCH_SETTING("the service has no such setting: choose one of {0}"),
+    SETTING_TOO_LONG("the value is too long: use at most {0} characters"),
+    SETTING_REJECTED("the service rejects this value of {0}: use a value like '{1}'"),
     ANNOUNCEMENT_TOO_LARGE("expected an announcement of at most {0} bytes"),
     INVALID_ANNOUNCEMENT("expected services by ascending tag, each with a digest and ascending versions"),
-    VERSION_TOO_LOW("expected a version from {0}, got {1}: a service never goes back"),
-    VERSION_NOT_ANNOUNCED(
-            "expected {0} voters that have announced version {1} of the service with tag {2}: upgrade more replicas first"),
+    VERSION_TOO_LOW("expected a version from {0}, got {1}: a service cannot be downgraded"),
+    VERSION_NOT_ANNOUNCED("fewer than {0} voters have announced version {1} of the service with tag {2}: upgrade more"
+            + " replicas first"),
 
     // Core commands
     SECOND_ENDORSEMENT("expected one endorsement a batch"),
@@ -75,7 +79,7 @@ public enum CoreReason implements Reason {
     INVALID_RECALL("expected the numbers of one envelope, below those of the recall's envelope"),
     PARTY_KEYS_ONLY("only a party's own key may ask this"),
     KEY_OF_A_CLIENT("the replica's key is that of a party's client: generate a new one"),
-    NO_PARTIES("expected a group of parties: revoke each client instead"),
+    NO_PARTIES("this group has no parties: revoke each client instead"),
     EMPTY_AUTHORITY_COMMAND("expected a command of the authority"),
     INVALID_LIFT("expected a public key, and a reason of 1 to {0} bytes"),
     NOT_CONVICTED("the key is not convicted"),
@@ -86,13 +90,13 @@ public enum CoreReason implements Reason {
 
     // Accusations
     EVIDENCE_TOO_LARGE("expected evidence of at most {0} bytes"),
-    VOTES_OF_OTHER_HISTORY("expected votes of this history"),
-    VOTES_PROVE_NOTHING("expected signed votes that no correct replica casts"),
+    VOTES_OF_OTHER_HISTORY("the votes belong to a different history"),
+    VOTES_PROVE_NOTHING("the signed votes do not prove a fault"),
     INVALID_SIGNED_REPLY("expected a signed reply"),
-    REPLY_OF_NO_MEMBER("expected a reply that a present member has signed"),
-    REPLY_OF_OTHER_HISTORY("expected a reply of this history"),
-    REPLY_TOO_OLD("expected a reply of one of the last {0} batches"),
-    REPLY_IS_CORRECT("the replica has signed the true results of batch {0}"),
+    REPLY_OF_NO_MEMBER("the reply is not signed by a current member"),
+    REPLY_OF_OTHER_HISTORY("the reply belongs to a different history"),
+    REPLY_TOO_OLD("the reply is too old: it must be from one of the last {0} batches"),
+    REPLY_IS_CORRECT("the replica has signed the correct results of batch {0}"),
     ACCUSED_HAS_LEFT("the key has left the group"),
     ALREADY_CONVICTED("the key is convicted already"),
     CONVICTION_LIFTED("the authority has lifted the key's conviction since that batch"),
@@ -101,32 +105,34 @@ public enum CoreReason implements Reason {
     STANDBY_BEHIND("the standby has not caught up"),
 
     // Permits
-    INVALID_CONSENT("the key has not signed this consent for the present key of {0}"),
+    INVALID_CONSENT("the key has not signed this consent for the current key of {0}"),
     KEY_OF_THE_GROUP("the key belongs to the group: generate a new one"),
     KEY_OF_OTHER_PARTY("the key belongs to {0}: generate a new one"),
     KEY_NEEDS_CONSENT("the key belongs to {0} without its consent: send the permit with its consent"),
     TOO_MANY_CLIENT_KEYS("{0} has used its quota of {1} client keys, revoked ones included"),
     INVALID_KEY_SIZE("expected a public key of 32 bytes, got {0}"),
-    CLIENT_LIST_FULL("the list is full: revoke a client first"),
+    CLIENT_LIST_FULL("the client list is full: revoke a client first"),
     CLIENT_NOT_LISTED("client {0} is not on the list"),
 
     // Membership changes
-    INVALID_CHANGE("expected a valid change: add, remove, replace or move a replica, or name a new authority"),
+    INVALID_CHANGE("expected a valid change: add, remove, replace or move a replica, or specify a new authority"),
     LAST_VOTER("the group would have no voter: add another replica first"),
     SECOND_VOTE("{0} would get a second vote: replace its replica, or add a standby"),
     REPLICA_WITHOUT_PARTY(
-            "replica {0} would belong to no current party: name one (--party), or remove it with its party"),
-    NO_VOTE_TO_HAND_OVER("replica {0} has no vote to hand over: name a voter, or remove the replica and add another"),
+            "replica {0} would belong to no current party: specify one (--party), or remove it with its" + " party"),
+    NO_VOTE_TO_HAND_OVER(
+            "replica {0} has no vote to hand over: specify a voter, or remove the replica and add another"),
     ENDORSEMENT_NOT_NEEDED("no proposal lacks this endorsement"),
-    REPLICA_OF_OTHER_PARTY("replica {0} is run by {1}: name that party, or choose another replica"),
-    PARTIES_NOT_NAMED(
-            "expected a command that names the present parties, so that its approvers read the difference: propose it anew"),
+    REPLICA_OF_OTHER_PARTY("replica {0} is run by {1}: specify that party, or choose another replica"),
+    PARTIES_NOT_NAMED("the command does not list the current parties, so its approvers cannot see what it changes:"
+            + " propose it again"),
     PARTY_KEY_TAKEN("the new key of {0} belongs to another party or to the group: generate a new one"),
     TOO_MANY_REPLICA_CHANGES(
-            "expected one change of each replica, and one of a voter at most: change the others first"),
-    UNRELATED_REPLICA_CHANGE("expected only the own replicas of a party that comes, goes or gets a new key"),
-    LOWER_F_WITHOUT_REMOVAL("expected a lower f only with a removal"),
-    DUPLICATE_REPLICA_KEY("expected a key of its own for each replica"),
+            "a command may change each replica only once, and at most one voter: change the others first"),
+    UNRELATED_REPLICA_CHANGE(
+            "the command may change only the replicas of a party that joins, leaves or rotates its key"),
+    LOWER_F_WITHOUT_REMOVAL("a lower f can be allowed only together with a removal"),
+    DUPLICATE_REPLICA_KEY("two replicas have the same key: generate a separate key for each"),
     KEY_OF_A_REPLICA("key {0} is or was a replica's: generate a new one"),
     NO_SUCH_PARTY("expected one of the parties [{0}]"),
     REPLICA_ID_TAKEN("replica id {0} is taken: choose a free one"),
@@ -142,7 +148,7 @@ public enum CoreReason implements Reason {
     INVALID_THRESHOLD("expected a threshold from 1 to {0}, got {1}"),
     INVALID_PARTY_NAMES(
             "expected a different party for each key, named by at most 32 lower-case letters, digits and hyphens"),
-    THRESHOLD_BELOW_MAJORITY("expected a majority of the parties as the threshold"),
+    THRESHOLD_BELOW_MAJORITY("the threshold is too low: it must be a majority of the parties"),
     PARTY_WITHOUT_KEY("expected a key for each party"),
     ;
 

@@ -110,7 +110,7 @@ final class TileRepair {
         List<Digest> lost = tiles.takeLost();
         for (Digest root : lost) {
             effects.accept(new TransferEffect.Warn(
-                    "found tile file " + root + " damaged or gone, and fetches it again: check its disk",
+                    "found tile file " + root + " damaged or missing, and fetches it again: check its disk",
                     /* isDamage= */ true));
         }
         return !lost.isEmpty();
@@ -186,7 +186,7 @@ final class TileRepair {
             Optional<List<FileId>> children = tiles.children(id, found.bytes());
             if (children.isEmpty()) {
                 if (suspects.add(from)) {
-                    effects.accept(new TransferEffect.Suspect(from, "sent a false tile file " + id.root()));
+                    effects.accept(new TransferEffect.Suspect(from, "sent a corrupt tile file " + id.root()));
                 }
                 return;
             }

@@ -77,7 +77,7 @@ record Constraint(String name, String text, int since, Predicate<Object> test) {
             case "Null" -> throw new IllegalArgumentException("no field is ever null. Remove the field");
             default ->
                 throw new IllegalArgumentException(
-                        "it is no standard constraint. Move the check into the record's constructor");
+                        "it is not a standard constraint. Move the check into the record's constructor");
         };
     }
 

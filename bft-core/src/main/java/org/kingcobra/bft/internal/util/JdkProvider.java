@@ -23,7 +23,7 @@ public final class JdkProvider {
         }
         Provider[] others = Security.getProviders(service + "." + algorithm);
         if (others == null) {
-            throw new NoSuchAlgorithmException("expected a Java runtime with " + service + " " + algorithm);
+            throw new NoSuchAlgorithmException("this Java runtime does not provide " + service + " " + algorithm);
         }
         return others[0];
     }

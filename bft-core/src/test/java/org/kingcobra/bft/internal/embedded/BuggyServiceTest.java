@@ -82,7 +82,7 @@ class BuggyServiceTest {
                         return ByteString.copyFromUtf8("0").concat(super.snapshot());
                     }
                 },
-                "other bytes");
+                "different bytes");
 
         assertEquals(sum + 1, count(Counter::new, 1));
     }

@@ -105,7 +105,7 @@ class RedeployTest {
         String refusal = String.valueOf(assertThrows(
                         GroupStartException.class, () -> Replicas.embedded(1, in("killed"), release(10, true)))
                 .getMessage());
-        assertTrue(refusal.contains("store other values than before for ChargeFee."), refusal);
+        assertTrue(refusal.contains("store different values than before for ChargeFee."), refusal);
         assertTrue(refusal.contains("start the release that ran last, stop it cleanly"), refusal);
 
         Replicas.embedded(1, in("killed"), release(20, false)).close();

@@ -139,7 +139,7 @@ class UpgradeIT {
     void codeThatSavesWritesWithoutAVersionDoesNotStart() {
         run(client -> add(client, 3), till(true, false));
         assertRefused(
-                "store other values than before for a request to the service till",
+                "store different values than before for a request to the service till",
                 () -> run(client -> {}, till(true, true)));
         run(client -> add(client, 1), till(true, false));
     }
@@ -215,7 +215,8 @@ class UpgradeIT {
             };
         }));
         Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
-        assertRefused("batch " + batch[0] + ", its services give other answers", () -> run(client -> {}, changed));
+        assertRefused(
+                "batch " + batch[0] + ", its services return different answers", () -> run(client -> {}, changed));
         run(client -> assertEquals("2", client.execute("add").text()), OLD);
     }
 
@@ -236,7 +237,7 @@ class UpgradeIT {
         });
         run(client -> add(client, 1), failingAtFirst);
         Mount changed = new Mount(Shop.TAG, "shop", space -> Shop.adding(space, 2));
-        assertRefused("other answers", () -> run(client -> {}, changed));
+        assertRefused("different answers", () -> run(client -> {}, changed));
         run(client -> assertEquals("2", client.execute("add").text()), OLD);
     }
 }

@@ -167,23 +167,23 @@ class ConvictionsTest {
     @Test
     void nothingThatACorrectReplicaSignsIsEvidence() {
         SignedReply honest = trueReplyToNextBatch(1);
-        assertRefused("true results", accuse(honest));
-        assertRefused("true results", accuse(honest.toBuilder().setLeaf(LEAF).build()));
-        assertRefused("this history", accuse(falseReply(1, 1, OTHER.bytes())));
-        assertRefused("this history", accuse(falseReply(1, Long.MAX_VALUE, OTHER.bytes())));
+        assertRefused("correct results", accuse(honest));
+        assertRefused("correct results", accuse(honest.toBuilder().setLeaf(LEAF).build()));
+        assertRefused("a different history", accuse(falseReply(1, 1, OTHER.bytes())));
+        assertRefused("a different history", accuse(falseReply(1, Long.MAX_VALUE, OTHER.bytes())));
         assertRefused(
                 "has signed",
                 accuse(falseReply(1, 1).toBuilder()
                         .setSignature(honest.getSignature())
                         .build()));
-        assertRefused("no correct replica", group.order(ALICE, doubleVote(1, GENESIS.groupId(), Digest.ZERO)));
-        assertRefused("this history", group.order(ALICE, doubleVote(1, OTHER, OTHER)));
+        assertRefused("do not prove a fault", group.order(ALICE, doubleVote(1, GENESIS.groupId(), Digest.ZERO)));
+        assertRefused("a different history", group.order(ALICE, doubleVote(1, OTHER, OTHER)));
         assertEquals(List.of(), group.executor.faultRecord().convictions());
     }
 
     @Test
     void aSignatureOnABatchThatIsNotExecutedYetConvicts() {
-        assertRefused("true results", accuse(trueReplyToNextBatch(0))); // The newest batch is not in the future.
+        assertRefused("correct results", accuse(trueReplyToNextBatch(0))); // The newest batch is not in the future.
         accuse(falseReply(1, group.executor.sequence() + 1)).orThrow(); // This batch holds the accusation.
         accuse(falseReply(2, Long.MAX_VALUE)).orThrow();
         accuse(falseReply(3, 0)).orThrow();
@@ -208,7 +208,7 @@ class ConvictionsTest {
     void anExecutorJudgesInItsOwnHistory() {
         group.executor.inHistory(OTHER);
         group.idle(1);
-        assertRefused("this history", accuse(falseReply(1, 1)));
+        assertRefused("a different history", accuse(falseReply(1, 1)));
         accuse(falseReply(1, 1, OTHER.bytes())).orThrow();
         group.order(ALICE, doubleVote(2, OTHER, OTHER)).orThrow();
     }
@@ -218,7 +218,7 @@ class ConvictionsTest {
         SignedReply overwritten = trueReplyToNextBatch(1);
         SignedReply oldest = trueReplyToNextBatch(1);
         group.idle(BatchFingerprints.BATCHES_KEPT - 1);
-        assertRefused("true results", accuse(oldest));
+        assertRefused("correct results", accuse(oldest));
         accuse(falseReply(2, 3)).orThrow();
         assertRefused("one of the last", accuse(overwritten));
         assertRefused("one of the last", accuse(oldest));

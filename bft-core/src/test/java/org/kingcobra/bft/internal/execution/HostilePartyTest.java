@@ -456,7 +456,7 @@ class HostilePartyTest {
         for (AuthorityCommands.Command hidden :
                 List.of(AuthorityCommands.transferTo(next), AuthorityCommands.changeParties(next, next, List.of()))) {
             assertRefused(
-                    "names the present parties",
+                    "does not list the current parties",
                     () -> group.client("delta")
                             .execute(AuthorityCommands.TAG, hidden.in(0))
                             .orThrow());
@@ -537,7 +537,7 @@ class HostilePartyTest {
                                 AuthorityCommands.add(1, key, "").runBy("delta")))
                 .in(0);
         assertRefused(
-                "only the own replicas",
+                "only the replicas of a party",
                 () -> group.client("delta")
                         .execute(AuthorityCommands.TAG, theft)
                         .orThrow());

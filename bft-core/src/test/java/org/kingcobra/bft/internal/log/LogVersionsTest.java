@@ -47,7 +47,9 @@ class LogVersionsTest extends LogScene {
         String message = assertThrows(GroupStartException.class, () -> ReplicaLog.open(storage, OLD))
                 .toString();
 
-        assertTrue(message.contains("format version 1 or older, found version 2 in log-"), message);
+        assertTrue(
+                message.matches(".* log-\\S+ has format version 2, and this replica reads version 1 or older.*"),
+                message);
         assertEquals(before, Maps.toMap(storage.files(), storage::read));
     }
 }

@@ -178,7 +178,7 @@ class TransportIT {
         sent.forEach(frame -> link.send(FrameKind.ORDERING, frame));
         await().until(() -> dialer.frames.equals(sent));
         listener.transport.route(Map.of());
-        dialer.awaitProblem("expected the key of another replica");
+        dialer.awaitProblem("does not belong to another replica");
     }
 
     @Test
@@ -222,7 +222,7 @@ class TransportIT {
         dialer.expect(side(), new Address("moved", stranger.address.port()));
         dialer.awaitProblem("cannot resolve moved");
         names.put("moved", InetAddress.getLoopbackAddress());
-        dialer.awaitProblem("found key " + stranger.identity.id().abbreviated());
+        dialer.awaitProblem("wrong key: " + stranger.identity.id().abbreviated());
     }
 
     @Test

@@ -170,7 +170,7 @@ class BackupsIT {
         Folders.delete(group.config.keyFolder());
 
         assertRefused(
-                "another group",
+                "a different group",
                 () -> Backups.recover(
                         folder.resolve("survivor"),
                         Backups.OldGroup.of(new ChronicleGroup(folder, 4).config, ChronicleGroup.AUTHORITY),

@@ -80,7 +80,7 @@ class BootFileTest {
 
         IOException refusal = assertThrows(IOException.class, () -> new BootFile(folder, other));
 
-        assertTrue(String.valueOf(refusal.getMessage()).contains("group.yaml names"), refusal::toString);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("group.yaml specifies"), refusal::toString);
     }
 
     @Test

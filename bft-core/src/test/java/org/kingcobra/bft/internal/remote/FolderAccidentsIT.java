@@ -311,7 +311,7 @@ class FolderAccidentsIT {
             try {
                 return Optional.of(running.join(id, ChronicleGroup.options(id)));
             } catch (GroupStartException e) {
-                assertTrue(String.valueOf(e.getMessage()).contains("name this replica's own folder"), e::toString);
+                assertTrue(String.valueOf(e.getMessage()).contains("specify this replica's own folder"), e::toString);
                 return Optional.empty();
             }
         }

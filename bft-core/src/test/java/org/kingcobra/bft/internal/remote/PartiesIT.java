@@ -286,7 +286,8 @@ class PartiesIT {
         Consent b = consent(honest, "b");
         Consent c = consent(Backups.rebuild(backup, old, parties, RULES, Registry.HONEST, IDS), "c");
 
-        assertRefused("d has consented to another state", () -> complete(honest, "a", a, b, consent(altered, "d")));
+        assertRefused(
+                "d has consented to a state that differs", () -> complete(honest, "a", a, b, consent(altered, "d")));
         assertRefused(
                 "needs the consents of 3", () -> complete(altered, "a", consent(altered, "c"), consent(altered, "d")));
         assertRefused("another group", () -> complete(honest, "a", a, b, consent(elsewhere, "c")));

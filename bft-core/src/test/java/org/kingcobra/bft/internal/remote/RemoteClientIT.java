@@ -203,7 +203,7 @@ class RemoteClientIT {
         try (client) {
             String message = assertThrows(NotSentException.class, () -> append(client, "unsent"))
                     .toString();
-            assertTrue(message.contains("expected 3 ready replicas"), message);
+            assertTrue(message.matches("(?s).*no quorum: [0-2] of 4 replicas .* and 3 are required.*"), message);
             assertThrows(NotSentException.class, client::awaitConnected);
             waiting = client.submitRead(Chronicle.TAG, ByteString.EMPTY);
         }
@@ -219,7 +219,7 @@ class RemoteClientIT {
                         ChronicleGroup.options(0),
                         "cannot listen",
                         ChronicleGroup.options(0).withData(other),
-                        "key of replica 0",
+                        "wrong key for replica 0",
                         ChronicleGroup.options(1))
                 .forEach((expected, options) -> {
                     String message = assertThrows(GroupStartException.class, () -> group.join(0, options))

@@ -96,7 +96,7 @@ class ChangedReleaseTest {
     @MethodSource("changes")
     void aReplayWithOtherWritesIsRefusedAndNamesOnlyTheChangedCommand(Handler handler) {
         replay(handler, 1);
-        assertRefused("store other values than before for Charge.", handler);
+        assertRefused("store different values than before for Charge.", handler);
     }
 
     @Test
@@ -109,7 +109,7 @@ class ChangedReleaseTest {
     @Test
     void aRewordedRefusalNamesItsCommand() {
         assertRefused(
-                "give other answers or events than before for Charge.",
+                "return different answers or events than before for Charge.",
                 (state, call, release) -> call.require(false, Rejected.CLOSED, "wording " + release));
     }
 

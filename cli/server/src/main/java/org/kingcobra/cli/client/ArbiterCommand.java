@@ -103,10 +103,9 @@ public final class ArbiterCommand implements Callable<Integer> {
         if (ExternalProgram.exists(judgeName)) {
             return new ProgramJudge(new ExternalProgram(List.of(judgeName), Duration.ofSeconds(judgeTimeoutSeconds)));
         } else if (new File(judgeName).isFile()) {
-            throw new UsageException(
-                    SafeText.line(
-                            "the judge " + judgeName
-                                    + " cannot be run: make it executable with chmod +x, and name it with its folder, such as ./judge.sh"));
+            throw new UsageException(SafeText.line("the judge " + judgeName
+                    + " cannot be run: make it executable with chmod +x, and specify its path, such"
+                    + " as ./judge.sh"));
         }
         try {
             return Class.forName(judgeName, true, ServiceOptions.loader(classPath))

@@ -114,7 +114,7 @@ public final class ClientCommand implements Callable<Integer> {
         }
         if (words.get(0).equals("await") || words.get(0).equals("sell")) {
             if (connection.signer == null) {
-                throw new UsageException("no key is given that signs " + words.get(0) + ": add --as NAME");
+                throw new UsageException("no signing key was specified for " + words.get(0) + ": add --as NAME");
             }
             return connection.connected(Set.of(), this::awaitOrSell);
         }
@@ -221,7 +221,9 @@ public final class ClientCommand implements Callable<Integer> {
     private int sell(Client client, List<String> arguments) {
         checkArgument(arguments.size() > 3, "wrong arguments: expected sell TYPE PRICE SECONDS PROGRAM...");
         checkArgument(
-                ExternalProgram.exists(arguments.get(3)), "cannot run %s: name an executable file", arguments.get(3));
+                ExternalProgram.exists(arguments.get(3)),
+                "cannot run %s: specify an executable file",
+                arguments.get(3));
         TypeId type = Interpreter.type(arguments);
         long price = Interpreter.number("a price", arguments.get(1), 0);
         Duration timeFrame = Duration.ofSeconds(Interpreter.number("a time frame in seconds", arguments.get(2), 1));
@@ -277,7 +279,7 @@ public final class ClientCommand implements Callable<Integer> {
             Verb verb = Verb.of(line);
             boolean needsKey = (verb.arguments(line).isEmpty() && verb == Verb.BALANCE) || !verb.isQuery();
             checkArgument(
-                    !needsKey || connection.signer != null, "%s needs a key that signs it: add --as NAME", verb.word());
+                    !needsKey || connection.signer != null, "%s requires a signing key: add --as NAME", verb.word());
             return verb;
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
@@ -298,7 +300,7 @@ public final class ClientCommand implements Callable<Integer> {
             case INVALID -> throw new UsageException(reply.text());
             case PENDING -> {
                 err.println("kingcobra: nothing has changed yet: " + reply.text()
-                        + ". The others use kingcobra govern approve NUMBER");
+                        + ". The other key holders approve it with kingcobra govern approve NUMBER");
                 yield ExitCode.APPROVALS_NEEDED;
             }
             case REFUSED, NOT_YET, FAILED -> {

@@ -106,7 +106,7 @@ final class ConnectionOptions {
                     client, identity, new AddressBook(config.keys().names()), allowed));
         } catch (ClientNotPermittedException e) {
             if (signer == null) {
-                throw new UsageException("the group serves only permitted keys: name one with --as");
+                throw new UsageException("the group serves only permitted keys: specify one with --as");
             }
             throw e;
         }

@@ -64,13 +64,13 @@ final class HttpOptions {
     /** Checks the options before anything starts. It is empty without {@code --http}. */
     Optional<HttpGateway.Builder> check(Map<String, String> environment) {
         if (listen == null) {
-            checkArgument(!isRelay, "expected --http with --relay");
+            checkArgument(!isRelay, "--relay requires --http");
             checkArgument(
                     services.isEmpty() && certificate == null && key == null,
-                    "expected --http with --http-services, --tls-cert or --tls-key");
+                    "--http-services, --tls-cert and --tls-key require --http");
             return Optional.empty();
         }
-        checkArgument((certificate == null) == (key == null), "expected --tls-cert and --tls-key together");
+        checkArgument((certificate == null) == (key == null), "--tls-cert and --tls-key must be used together");
         Address address = Address.parse(listen);
         HttpGateway.Builder gateway = HttpGateway.builder(address.host(), address.port())
                 .services(services)

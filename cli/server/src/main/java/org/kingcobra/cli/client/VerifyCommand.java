@@ -94,7 +94,7 @@ public final class VerifyCommand implements Callable<Integer> {
             GroupConfig next = GroupConfig.load(file);
             reason = next.succession()
                     .map(proof -> proof.reasonAgainst(trusted))
-                    .orElse(Optional.of("it succeeds no group"));
+                    .orElse(Optional.of("it is not the successor of any group"));
             if (reason.isEmpty()) {
                 Succession proof = next.succession().orElseThrow();
                 out.print("VALID: group " + next.genesis().groupId().abbreviated() + " succeeds group "

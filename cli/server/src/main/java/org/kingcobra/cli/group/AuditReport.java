@@ -39,7 +39,8 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
         if (audit.forks().isEmpty()) {
             lines.add(
                     audit.comparedBatches() == 0
-                            ? "Nothing was compared, because no two folders hold the same batch. Name the folders of several replicas."
+                            ? "Nothing was compared, because no two folders hold the same batch. Specify"
+                                    + " the folders of several replicas."
                             : "No fork is proven in the " + audit.comparedBatches()
                                     + " batches that at least two folders hold.");
         }
@@ -60,7 +61,7 @@ record AuditReport(ForkAudit audit, Map<ClientId, Path> proofs) {
                             ? "known from a leader change only"
                             : "held by " + Joiner.on(", ").join(branch.folders())));
         }
-        lines.add("That takes at least " + fork.faultyAtLeast() + " faulty replicas.");
+        lines.add("A fork requires at least " + fork.faultyAtLeast() + " faulty replicas.");
         return lines;
     }
 

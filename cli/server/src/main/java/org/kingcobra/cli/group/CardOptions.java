@@ -36,7 +36,8 @@ final class CardOptions {
             checkArgument(threshold.isEmpty(), "--threshold needs --cards");
             return Optional.empty();
         }
-        checkArgument(!target.namesReplicas(), "the cards name the replicas: leave out --replicas, --hosts and --port");
+        checkArgument(
+                !target.namesReplicas(), "the cards define the replicas: leave out --replicas, --hosts and --port");
         List<PartyCard> cards = new ArrayList<>();
         for (Path file : files) {
             cards.add(PartyCard.read(file));

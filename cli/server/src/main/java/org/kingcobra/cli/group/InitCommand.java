@@ -100,7 +100,7 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     private int found(Consortium parties, Map<String, String> all) throws IOException {
-        checkArgument(standbys == 0, "the cards name the standbys: see kingcobra party --standby");
+        checkArgument(standbys == 0, "the cards define the standbys: see kingcobra party --standby");
         Path file = target.folder.resolve(GroupConfig.FILE_NAME);
         checkArgument(
                 !Files.exists(file), "%s exists: delete it if its group has never run, or choose another folder", file);

@@ -187,7 +187,7 @@ public final class ReplicaCommand implements Callable<Integer> {
         String name = key.orElse(KeyFolder.REPLICA);
         checkArgument(
                 config.keys().has(name),
-                "there is no %s: name the replica with --id, or its key with --key",
+                "there is no %s: specify the replica with --id, or its key with --key",
                 config.keyFile(name));
         ClientId own = config.identity(name).id();
         // A replica that has just handed over still serves its peers, and may have to start again.
@@ -195,7 +195,8 @@ public final class ReplicaCommand implements Callable<Integer> {
                 config.chain().lastWith(own).map(last -> last.replicaIdOf(own)).orElse(-1);
         checkArgument(
                 found >= 0,
-                "no replica in group.yaml has the key %s: run kingcobra govern refresh, or name another with --key",
+                "no replica in group.yaml has the key %s: run kingcobra govern refresh, or specify"
+                        + " another key with --key",
                 config.keyFile(name));
         return found;
     }

@@ -45,7 +45,7 @@ public final class SchemaCommand implements Callable<Integer> {
         }
         ApiSchema schema = Services.schema(services.named(), version);
         if (schema.entries().isEmpty()) {
-            throw new UsageException("nothing to print: name a typed service with a command, a query or an event");
+            throw new UsageException("nothing to print: specify a typed service with a command, a query or an event");
         }
         spec.commandLine().getOut().print(GroupFileOptions.checked(() -> ProtoFile.print(schema, packageName)));
         return ExitCode.OK;

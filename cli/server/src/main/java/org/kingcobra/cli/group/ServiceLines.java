@@ -68,8 +68,8 @@ final class ServiceLines {
 
     private static String inForce(Map<Integer, ServiceStatus> reports, int version) {
         return version == 0
-                ? "not in force yet"
-                : "version " + version + " in force since batch "
+                ? "not active yet"
+                : "version " + version + " active since batch "
                         + mostReported(
                                 Maps.filterValues(reports, each -> each.versionInForce() == version),
                                 ServiceStatus::sinceSequence);

@@ -36,7 +36,8 @@ final class StatusAdvice {
                 remedy(health).ifPresent(remedy -> findings.add(name(ids) + ": " + remedy));
             }
         }
-        List<Integer> foreign = ids(replicaId -> replicaId.problem().contains("expected a certificate of group"));
+        List<Integer> foreign =
+                ids(replicaId -> replicaId.problem().contains("the TLS certificate belongs to a different group"));
         if (!foreign.isEmpty()) {
             findings.add(
                     name(foreign)
@@ -44,25 +45,25 @@ final class StatusAdvice {
         }
         List<Integer> down = ids(replicaId -> replicaId.health().isEmpty() && !foreign.contains(replicaId.id()));
         if (!down.isEmpty()) {
-            findings.add(name(down)
-                    + ": no answer. Read its log first: a replica also stops to keep its files from a fork. Then "
-                    + "start the process again. If it runs, check the network, or raise --timeout-ms.");
+            findings.add(
+                    name(down) + ": no answer. Read its log first: the replica may have stopped on purpose, to protect"
+                            + " its files from a fork. Then start the process again. If it runs, check the network,"
+                            + " or raise --timeout-ms.");
         }
         status.replicas()
-                .forEach(
-                        replicaId -> replicaId
-                                .report()
-                                .filter(report -> report.damagedFiles() > 0)
-                                .ifPresent(
-                                        report -> hints.add(
-                                                "replica " + replicaId.id() + ": damaged files found since its start: "
-                                                        + report.damagedFiles()
-                                                        + ". Its log names them. Check its disk, unless it was started on a copy of its folder.")));
+                .forEach(replicaId -> replicaId
+                        .report()
+                        .filter(report -> report.damagedFiles() > 0)
+                        .ifPresent(report ->
+                                hints.add("replica " + replicaId.id() + ": damaged files found since its start: "
+                                        + report.damagedFiles() + ". Its log lists them. Check its disk, unless it was"
+                                        + " started on a copy of its folder.")));
         status.replicas().forEach(this::historyHole);
         if (historyId.isEmpty() && findings.isEmpty()) {
             status.historyId()
                     .ifPresent(agreed -> hints.add("Add the line 'history: " + agreed
-                            + "' to each group.yaml. Replicas on empty folders then never begin a second history."));
+                            + "' to each group.yaml. This prevents replicas with empty folders from starting a"
+                            + " second history."));
         }
     }
 
@@ -71,7 +72,7 @@ final class StatusAdvice {
                 .filter(report -> report.historyMissingBatches() > 0)
                 .ifPresent(report -> hints.add("replica " + member.id() + ": batches missing from its history: "
                         + report.historyMissingBatches()
-                        + ". It asks its peers for them. If this lasts, see docs/how-to/audit-the-history.md."));
+                        + ". It asks its peers for them. If this persists, see docs/how-to/audit-the-history.md."));
     }
 
     /** Whether something is wrong now. */
@@ -141,9 +142,9 @@ final class StatusAdvice {
             }
             wanted.ifPresent(historyId -> parts.add("group.yaml names " + historyId.abbreviated()));
             findings.add("The group has more than one history: " + String.join("; ", parts)
-                    + ". Replicas have started on empty folders,"
-                    + " and the larger part need not be the true one. Stop the clients, and find out which folders are the true ones."
-                    + " Start the replicas on those, or run 'kingcobra recover' on one of them.");
+                    + ". Replicas have started on empty folders, and the majority may have the wrong history. Stop"
+                    + " the clients, and find out which folders are the correct ones. Start the replicas on those,"
+                    + " or run 'kingcobra recover' on one of them.");
         }
     }
 
@@ -160,7 +161,8 @@ final class StatusAdvice {
                     case SLOW_DISK ->
                         "the disk of its log or history is slow or hangs, so it does not lead. Check that disk, or replace it.";
                     case DISK_FULL ->
-                        "the disk is full, or its history cannot be written. Its log names the cause. Free some space; voting then resumes automatically.";
+                        "the disk is full, or its history cannot be written. Its log reports the cause."
+                                + " Free some space; voting then resumes automatically.";
                     case DIVERGED ->
                         "the state differs from a quorum's, and is being replaced. See " + Split.PAGE + ".";
                     case SPLIT ->
@@ -169,7 +171,8 @@ final class StatusAdvice {
                                 : "the results differ from those of more than f peers. Follow " + Split.PAGE + ".";
                     case CLOCK_AHEAD ->
                         "the clock is far ahead of agreed time. Correct it, or start with --confirm-date if the group was stopped that long.";
-                    case NO_QUORUM -> "no quorum was heard for five seconds. Start the others, or repair the network.";
+                    case NO_QUORUM ->
+                        "no quorum was reachable for five seconds. Start the others, or repair the network.";
                     case LAGGING ->
                         "behind the others. Wait; if this persists, check CPU, disk and links."
                                 + " In a new group, look in the logs for a service or setting that differs.";

@@ -223,7 +223,8 @@ public final class StatusCommand implements Callable<Integer> {
             }
             return Optional.of(record);
         } catch (ClientNotPermittedException e) {
-            notes.add("Convictions are not shown, because the group serves only listed clients: name a key with --as.");
+            notes.add("Convictions are not shown, because the group serves only listed clients: specify a key with"
+                    + " --as.");
         } catch (ClientException | RefusedException e) {
             notes.add("Convictions are not shown, because they could not be read: " + e.getMessage());
         }

@@ -71,7 +71,7 @@ final class StatusDetections {
             if (!witnesses.isEmpty() && !convicted.contains(accused.id())) {
                 String reason =
                         "replicas " + witnesses + " have seen replica " + accused.id() + " misbehave since their start";
-                lines.accept("Testimony: " + reason + ". That proves nothing. Their logs have the details.");
+                lines.accept("Testimony: " + reason + ". This is not proof. Their logs have the details.");
                 detections.add(new Detection(
                         "distrusted_replica", accused.key().toHex(), "replica " + accused.id(), "testimony", reason));
             }

@@ -47,7 +47,8 @@ final class StorageLines {
                 historyDisks.add("replica " + replicaId + " " + describe(usage));
                 if (usage.percent() >= HISTORY_PERCENT) {
                     advice.add("replica " + replicaId + ": its history disk is " + usage.percent()
-                            + " % full, and a full one stops its votes. Enlarge it, or set --history-max-size.");
+                            + " % full, and the replica stops voting when it is full. Enlarge it, or set"
+                            + " --history-max-size.");
                 }
                 return;
             } else if (!name.equals(ReplicaMetrics.FILE_SYSTEM)) {
@@ -69,7 +70,8 @@ final class StorageLines {
                 services.add(name + " " + describe(median));
                 if (median.percent() >= SERVICE_PERCENT) {
                     advice.add(name + ": " + median.percent()
-                            + " % full, and one client alone gets about half. See docs/explanation/state-on-disk.md.");
+                            + " % full, and a single client can use only about half of the capacity. See"
+                            + " docs/explanation/state-on-disk.md.");
                 }
             }
         });

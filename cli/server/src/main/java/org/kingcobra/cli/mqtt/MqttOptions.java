@@ -102,7 +102,7 @@ public final class MqttOptions {
      */
     public Optional<Starter> check(Map<String, String> environment) {
         List<ChannelRoutes> routes = ChannelRoutes.parse(channels, sensors, holds);
-        checkArgument((certificate == null) == (key == null), "expected --mqtt-cert and --mqtt-key together");
+        checkArgument((certificate == null) == (key == null), "--mqtt-cert and --mqtt-key must be used together");
         if (url == null) {
             checkArgument(
                     routes.isEmpty() && !needsTls() && clientIds == null,

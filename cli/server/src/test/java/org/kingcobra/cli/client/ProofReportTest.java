@@ -257,7 +257,7 @@ class ProofReportTest {
         assertFalse(report(checked, bank).contains("WARNING"));
         assertSays(report(checked, shifted), "type of the request differs");
         Receipt<?> bare = bob.receipt(NamedRequest.TAG, new NamedRequest(wire.name(), body).encode());
-        assertSays(report(bare, shifted), "WARNING: the sender has not named its types");
+        assertSays(report(bare, shifted), "WARNING: the sender has not identified its types");
         assertSays(explained(bare, shifted).json(), "\"typesUnchecked\":true");
     }
 

@@ -152,7 +152,7 @@ class FindForkCommandIT {
         CommandRun run = CommandRun.of("find-fork", at("with-2/replica-2"), at("with-2/replica-2"));
         assertEquals(ExitCode.USAGE, run.status());
         assertTrue(run.out().contains("Nothing was compared"), run::out);
-        assertTrue(CommandRun.of("find-fork", at("nowhere")).err().contains("is no folder"));
+        assertTrue(CommandRun.of("find-fork", at("nowhere")).err().contains("is not a folder"));
     }
 
     @Test

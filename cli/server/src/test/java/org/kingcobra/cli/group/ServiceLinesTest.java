@@ -24,8 +24,8 @@ class ServiceLinesTest {
         assertEquals(
                 List.of(
                         "service versions, at every replica that answered: ledger 1",
-                        "service billing: not in force yet; replica 0 runs 1, 1 runs 1, 2 runs none; version 1 waits for replicas 2, 3 (upgrade them, or see 'govern upgrade')",
-                        "service shop: version 1 in force since batch 2; replica 0 runs 1-2, 1 runs 1-2, 2 runs 1; version 2 waits for replicas 2, 3 (upgrade them, or see 'govern upgrade')"),
+                        "service billing: not active yet; replica 0 runs 1, 1 runs 1, 2 runs none; version 1 waits for replicas 2, 3 (upgrade them, or see 'govern upgrade')",
+                        "service shop: version 1 active since batch 2; replica 0 runs 1-2, 1 runs 1-2, 2 runs 1; version 2 waits for replicas 2, 3 (upgrade them, or see 'govern upgrade')"),
                 lines(Map.of(0, upgraded, 1, upgraded, 2, List.of(LEDGER, OLD_SHOP), 3, List.of())));
     }
 
@@ -40,7 +40,7 @@ class ServiceLinesTest {
                 2,
                 List.of(OLD_SHOP)));
         assertEquals(
-                "service shop: version 1 in force since batch 2; replica 0 runs 9, 1 runs 1, 2 runs 1", lines.get(0));
+                "service shop: version 1 active since batch 2; replica 0 runs 9, 1 runs 1, 2 runs 1", lines.get(0));
         assertEquals(2, lines.size());
     }
 }

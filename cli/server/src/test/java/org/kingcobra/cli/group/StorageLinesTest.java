@@ -34,7 +34,7 @@ class StorageLinesTest {
                         "stored: orders 50 % of 8 GiB",
                         "disks: replica 3 90 % of 10 GiB",
                         "replica 3: its disk is 90 % full. Enlarge it.",
-                        "orders: 50 % full, and one client alone gets about half. See docs/explanation/state-on-disk.md."),
+                        "orders: 50 % full, and a single client can use only about half of the capacity. See docs/explanation/state-on-disk.md."),
                 StorageLines.of(reports));
     }
 
@@ -46,7 +46,7 @@ class StorageLinesTest {
         assertEquals(
                 List.of(
                         "history disks: replica 2 80 % of 10 GiB",
-                        "replica 2: its history disk is 80 % full, and a full one stops its votes. Enlarge it, or set --history-max-size."),
+                        "replica 2: its history disk is 80 % full, and the replica stops voting when it is full. Enlarge it, or set --history-max-size."),
                 StorageLines.of(byReplica));
     }
 }

@@ -45,7 +45,7 @@ final class DemoText {
                 "delay in rounds"));
         report.score().offences().forEach(row -> lines.add(row(row)));
         lines.add(errors(population, report.score()));
-        lines.add(report.score().named() + " of " + population.corrupt() + " corrupt members are named.");
+        lines.add(report.score().named() + " of " + population.corrupt() + " corrupt members are identified.");
         if (!strategies.isEmpty()) {
             lines.add("");
             lines.add(String.format(

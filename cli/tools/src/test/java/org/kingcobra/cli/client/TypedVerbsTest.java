@@ -212,7 +212,8 @@ class TypedVerbsTest {
                         "  .google.protobuf.Duration time = 3;",
                         ">> >>"),
                 run.lines());
-        assertRefused("name its jars or folders with --class-path", "--service", "shop.Inventory", "--class-path", ".");
+        assertRefused(
+                "specify its jars or folders with --class-path", "--service", "shop.Inventory", "--class-path", ".");
         assertRefused("nowhere.jar cannot be read", "--service", "shop.Inventory", "--class-path", "nowhere.jar");
         assertRefused("constructor takes a Definition", "--service", "java.lang.String");
         assertRefused("Tagged.tags has the type java.util.HashSet", "--service", Unordered.class.getName());

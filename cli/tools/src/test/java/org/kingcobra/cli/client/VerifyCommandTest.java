@@ -297,7 +297,7 @@ class VerifyCommandTest {
         assertSays(ExitCode.OK, "sent the query", verify(file));
         config.withHistory(Digest.ZERO).save(folder.resolve("other.yaml"));
         assertSays(ExitCode.FOUND_WRONG, "group.yaml accepts only", verify("other.yaml"));
-        assertSays(ExitCode.FOUND_WRONG, "REFUSED: it is damaged or cut short", verify(file.substring(0, 500)));
+        assertSays(ExitCode.FOUND_WRONG, "REFUSED: it is damaged or truncated", verify(file.substring(0, 500)));
         assertSays(
                 ExitCode.FOUND_WRONG,
                 "\"valid\":false,\"reason\":\"it does not begin",

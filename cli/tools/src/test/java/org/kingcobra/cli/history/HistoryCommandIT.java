@@ -582,7 +582,7 @@ class HistoryCommandIT {
                 .orElseThrow()
                 .toString();
         assertTrue(history(ExitCode.OK, "lost.yaml", "--to-batch", "1").stream()
-                .anyMatch(line -> line.contains("names no history") && line.contains(id)));
+                .anyMatch(line -> line.contains("specifies no history") && line.contains(id)));
     }
 
     private void assertUnfit(String expected, GroupConfig trusted, Mount books) {
@@ -598,8 +598,8 @@ class HistoryCommandIT {
                 config,
                 Services.mount(service -> new Books(service, 1, "")));
         Mount otherState = Services.mount(service -> new Books(service, 0, "!"));
-        assertUnfit("another state than the group has signed", lost, otherState);
-        assertUnfit("another state than the recovery", config, otherState);
+        assertUnfit("differs from the one that the group signed", lost, otherState);
+        assertUnfit("differs from the recovered state", config, otherState);
         assertUnfit("runs only version 2", config, BOOKS.withVersions(2, 2));
     }
 
