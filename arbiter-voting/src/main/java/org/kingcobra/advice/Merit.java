@@ -211,7 +211,7 @@ public final class Merit<M> {
         return List.copyOf(scores);
     }
 
-    /** The score of one member with its cuts. A stranger has the merit 1/2 and empty cuts. */
+    /** The score of one member with its cuts. An unknown member has the merit 1/2 and empty cuts. */
     public Explanation<M> explain(M member) {
         int index = indexOf(member);
         if (index < 0) {

@@ -105,7 +105,7 @@ public final class CourtCommands {
         }
     }
 
-    /** The buyer reveals its nonce, and the panel is drawn. */
+    /** The buyer reveals its nonce, and the panel is selected. */
     public record RevealNonce(long caseNumber, Digest nonce) implements Command<Done> {}
 
     /**

@@ -31,10 +31,10 @@ import org.kingcobra.bft.service.Invocation;
  * @param suspension how long a client is suspended after a proof or an alarm; at most a year
  */
 public record Offence(String name, Cusum test, Duration suspension) {
-    /** The threshold of the usual test: at most one false alarm in about a million observations. */
+    /** The threshold of the default test: at most one false alarm in about a million observations. */
     static final int THRESHOLD_BITS = 20;
 
-    /** The share of bad observations that the usual test is tuned to find. */
+    /** The share of bad observations that the default test is tuned to find. */
     static final Rational CHEATING = Rational.of(1, 4);
 
     private static final Cusum USUAL_TEST = Cusum.of(Rational.of(1, 50), CHEATING, THRESHOLD_BITS);
@@ -62,8 +62,8 @@ public record Offence(String name, Cusum test, Duration suspension) {
     }
 
     /**
-     * The same offence with another test. Its p0 must bound an honest key's chance of a bad observation, given any
-     * history.
+     * The same offence with another test. Its p0 must bound the probability of a bad observation for an honest key,
+     * given any history.
      */
     public Offence withTest(Cusum other) {
         return new Offence(name, other, suspension);

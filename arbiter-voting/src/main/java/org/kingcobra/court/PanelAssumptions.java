@@ -43,8 +43,8 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     }
 
     /**
-     * The exact chance that a majority of the seats votes wrongly. The corrupt seats are hypergeometric, and the wrong
-     * honest votes are binomial.
+     * The exact probability that a majority of the seats votes wrongly. The corrupt seats are hypergeometric, and the
+     * wrong honest votes are binomial.
      *
      * @throws IllegalArgumentException unless the seats are from 0 to the size of the roll
      */
@@ -65,7 +65,7 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
                         .multiply(BigInteger.valueOf(MILLE).pow(seats)));
     }
 
-    /** The chance of at least this many wrong honest votes, times 1,000 to the power of the honest votes. */
+    /** The probability of at least this many wrong honest votes, times 1,000 to the power of the honest votes. */
     private BigInteger weightOfAtLeast(int wrong, int honest) {
         BigInteger sum = BigInteger.ZERO;
         BigInteger term = BigInteger.valueOf(MILLE - honestErrorPermille).pow(honest);

@@ -34,7 +34,7 @@ final class Scores {
             this(key, offence, Optional.empty(), Optional.empty());
         }
 
-        /** The event whose chance the test's premise bounds. */
+        /** The event whose probability the test's premise bounds. */
         String honestFault() {
             if (type.isEmpty()) {
                 return CourtReason.HONEST_KEY_FAILS.with();

@@ -72,7 +72,7 @@ public record Verdict(
 
         private static final int POINTS_MAX = 1_000;
 
-        /** The premise names the highest chance p for which p 2^(up/16) + (1 - p) 2^(down/16) is at most 1. */
+        /** The premise names the highest probability p for which p 2^(up/16) + (1 - p) 2^(down/16) is at most 1. */
         static Alarm of(Cusum test, String observed, String honestFault) {
             BigDecimal up = POINT.pow(Math.min(test.up(), POINTS_MAX), MathContext.DECIMAL64);
             BigDecimal down = POINT.pow(Math.max(test.down(), -POINTS_MAX), MathContext.DECIMAL64);

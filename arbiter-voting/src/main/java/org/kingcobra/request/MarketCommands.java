@@ -68,7 +68,7 @@ public final class MarketCommands {
             lossMax.ifPresent(MarketArguments::loss);
         }
 
-        /** Offers with the usual warranty, and without a limit on the loss. */
+        /** Offers with the default warranty, and without a limit on the loss. */
         public RegisterOffer(TypeId type, String name, long price, long timeFrameMicros, Optional<Digest> schema) {
             this(type, name, price, timeFrameMicros, schema, Optional.empty(), Optional.empty());
         }
@@ -114,7 +114,7 @@ public final class MarketCommands {
             timeFrame.map(TimeUnit.MICROSECONDS::convert).ifPresent(MarketArguments::timeFrame);
         }
 
-        /** Orders on the usual terms. */
+        /** Orders on the default terms. */
         public Buy(TypeId type, long priceMax, String text, Optional<ClientId> seller, Optional<Duration> timeFrame) {
             this(type, priceMax, text, seller, timeFrame, Optional.empty());
         }

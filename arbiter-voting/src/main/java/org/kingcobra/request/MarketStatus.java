@@ -70,7 +70,7 @@ public enum MarketStatus {
     QUEUE_FULL,
     /** No item is ready to be claimed. */
     QUEUE_EMPTY,
-    /** The item was never claimed, was acknowledged, or its lease has lapsed. */
+    /** The item was never claimed, was acknowledged, or its lease has expired. */
     ITEM_NOT_CLAIMED,
     NOT_THE_CLAIMANT,
     LEASE_LAPSED,

@@ -24,7 +24,7 @@ public record OrderTerms(Optional<Digest> schema, Optional<TypeTerms> typeTerms,
         warrantyPercent.ifPresent(MarketArguments::warranty);
     }
 
-    /** Expects these terms of a type without a schema, and the usual warranty. */
+    /** Expects these terms of a type without a schema, and the default warranty. */
     public static OrderTerms of(TypeTerms seen) {
         return new OrderTerms(Optional.empty(), Optional.of(seen), Optional.empty());
     }

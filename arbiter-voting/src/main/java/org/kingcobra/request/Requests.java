@@ -146,9 +146,9 @@ final class Requests {
     }
 
     /**
-     * The refusal of an old id names the boot epoch before the latest acceptable one, not that of the floor. Strangers share
-     * the floor, and could raise it above each new boot before its first request arrives. Nobody has an id of a later boot
-     * than the latest, and the floor reaches that only after a week.
+     * The refusal of an old id names the boot epoch before the latest acceptable one, not that of the floor. Unknown
+     * buyers share the floor, and could raise it above each new boot before its first request arrives. Nobody has an id
+     * of a later boot than the latest, and the floor reaches that only after a week.
      */
     private void requireNew(RequestId id, Invocation call) {
         long latestMillis = (call.nowMicros() + MarketLimits.BOOT_AHEAD_MICROS_MAX) / MICROS_PER_MILLI;

@@ -131,7 +131,10 @@ class MeritOnRatingsTest {
                 .collect(Collectors.toMap(Score::member, Score::merit));
     }
 
-    /** The chance that a later positive rating goes to a trader with a higher score than a later negative one. Ties count half. */
+    /**
+     * The probability that a later positive rating goes to a trader with a higher score than a later negative one. Ties
+     * count half.
+     */
     private double auc(String name, Map<String, Double> scores) {
         double[] praised = scoresOf(scores, one -> one.rating() > 0);
         double[] blamed = scoresOf(scores, one -> one.rating() < 0);

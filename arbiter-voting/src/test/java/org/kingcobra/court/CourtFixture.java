@@ -77,7 +77,7 @@ final class CourtFixture {
         this(judges, Court::mount, more);
     }
 
-    /** @param court mounts the court, given the usual rules */
+    /** @param court mounts the court, given the default rules */
     CourtFixture(List<Judge> judges, Function<CourtRules, Mount> court, Mount... more) {
         ClientId authorityKey = key("authority");
         List<ClientId> roll = IntStream.range(0, judges.size())

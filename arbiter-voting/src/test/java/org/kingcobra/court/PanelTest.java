@@ -29,7 +29,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Rational;
 
-/** The lot, and the stated error of a panel against drawn and real votes. */
+/** The lot, and the stated error of a panel against random and real votes. */
 class PanelTest {
     private static List<ClientId> roll(int size) {
         return IntStream.range(0, size)

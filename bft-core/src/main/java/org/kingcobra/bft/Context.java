@@ -80,7 +80,9 @@ public interface Context {
         return forward(NamedRequest.TAG, request);
     }
 
-    /** The version in force of the typed service that handles requests of this name, in which {@link #call} encodes them. */
+    /**
+     * The active version of the typed service that handles requests of this name, in which {@link #call} encodes them.
+     */
     default int versionFor(String requestName) {
         return RecordCodec.NEWEST;
     }

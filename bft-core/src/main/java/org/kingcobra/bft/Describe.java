@@ -8,7 +8,7 @@ import org.kingcobra.bft.schema.Namespace;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * The query by which a group describes its typed services, each at its version in force. {@link #ask} sends it.
+ * The query by which a group describes its typed services, each at its active version. {@link #ask} sends it.
  *
  * <p>Replicas answer it only as an unordered read, and refuse an ordered one as {@link CoreStatus#UNKNOWN_REQUEST}. So
  * the encoding of a schema is no part of the state.

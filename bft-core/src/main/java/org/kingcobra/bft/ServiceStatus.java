@@ -7,9 +7,10 @@ import java.util.List;
  *
  * @param oldestVersion the oldest version that this replica's code can run
  * @param newestVersion the newest one
- * @param versionInForce the version that the group runs; 0 while the group has not put the service in force
+ * @param versionInForce the version that the group runs; 0 while the group has not activated the service
  * @param sinceSequence the first batch under that version; 0 if there is none
- * @param awaitedVoters the voters that have not announced {@code newestVersion}, ascending; empty if it is in force
+ * @param awaitedVoters the voters that have not announced {@code newestVersion}, ascending; empty if that version is
+ *     active
  */
 public record ServiceStatus(
         int tag,

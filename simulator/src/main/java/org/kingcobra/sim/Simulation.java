@@ -46,7 +46,7 @@ public final class Simulation {
     private Simulation() {}
 
     /**
-     * Draws the scenario of a seed, with a drawn workload.
+     * Draws the scenario of a seed, with a random workload.
      *
      * @throws IllegalArgumentException if the number of replicas is out of range
      */
@@ -125,8 +125,8 @@ public final class Simulation {
         long clockMicros = random.pick(List.of(0L, 0L, 0L, 0L, rarely, rarely / 2));
         long often = swarm.healAtMicros() / READINGS_WHERE_TIME_IS_NEEDED;
         long periodMicros = workload.needsTime() ? often : clockMicros;
-        // A drawn batch may hold a single reading. Where time is needed, clocks may run so fast that each reading ends
-        // the life of all envelopes in flight, so an operation must also fit between the readings of two replicas.
+        // A random batch may hold a single reading. Where time is needed, clocks may run so fast that each reading ends
+        // the lifetime of all envelopes in flight, so an operation must also fit between the readings of two replicas.
         long leastMicros = ROUND_TRIPS_PER_READING
                 * geography.roundTripMicrosMax()
                 * swarm.replicas()

@@ -4,7 +4,9 @@ package org.kingcobra.bench.compare;
 public enum Traffic {
     /** Each client waits for its answer before it sends again. */
     CLOSED,
-    /** As {@link #CLOSED}, from one change of the leader to the next. A group without terms runs for the usual time. */
+    /**
+     * As {@link #CLOSED}, from one change of the leader to the next. A group without terms runs for the normal time.
+     */
     TERM,
     /** As {@link #TERM}, until each replica has led once. */
     ROTATION,

@@ -6,7 +6,7 @@ import org.kingcobra.fusion.FusionParameters;
 import org.kingcobra.fusion.FusionResult.Outcome;
 import org.kingcobra.fusion.FusionScratch;
 
-/** Rounds of noisy readings with tau faulty sensors. They are drawn from a fixed seed and fused in turn. */
+/** Rounds of noisy readings with tau faulty sensors. They are generated from a fixed seed and fused in turn. */
 public final class FusionRounds {
     private static final int ROUNDS = 64; // a power of two, and more than a branch predictor can memorize
     private static final int SEED = 1996;

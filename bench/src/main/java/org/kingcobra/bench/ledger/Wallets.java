@@ -6,7 +6,7 @@ import org.kingcobra.bft.Client;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * A few people that hand each other coins. A coin is drawn at random from its holder's wallet and goes to a random
+ * A few people that hand each other coins. A coin is chosen at random from its holder's wallet and goes to a random
  * receiver. It can move again when the ledger has answered, signed by its new holder.
  */
 public final class Wallets {

@@ -11,9 +11,9 @@ import java.math.BigInteger;
  * <p>The record holds the test's constants, and the caller keeps one {@code int} score for each subject. A score starts
  * at 0 and counts sixteenths of a bit of evidence. The arithmetic is exact, so replicated code may use it.
  *
- * <p>Suppose that an honest observation is bad with a chance of at most p0, given any history. Then n observations
- * raise a false alarm with a chance of at most n / 2^thresholdBits, however often the score is checked. Faults that
- * come in runs break this assumption.
+ * <p>Suppose that an honest observation is bad with a probability of at most p0, given any history. Then n observations
+ * raise a false alarm with a probability of at most n / 2^thresholdBits, however often the score is checked. Faults
+ * that come in runs break this assumption.
  *
  * @param up sixteenths of a bit that a bad observation adds; positive
  * @param down sixteenths of a bit that a good observation adds; negative
@@ -40,9 +40,10 @@ public record Cusum(int up, int down, int thresholdBits) {
     }
 
     /**
-     * The test of the rate p0 against the rate p1. Both log-likelihood ratios are rounded down, which favours the subject.
+     * The test of the rate p0 against the rate p1. Both log-likelihood ratios are rounded down, which favours the
+     * subject.
      *
-     * @param p0 the highest chance that an honest observation is bad
+     * @param p0 the highest probability that an honest observation is bad
      * @param p1 the rate that the test finds fastest
      * @throws IllegalArgumentException unless 0 &lt; p0 &lt; p1 &lt; 1, and p1 / p0 is at least 2^(1/16), about 1.045
      */
@@ -88,7 +89,8 @@ public record Cusum(int up, int down, int thresholdBits) {
     }
 
     /**
-     * An upper bound on the chance of a false alarm, from 0 to 1, for display. Replicated state must not depend on it.
+     * An upper bound on the probability of a false alarm, from 0 to 1, for display. Replicated state must not depend on
+     * it.
      *
      * @param observations how many the subject has had; not negative
      * @throws IllegalArgumentException if the number is negative

@@ -85,7 +85,7 @@ final class Fingerprints {
         return sent;
     }
 
-    /** A newer client's type has once been the one in force. An older client's type is one that was in force earlier. */
+    /** A newer client's type has once been the active one. An older client's type is one that was active earlier. */
     boolean fits(ByteString clients, int version) {
         if (clients.isEmpty() || (version >= versions.last() && clients.equals(sent))) {
             return true;

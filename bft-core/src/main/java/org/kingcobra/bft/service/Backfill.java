@@ -18,8 +18,9 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.ReplicatedCell;
 
 /**
- * Writes the old entries of one map again, once a version with a migration or a new index is in force. It passes over the
- * keys in order, a bounded part in each clock reading. Each entry records the version that wrote it, so none is migrated twice.
+ * Writes the old entries of one map again, once a version with a migration or a new index is active. It passes over the
+ * keys in order, a bounded part in each clock reading. Each entry records the version that wrote it, so none is
+ * migrated twice.
  */
 final class Backfill<K, V> {
     /**
@@ -72,7 +73,7 @@ final class Backfill<K, V> {
         return requireNonNullElse(versions.floor(version()), 0);
     }
 
-    /** Only a new version can mend a function, so each one tries the failed entries again. */
+    /** Only a new version can fix a function, so each one tries the failed entries again. */
     private int wanted() {
         return progress.get().failedIn() > 0 ? version() : newestChange();
     }

@@ -77,7 +77,7 @@ public final class LeasedMap<K, V> {
         entries.put(key, value);
     }
 
-    /** Notes that an entry is in use, which keeps it from lapsing. Nothing happens if there is none. */
+    /** Notes that an entry is in use, which keeps it from expiring. Nothing happens if there is none. */
     public void use(K key, Invocation call) {
         SortKey sortKey = entries.sortKey(key);
         if (leases.owner(sortKey).isPresent()) {
@@ -116,7 +116,7 @@ public final class LeasedMap<K, V> {
         return entries;
     }
 
-    /** The entry that has been unused for longest, if it has lapsed. */
+    /** The entry that has been unused for longest, if it has expired. */
     Optional<K> nextLapsed(long nowMicros, Context reading) {
         return leases.lapsed(nowMicros, 1).stream()
                 .findFirst()

@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.ClientId;
 
 /**
  * Leases on things that clients ask a service to keep, such as topics, queues or channels. Each lease has an owner, and
- * lapses when it is unused for too long.
+ * expires when it is unused for too long.
  *
  * <p>When all leases are taken, a newcomer displaces a lease whose owner has less stake per lease than the newcomer
  * will have. The owner with the least yields first, and among equals the newest lease.
@@ -38,7 +38,7 @@ public final class Leases<K extends Comparable<K>> {
      *
      * @param places the most leases in all
      * @param placesPerOwner the most leases of one owner
-     * @param idleMicros the agreed time after which an unused lease lapses; {@link Long#MAX_VALUE} for never
+     * @param idleMicros the agreed time after which an unused lease expires; {@link Long#MAX_VALUE} for never
      * @param graceMicros the agreed time for which an unused lease is safe from owners with equal stake
      */
     public record Terms(int places, int placesPerOwner, long idleMicros, long graceMicros) {
@@ -284,7 +284,7 @@ public final class Leases<K extends Comparable<K>> {
     }
 
     /**
-     * At most {@code most} lapsed leases, longest unused first. The caller removes their data and closes them. A lease
+     * At most {@code most} expired leases, longest unused first. The caller removes their data and closes them. A lease
      * that was opened before the group had a time counts as used now.
      */
     public List<K> lapsed(long nowMicros, int most) {

@@ -44,7 +44,7 @@ public final class StateSpace {
     }
 
     /**
-     * The version of this service that is in force, from 1. It changes between two batches, at the same sequence on every
+     * The active version of this service, from 1. It changes between two batches, at the same sequence on every
      * replica. Commands, reads, events and {@code onTime} all see it.
      *
      * @throws IllegalStateException in the mount's factory, which runs before the version is known
@@ -128,7 +128,7 @@ public final class StateSpace {
     }
 
     /**
-     * For the executor: puts a version in force. A collection that is not recorded is part of the state only while it
+     * For the executor: activates a version. A collection that is not recorded is part of the state only while it
      * differs from its initial contents. So code that has gained a collection has the same state as code that lacks it.
      *
      * @param recorded the collections that every replica has. Once a command has run, later calls name at least the

@@ -91,7 +91,7 @@ public final class StorageBudget {
     }
 
     /**
-     * Counts a part of a service's state from the moment at which the service is in force.
+     * Counts a part of a service's state from the moment at which the service is active.
      *
      * @param suffix follows the service's name in {@link #usage}
      * @param bytes reads replicated state in the heap, and counts no work
@@ -123,7 +123,7 @@ public final class StorageBudget {
         return Math.max(bytesMax - usedBytes(), bytesMax / RESERVE_PARTS - ownBytes);
     }
 
-    /** The parts in force, by their names. Only a {@link #report reported} capacity can exceed the budget. */
+    /** The active parts, by their names. Only a {@link #report reported} capacity can exceed the budget. */
     public SortedMap<String, Usage> usage() {
         SortedMap<String, Usage> usage = new TreeMap<>();
         users.stream()

@@ -43,7 +43,7 @@ public final class StoredTiles {
         height = Math.max(1, 2 * (Integer.numberOfTrailingZeros(pageBytes) - SMALL_PAGE_BITS));
     }
 
-    /** A tile has 2^height leaves: 4,096 with pages of the usual size. */
+    /** A tile has 2^height leaves: 4,096 with pages of the default size. */
     int height() {
         return height;
     }

@@ -33,7 +33,7 @@ public record ProofFile(Kind kind, Digest group, List<ByteString> chain, List<By
     public static final int BYTES_MAX = 64 << 20;
     /** The most parts of a file, and the most pages of its chain. */
     public static final int PARTS_MAX = 1_024;
-    /** The usual end of a file's name. */
+    /** The conventional file name extension. */
     public static final String EXTENSION = ".cbor";
 
     private static final String FORMAT_NAME = "kingcobra proof ";

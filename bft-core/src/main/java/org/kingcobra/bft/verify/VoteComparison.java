@@ -230,7 +230,7 @@ final class VoteComparison {
         }
     }
 
-    /** Nobody is named without the check that a stranger makes of the proof. */
+    /** Nobody is named without the check that a third party makes of the proof. */
     private void consider(Evidence evidence) {
         evidence.accusedKey(keys.chain())
                 .filter(key -> !convicted.containsKey(key) && evidence.isSigned(keys))

@@ -21,8 +21,8 @@ import org.kingcobra.bft.attack.LinkProxy.LinkFault;
 import org.kingcobra.bft.internal.embedded.Soak;
 
 /**
- * All attacks of strangers and links in turn, under load. The resources of the process must not grow from round to
- * round.
+ * All attacks of untrusted clients and links in turn, under load. The resources of the process must not grow from round
+ * to round.
  */
 @Tag("nightly")
 class HostileSoakIT {

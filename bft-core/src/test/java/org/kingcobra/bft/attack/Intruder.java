@@ -41,7 +41,7 @@ final class Intruder implements Closeable {
     private Socket socket = tcp;
     private String refusal = "";
 
-    /** It comes from a loopback address of its own, as a stranger comes from another machine. */
+    /** It comes from a loopback address of its own, as an attacker comes from another machine. */
     Intruder(Address target) throws IOException {
         try {
             tcp.bind(new InetSocketAddress("127.0.0.2", 0));

@@ -25,7 +25,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 
-/** A stranger's attacks on one replica's port. Each method asserts how the replica reacts. */
+/** An untrusted client's attacks on one replica's port. Each method asserts how the replica reacts. */
 record SocketAttacks(AttackedGroup group, int target, Random random) {
     /** The start of a TLS handshake record of 16,000 bytes. */
     private static final ByteString TLS_RECORD_HEADER = ByteString.fromHex("1603033e80");

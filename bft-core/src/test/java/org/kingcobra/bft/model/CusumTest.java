@@ -91,7 +91,10 @@ class CusumTest {
         return String.format(Locale.ROOT, format, 100 * chance);
     }
 
-    /** The chance of an alarm among independent observations. The states of the chain are the scores below the alarm. */
+    /**
+     * The probability of an alarm among independent observations. The states of the chain are the scores below the
+     * alarm.
+     */
     private static double alarmWithin(Cusum test, double badRate, int observations) {
         double[] chances = new double[test.alarmScore()];
         chances[0] = 1;

@@ -10,7 +10,7 @@ final class FusionLimits {
     private static final long DAY_MICROS = 86_400_000_000L;
 
     /**
-     * At most 256 channels, and 32 for each owner. A channel never lapses. In a full table, an owner with as much at
+     * At most 256 channels, and 32 for each owner. A channel never expires. In a full table, an owner with as much at
      * stake may displace one after 30 days without use.
      */
     static final Leases.Terms CHANNEL_LEASES = new Leases.Terms(256, 32, Long.MAX_VALUE, 30 * DAY_MICROS);

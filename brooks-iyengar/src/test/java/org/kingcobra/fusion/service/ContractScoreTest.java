@@ -57,7 +57,10 @@ class ContractScoreTest {
         assertEquals(133e3, roundsUntilFalseAlarm(0.01), 1e3);
     }
 
-    /** On average, for independent misses: the mean length of an excursion from 0, divided by its chance to end in an alarm. */
+    /**
+     * On average, for independent misses: the mean length of an excursion from 0, divided by its probability of ending
+     * in an alarm.
+     */
     private static double roundsUntilFalseAlarm(double missRate) {
         double[] chances = new double[TEST.alarmScore()];
         chances[0] = 1;

@@ -26,7 +26,7 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.testing.ShareOfTries;
 
 /**
- * A drawn record type in two releases. One batch of them is compiled for each run of the tests.
+ * A generated record type in two releases. One batch of them is compiled for each run of the tests.
  *
  * @param message the output of {@code protoc} for the newer release, in one printed file for the whole batch
  */

@@ -50,7 +50,10 @@ import org.kingcobra.bft.service.Services;
 import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.bft.testing.ServiceHarness;
 
-/** The rules of the record codec, for drawn types and drawn values. The oracles use reflection, never a {@link Shape}. */
+/**
+ * The rules of the record codec, for generated types and generated values. The oracles use reflection, never a
+ * {@link Shape}.
+ */
 @PropertyDefaults(tries = 2_000, shrinking = ShrinkingMode.OFF)
 class RecordCodecProperties {
     @Provide

@@ -65,7 +65,7 @@ class ArchitectureTest {
             + "bft.internal.governance bft.internal.session bft.internal.envelope bft.internal.receipt "
             + "bft.internal.pool bft.internal.transfer bft.internal.log bft.internal.store";
 
-    /** The code without threads, clocks, chance, files or sockets. */
+    /** The code without threads, clocks, randomness, files or sockets. */
     private static final DescribedPredicate<JavaClass> PURE = in(REPLICATED_CORE
                     + " bft.crypto bft.internal.client bft.internal.replica sim.. advice.. demo.. workload.. planted.. "
                     + "picture.. " + SERVICES)

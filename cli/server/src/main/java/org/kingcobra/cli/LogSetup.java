@@ -95,7 +95,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return new UsageException(SafeText.line("invalid log configuration " + file + ": " + reason));
     }
 
-    /** A message may quote a stranger, who must neither forge a line nor act on a terminal. */
+    /** A message may quote an untrusted client, which must neither forge a line nor act on a terminal. */
     private static final class SafeMessage extends ClassicConverter {
         @Override
         public String convert(ILoggingEvent event) {

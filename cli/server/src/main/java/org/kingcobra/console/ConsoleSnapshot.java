@@ -67,7 +67,7 @@ public record ConsoleSnapshot(
             List<Lifted> lifts,
             List<ClientId> tree,
             List<Merit.Score<ClientId>> merit) {
-        /** The members and the strangers. */
+        /** The members and the sentenced non-members. */
         Stream<MemberRecord> records() {
             return Stream.concat(members.stream(), strangers.stream());
         }

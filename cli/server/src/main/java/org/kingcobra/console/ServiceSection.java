@@ -20,7 +20,7 @@ import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.exchange.StockExchange;
 import org.kingcobra.request.RequestService;
 
-/** The user's services in force. A row needs f+1 voters, so a faulty replica cannot invent a service or a version. */
+/** The user's active services. A row needs f+1 voters, so a faulty replica cannot invent a service or a version. */
 final class ServiceSection {
     private static final Set<String> STANDARD = Set.of(
             Ledger.NAME,

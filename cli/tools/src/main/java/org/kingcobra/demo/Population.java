@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.kingcobra.court.CourtRules;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The members of a cloud and their conduct, drawn from a seed. The group never sees it. */
+/** The members of a cloud and their conduct, generated from a seed. The group never sees it. */
 public final class Population {
     public static final int MEMBERS_MIN = 16;
     public static final int MEMBERS_MAX = 2_048;

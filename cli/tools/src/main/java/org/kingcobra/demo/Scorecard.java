@@ -130,7 +130,7 @@ public record Scorecard(List<Row> offences, long honestObservations) {
         return rows.mapToInt(row -> row.wronged.size()).sum();
     }
 
-    /** The stated bound on the expected number of false alarms. It also bounds the chance that there is any. */
+    /** The stated bound on the expected number of false alarms. It also bounds the probability that there is any. */
     public double falseAlarmBound() {
         return Math.scalb((double) honestObservations, -THRESHOLD_BITS);
     }

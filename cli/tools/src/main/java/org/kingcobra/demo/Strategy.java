@@ -350,7 +350,7 @@ record Strategy(String name, String summary, Consumer<TrialMarket> script) {
         market.customers(TRADES);
     }
 
-    /** Bob has no free coins, and mends the defect before the customers order that number. */
+    /** Bob has no free coins, and fixes the defect before the customers order that number. */
     private static void ruin(TrialMarket market) {
         Player bob = rivals(market, DEAR, Delivery.POOR);
         bob.hidesItsCoins();

@@ -304,7 +304,10 @@ final class TrialMarket {
         return delivery;
     }
 
-    /** An honest buyer accepts a reply or disputes it. The disputes are spread evenly over the poor ones, from a drawn start. */
+    /**
+     * An honest buyer accepts a reply or disputes it. The disputes are spread evenly over the poor ones, from a random
+     * start.
+     */
     void review(Deal deal) {
         disputeCredit += deal.delivery == Delivery.POOR ? disputedPermille : 0;
         if (disputeCredit >= MILLE) {

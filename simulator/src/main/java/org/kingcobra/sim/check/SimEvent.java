@@ -109,7 +109,7 @@ public sealed interface SimEvent {
     /** A bug in the library has stopped a replica. */
     record Failed(long atMicros, int replicaId, String error) implements AtReplica {}
 
-    /** A replica has stopped, or has not started, because its release lacks a version in force. */
+    /** A replica has stopped, or has not started, because its release lacks an active version. */
     record VersionMissing(long atMicros, int replicaId) implements AtReplica {}
 
     /** A replica has reached the point of a planned crash. {@link Crashed} follows. */

@@ -20,8 +20,8 @@ public enum DiskOutcome {
     /** The disk holds the synced data, and is full until the faults end. */
     FULL(Memory.WHOLE),
     /**
-     * The disk holds a copy from a drawn earlier time. Only replicas that begin with empty folders are copied. Without a
-     * copy, the disk holds the synced data.
+     * The disk holds a copy from a random earlier time. Only replicas that begin with empty folders are copied. Without
+     * a copy, the disk holds the synced data.
      */
     OLD_COPY(Memory.PERHAPS_LESS_THAN_IT_SEEMS);
 

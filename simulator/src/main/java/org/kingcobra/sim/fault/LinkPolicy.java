@@ -3,7 +3,7 @@ package org.kingcobra.sim.fault;
 import static com.google.common.base.Preconditions.checkArgument;
 
 /**
- * The delays and faults of all links. Chances are in parts per million.
+ * The delays and faults of all links. Probabilities are in parts per million.
  *
  * @param delayLeastMicros the least delay of a message
  * @param delayMeanMicros the mean of an exponential delay that is added to the least one
@@ -12,7 +12,7 @@ public record LinkPolicy(
         long delayLeastMicros, long delayMeanMicros, int lossPpm, int duplicationPpm, int corruptionPpm) {
     public static final int MILLION = 1_000_000;
 
-    /** The limit for both delays, one minute. A drawn delay is at most 64 times the mean. */
+    /** The limit for both delays, one minute. A random delay is at most 64 times the mean. */
     public static final long DELAY_MAX_MICROS = 60_000_000;
 
     public static final LinkPolicy RELIABLE = new LinkPolicy(200, 300, 0, 0, 0);

@@ -72,7 +72,7 @@ public final class FaultPlans {
                 .map(this::withinBudget);
     }
 
-    /** Drawn scenarios with the faults of {@link #plans}, which all end after 10 s. */
+    /** Random scenarios with the faults of {@link #plans}, which all end after 10 s. */
     public Arbitrary<Scenario> scenarios() {
         return Combinators.combine(Arbitraries.longs().greaterOrEqual(0), plans())
                 .as((seed, plan) -> Simulation.generate(seed, replicas)

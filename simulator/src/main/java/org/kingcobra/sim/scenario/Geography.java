@@ -113,8 +113,8 @@ public final class Geography {
     }
 
     /**
-     * The geography of one schedule. It is drawn from the seed if the text is {@link #DRAWN}, with round trips of 0 to
-     * 300 ms and rates from 10 Mbit/s. Any other text is {@linkplain #parse parsed}.
+     * The geography of one schedule. It is generated from the seed if the text is {@link #DRAWN}, with round trips of 0
+     * to 300 ms and rates from 10 Mbit/s. Any other text is {@linkplain #parse parsed}.
      *
      * @throws IllegalArgumentException if the text is no geography
      */

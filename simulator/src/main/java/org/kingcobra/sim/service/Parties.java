@@ -130,7 +130,7 @@ final class Parties {
             } else if (reply.is(CoreStatus.APPROVAL_RECORDED) && key + 1 < keys.size()) {
                 approve(key + 1, command.approving(reply.proposal().orElseThrow()));
             } else {
-                propose(); // Under fast clocks, the first approvals may lapse before the last one arrives.
+                propose(); // Under fast clocks, the first approvals may expire before the last one arrives.
             }
         });
     }

@@ -270,7 +270,9 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
             return operation;
         }
 
-        /** Each query ends an envelope. With the usual pause after each, most requests would come after the faults. */
+        /**
+         * Each query ends an envelope. With the default pause after each, most requests would come after the faults.
+         */
         @Override
         public long thinkMicros(long usualMicros) {
             int sent = Math.max(1, draw.number() - drawnAtLastPause);

@@ -44,7 +44,10 @@ public interface Actor {
         return latest;
     }
 
-    /** The mean pause before the actor's next step. The usual one spreads envelopes of average size over the phase of faults. */
+    /**
+     * The mean pause before the actor's next step. The default one spreads envelopes of average size over the phase of
+     * faults.
+     */
     default long thinkMicros(long usualMicros) {
         return usualMicros;
     }

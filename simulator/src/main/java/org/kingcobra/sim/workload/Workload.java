@@ -18,7 +18,10 @@ public interface Workload {
     /** The number of clients and of their operations. */
     Size size();
 
-    /** The weight with which the workload is drawn among the others. An expensive one should have a low weight. */
+    /**
+     * The weight with which the workload is randomly selected among the others. An expensive one should have a low
+     * weight.
+     */
     default int lots() {
         return 1;
     }

@@ -44,7 +44,7 @@ public final class Workloads {
     }
 
     /**
-     * The workload of this name, in its usual size.
+     * The workload of this name, in its default size.
      *
      * @throws IllegalArgumentException if there is none
      */

@@ -28,7 +28,10 @@ public abstract class GatewayApi {
     /** The probes of this API's client. */
     abstract GatewayHealth newHealth();
 
-    /** Whether it serves strangers and web pages. A request then counts as a call only while it is being handled. */
+    /**
+     * Whether it serves untrusted clients and web pages. A request then counts as a call only while it is being
+     * handled.
+     */
     abstract boolean isPublic();
 
     /** Checks the sender. It needs only the headers, so a refused body is never read. */

@@ -50,7 +50,9 @@ public record EnvelopeAnswer(
         }
     }
 
-    /** The first operation of a leaf in its usual encoding, without parsing the results. Any number for other bytes. */
+    /**
+     * The first operation of a leaf in its normal encoding, without parsing the results. Any number for other bytes.
+     */
     static long guessFirstOperation(ByteString leaf) {
         try {
             CodedInputStream input = leaf.newCodedInput();

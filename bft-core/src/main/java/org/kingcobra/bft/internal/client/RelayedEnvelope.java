@@ -17,9 +17,10 @@ import org.kingcobra.bft.internal.wire.LinkRelayReply.Verdict;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * The relaying of one envelope that another key has signed. It proceeds in rounds, and each begins with an offer to all voters.
- * The envelope leaves only after a quorum has found it open. So a quorum awaits its answer before any batch can hold it, and
- * the envelope of a stranger or a spent one costs no replica a signature check. This class is not thread-safe.
+ * The relaying of one envelope that another key has signed. It proceeds in rounds, and each begins with an offer to all
+ * voters. The envelope leaves only after a quorum has found it open. So a quorum awaits its answer before any batch can
+ * hold it, and an unauthorized or already executed envelope costs no replica a signature check. This class is not
+ * thread-safe.
  */
 public final class RelayedEnvelope {
     private final Envelope envelope;

@@ -1,7 +1,7 @@
 package org.kingcobra.bft.internal.execution;
 
 /**
- * A replica's code cannot continue the group's history: it lacks a version in force, or answers its own log differently.
+ * A replica's code cannot continue the group's history: it lacks an active version, or answers its own log differently.
  * The replica must stop and keep its files. The message says what to do.
  */
 public final class UnfitServicesException extends RuntimeException {

@@ -82,8 +82,8 @@ public final class PermittedClients {
     }
 
     /**
-     * Whether a key was a party's, and acts for none any more. In an open group any party could claim and revoke a stranger's key, so
-     * only a bound key counts there.
+     * Whether a key was a party's, and acts for none any more. In an open group any party could claim and revoke an
+     * unrelated client's key, so only a bound key counts there.
      */
     public boolean isRevoked(ClientId key) {
         return (parties.ownerOf(key).isPresent()

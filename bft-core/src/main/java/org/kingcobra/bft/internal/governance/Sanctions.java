@@ -40,10 +40,10 @@ public final class Sanctions {
     private final Configurations configurations;
     private final Attendance attendance;
 
-    /** The list in force: public keys, one after the other, in the order of their convictions. */
+    /** The active list: public keys, one after the other, in the order of their convictions. */
     private final ReplicatedCell<ByteString> inForce;
 
-    /** The latest list of each voter, if it differs from the one in force. */
+    /** The latest list of each voter, if it differs from the active one. */
     private final ReplicatedMap<ClientId, ByteString> confirmations;
 
     /** The configuration in which the authority last resumed replacements. */
@@ -81,7 +81,7 @@ public final class Sanctions {
         return !confirmations.getOrDefault(voter, inForce.get()).equals(keys) && isVoter(voter);
     }
 
-    /** On a voter's list: replace its earlier one. On the Q-th equal list: put it in force. */
+    /** On a voter's list: replace its earlier one. On the Q-th equal list: activate it. */
     public Reply confirm(ClientId voter, ByteString list) {
         if (!isVoter(voter)) {
             return Reply.refused(CoreStatus.NOT_A_REPLICA);

@@ -13,7 +13,7 @@ import org.kingcobra.bft.internal.wire.ServiceProto;
 import org.kingcobra.bft.model.Digest;
 
 /**
- * A service and a range of its versions: those that a replica's code can run, or the single one that is in force.
+ * A service and a range of its versions: those that a replica's code can run, or the single one that is active.
  *
  * @param configuration the digest of the mount's configuration
  * @param collections the names that its factory declares

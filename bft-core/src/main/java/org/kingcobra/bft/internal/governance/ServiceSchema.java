@@ -24,7 +24,7 @@ import org.kingcobra.bft.internal.wire.FingerprintProto;
 
 /**
  * The fingerprints of a typed service's declarations and settings, in a few versions. The group records those of the
- * version in force. So code whose records or settings have changed without a new version does not start, instead of
+ * active version. So code whose records or settings have changed without a new version does not start, instead of
  * answering differently later.
  *
  * @param fingerprints ascending by name, then by version; empty for a service that brings its own bytes

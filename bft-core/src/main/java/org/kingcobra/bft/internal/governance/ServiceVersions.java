@@ -27,8 +27,8 @@ import org.kingcobra.bft.state.ReplicatedMap;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * The services in force and the announcements of the replicas, as replicated state (docs/explanation/protocol.md, rule 19). No rule
- * here looks at this replica's own mounts, so replicas of different releases switch at the same sequence.
+ * The active services and the announcements of the replicas, as replicated state (docs/explanation/protocol.md, rule
+ * 19). No rule here looks at this replica's own mounts, so replicas of different releases switch at the same sequence.
  */
 public final class ServiceVersions {
     /** The collections of this class. Both are left out of a state until they are used. */
@@ -38,7 +38,7 @@ public final class ServiceVersions {
     public static final int ANNOUNCEMENT_BYTES_MAX = 20 << 10;
 
     /**
-     * One service in force.
+     * One active service.
      *
      * @param service a range of one version, with the collections that all its announcers declared
      * @param since the first sequence under that version
@@ -49,7 +49,7 @@ public final class ServiceVersions {
         }
     }
 
-    /** The services in force, by tag. They are not recorded until a quorum has announced the group's first services. */
+    /** The active services, by tag. They are not recorded until a quorum has announced the group's first services. */
     public record Table(boolean isRecorded, ImmutableSortedMap<Integer, InForce> byTag) {
         public static final Table NONE = new Table(false, ImmutableSortedMap.of());
         static final Codec<Table> CODEC = Codec.message(ServicesInForceState.parser(), Table::encode, Table::decode);
@@ -64,7 +64,7 @@ public final class ServiceVersions {
             return Optional.ofNullable(byTag.get(tag));
         }
 
-        /** 0 for a service that is not in force. */
+        /** 0 for a service that is not active. */
         int version(int tag) {
             return find(tag).map(InForce::version).orElse(0);
         }
@@ -143,7 +143,7 @@ public final class ServiceVersions {
         return Reply.DONE;
     }
 
-    /** On the authority's order, if Q voters have announced the version: it is in force from the next batch. */
+    /** On the authority's order, if Q voters have announced the version: it is active from the next batch. */
     public Reply order(int tag, int version, long sequence) {
         int current = table().version(tag);
         if (version < 1 || version < current) {
@@ -191,7 +191,7 @@ public final class ServiceVersions {
         }
     }
 
-    /** On Q voters that announce the same services: each is in force in the newest version that those Q can run. */
+    /** On Q voters that announce the same services: each is active in the newest version that those Q can run. */
     private void recordFirstServices(Configuration configuration, long sequence) {
         int quorum = configuration.size().quorum();
         List<List<ServiceRange>> lists = configuration.voters().stream()
@@ -276,7 +276,7 @@ public final class ServiceVersions {
         }
     }
 
-    /** A version of the service under this tag. A service in force keeps its name, its configuration and its collections,
+    /** A version of the service under this tag. An active service keeps its name, its configuration and its collections,
      * and takes the announced schema. */
     private ServiceRange wanted(ServiceRange announced, int version) {
         return table().find(announced.tag())
@@ -287,7 +287,7 @@ public final class ServiceVersions {
     }
 
     /**
-     * The version comes into force with the collections that all its announcers declare. Those of a release with a
+     * The version becomes active with the collections that all its announcers declare. Those of a release with a
      * newer version may belong to that one. So none is added unless f+1 announcers have no newer version.
      */
     private void enter(ServiceRange wanted, Configuration configuration, long sequence) {
@@ -321,7 +321,7 @@ public final class ServiceVersions {
         return announced(configuration, wanted.tag()).filter(service -> service.covers(wanted));
     }
 
-    /** The status of one of this replica's services after a sequence, under the table that is in force here. */
+    /** The status of one of this replica's services after a sequence, under the table that is active here. */
     public ServiceStatus status(ServiceRange own, int oldest, Table inForce, long sequence) {
         int version = inForce.version(own.tag());
         ServiceRange wanted = wanted(own, own.newest());

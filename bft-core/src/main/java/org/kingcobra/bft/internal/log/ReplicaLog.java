@@ -498,8 +498,8 @@ public final class ReplicaLog {
      * The owner and the layout of a log.
      *
      * @param owner distinguishes this replica's files from others, for example by the group's id and the replica id
-     * @param salt a secret random number, drawn at every start. A client that knew it could send bytes that pass for
-     *     frames
+     * @param salt a secret random number, generated at every start. A client that knew it could send bytes that pass
+     *     for frames
      * @param segmentBytes the size at which a segment ends
      * @param format the version that is written, and the newest that is read
      * @param ring the capacity for votes that outlive the log

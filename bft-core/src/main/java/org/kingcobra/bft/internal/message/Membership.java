@@ -84,8 +84,8 @@ public final class Membership {
     }
 
     /**
-     * The same membership in another history of the group. No signature counts in both. A group whose genesis is drawn at its
-     * first start has only one history, which has the id of the group.
+     * The same membership in another history of the group. No signature counts in both. A group whose genesis is
+     * generated at its first start has only one history, which has the id of the group.
      */
     public Membership inHistory(Digest other) {
         return new Membership(chain, other, term, signatures);

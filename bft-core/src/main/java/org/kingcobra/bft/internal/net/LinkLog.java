@@ -9,7 +9,7 @@ import org.kingcobra.bft.internal.wire.Lane;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs what happens to connections. Each replica has a quota of lines, and all strangers share one. */
+/** Logs what happens to connections. Each replica has a quota of lines, and all other peers share one. */
 final class LinkLog {
     private static final Logger LOG = LoggerFactory.getLogger(Transport.class);
     private static final int STRANGERS = -1;

@@ -78,10 +78,10 @@ final class BootPoll {
     }
 
     /**
-     * {@code PENDING} until the answers suffice. Starting as an amnesiac is always safe, but needs a group that runs. It also
-     * counts against f, so f faulty peers must not be able to cause it.
+     * {@code PENDING} until the answers suffice. Starting as an amnesiac is always safe, but needs a group that runs.
+     * It also counts against f, so f faulty peers must not be able to cause it.
      *
-     * @param hasWaited whether every peer has had its chance to prove an earlier boot
+     * @param hasWaited whether every peer has had its opportunity to prove an earlier boot
      * @param hasGroupRun whether f+1 peers have executed a batch
      * @param isReconfigured whether the group has left its first configuration, whose quorums are counted here
      */

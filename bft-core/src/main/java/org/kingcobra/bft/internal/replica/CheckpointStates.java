@@ -21,7 +21,7 @@ import org.kingcobra.bft.state.StateImage;
  * Keeps this replica's state at each recent checkpoint until a quorum has signed that checkpoint and so made it stable.
  */
 final class CheckpointStates {
-    /** One step digests a page for each 4 KiB of the chunk size: 16 pages of the usual size, in about 1 ms. */
+    /** One step digests a page for each 4 KiB of the chunk size: 16 pages of the default size, in about 1 ms. */
     private static final int CHUNK_BYTES_A_PAGE = 4096;
 
     /** A state with the digest that this replica signs. */

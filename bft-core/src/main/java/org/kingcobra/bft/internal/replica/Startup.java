@@ -365,7 +365,7 @@ public final class Startup {
 
     /**
      * The rules for a replica that has a history, in this order. Adopt the proof of that history. Stop beside another
-     * history. Set outdated files aside. Begin to order once the peers have had their chance to object.
+     * history. Set outdated files aside. Begin to order once the peers have had their opportunity to object.
      */
     private void watchHistory(Digest own, Configuration group, boolean hasWaited) {
         if (!record.hasFounding()) {

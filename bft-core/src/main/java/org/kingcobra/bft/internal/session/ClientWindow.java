@@ -34,7 +34,7 @@ public final class ClientWindow {
     /**
      * A window in which nothing was executed.
      *
-     * @param openedAt the sequence of the first batch after which it is in force
+     * @param openedAt the sequence of the first batch after which it is active
      * @param keyWatermark above all numbers of the key's instances that this one has evicted; 0 if there are none
      */
     ClientWindow(ClientInstance owner, long floor, long openedAt, long keyWatermark) {

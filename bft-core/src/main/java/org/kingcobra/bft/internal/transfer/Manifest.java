@@ -23,7 +23,7 @@ public record Manifest(ByteString summary, int pages, List<Digest> digests) {
     /** The most pages a state may have. */
     public static final int PAGES_MAX = 1 << 30;
 
-    /** The most digests in a manifest: enough for 8 TB in pages of the usual size. */
+    /** The most digests in a manifest: enough for 8 TB in pages of the default size. */
     public static final int DIGESTS_MAX = 1 << 16;
 
     /** The longest summary, in bytes. */

@@ -100,8 +100,8 @@ public final class StateTransfer {
     }
 
     /**
-     * On a start from a snapshot that has lost pages: fetch its state or a later one. A download asks only for the digests that
-     * this replica lacks. It either mends those pages, or replaces the state.
+     * On a start from a snapshot that has lost pages: fetch its state or a later one. A download asks only for the
+     * digests that this replica lacks. It either repairs those pages, or replaces the state.
      */
     public List<TransferEffect> complete(Snapshot own, long atMicros) {
         own.state().pages().stream().filter(Page::isLost).forEach(lost::add);

@@ -43,16 +43,19 @@ public interface Dispatcher extends Service, ServiceAdapter {
     /** The names of the requests that it needs from other services, in all versions. */
     Set<String> requiredRequests();
 
-    /** Whether the version in force has a command or query of this name. */
+    /** Whether the active version has a command or query of this name. */
     boolean handles(String name);
 
-    /** Whether the version in force has declared that this refusal only means "not yet". */
+    /** Whether the active version has declared that this refusal only means "not yet". */
     boolean isTemporary(Reply refusal);
 
-    /** The explanation of the refusal, if the version in force has this request or event with types that the hashes do not fit. */
+    /**
+     * The explanation of the refusal, if the active version has this request or event with types that the hashes do not
+     * fit.
+     */
     Optional<String> refusalOfTypes(String name, NamedRequest hashes);
 
-    /** Adds the commands, queries and events of the version in force. */
+    /** Adds the commands, queries and events of the active version. */
     void describe(ApiSchema.Builder schema);
 
     /** Executes a command or query that it {@link #handles}. It throws a {@link RefusedException} to refuse. */
@@ -64,7 +67,7 @@ public interface Dispatcher extends Service, ServiceAdapter {
     /** Throws a {@link RefusedException} unless a request that it {@link #handles} may be proposed. It runs no handler. */
     void check(NamedRequest request);
 
-    /** Whether the version in force chooses the readers of a topic. */
+    /** Whether the active version chooses the readers of a topic. */
     boolean isGuarded(String topic);
 
     /** Whether the service lets this client read the events of a topic now. */
@@ -76,7 +79,7 @@ public interface Dispatcher extends Service, ServiceAdapter {
     /** Passes an event that any service has {@link Context#broadcast} to its listeners. */
     void hear(Object event, Ordered cause, Context context);
 
-    /** The names of the maps in force from which the authority may remove entries, ascending. */
+    /** The names of the active maps from which the authority may remove entries, ascending. */
     Set<String> sweepableMaps();
 
     /** Removes some entries that are charged to an account, from an encoded key on. Returns the key at which to continue. */

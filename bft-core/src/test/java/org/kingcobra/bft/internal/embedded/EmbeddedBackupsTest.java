@@ -54,7 +54,7 @@ class EmbeddedBackupsTest {
         return Backups.recover(file, 4, GroupOptions.in(folder.resolve("new")), mounts);
     }
 
-    /** Changes the first byte of a text in the backup, and mends the checksum. */
+    /** Changes the first byte of a text in the backup, and repairs the checksum. */
     private void forge(String text) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[Bytes.indexOf(bytes, text.getBytes(StandardCharsets.UTF_8))] ^= 1;

@@ -119,7 +119,7 @@ final class GovernedExecutor {
                 voter, CoreCommands.endorse(voter.sign(executor.configurations().statement(next))));
     }
 
-    /** Brings the proposed configuration into force. */
+    /** Activates the proposed configuration. */
     void endorseAll() {
         idle(WINDOW);
         KEYS.forEach(voter -> executor.toEndorse(voter.id())

@@ -44,8 +44,8 @@ import org.kingcobra.bft.state.MalformedStateException;
 import org.kingcobra.testing.LoopbackGroup;
 
 /**
- * Drawn accidents on the folders of two to four replicas. Each ends in the true history, or in a refusal that says what to
- * do. Afterwards a recovery from each folder reaches as far as it did before the replicas were started.
+ * Random accidents on the folders of two to four replicas. Each ends in the true history, or in a refusal that says
+ * what to do. Afterwards a recovery from each folder reaches as far as it did before the replicas were started.
  */
 class FolderAccidentsIT {
     /** Replays one accident. Its timing is not replayed. */

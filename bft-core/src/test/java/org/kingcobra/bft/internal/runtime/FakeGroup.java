@@ -89,7 +89,7 @@ final class FakeGroup implements GroupAccess {
         return true;
     }
 
-    /** No audit is drawn. */
+    /** No random audit is selected. */
     @Override
     public int draw(int bound) {
         return bound - 1;

@@ -26,7 +26,7 @@ class ServiceThreadTest {
         return levels == 0 ? 0 : 1 + depth(levels - 1);
     }
 
-    /** On a stack of the usual size a fraction of that overflows, at some replicas sooner than at others. */
+    /** On a stack of the default size a fraction of that overflows, at some replicas sooner than at others. */
     @Test
     void aServiceMayRecurseOverEachByteOfItsInput() {
         for (int bytes : List.of(300_000, 1_000_000)) {

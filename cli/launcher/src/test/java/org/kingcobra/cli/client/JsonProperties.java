@@ -19,7 +19,7 @@ import org.kingcobra.formats.DrawnType;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.http.internal.JsonEncoder;
 
-/** The command line's JSON, for drawn types and drawn values. */
+/** The command line's JSON, for generated types and generated values. */
 class JsonProperties {
     @Provide
     Arbitrary<DrawnType> types() {

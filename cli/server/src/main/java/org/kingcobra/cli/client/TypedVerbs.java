@@ -159,7 +159,7 @@ final class TypedVerbs {
         };
     }
 
-    /** The {@code .proto} file of the versions in force. */
+    /** The {@code .proto} file of the active versions. */
     String protoFile() {
         return ProtoFile.print(ask(), ProtoFile.USUAL_PACKAGE);
     }

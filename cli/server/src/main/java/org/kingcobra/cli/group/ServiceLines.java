@@ -16,13 +16,13 @@ import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.text.SafeText;
 
 /**
- * The lines of {@code status} about services: the version in force, each replica's versions, and the replicas that
+ * The lines of {@code status} about services: the active version, each replica's versions, and the replicas that
  * delay an upgrade.
  */
 final class ServiceLines {
     private ServiceLines() {}
 
-    /** One line a service. Services whose only version is in force at every replica that answered share a line. */
+    /** One line a service. Services whose only version is active at every replica that answered share a line. */
     static String of(GroupStatus status) {
         SortedMap<Integer, List<ServiceStatus>> byReplica = new TreeMap<>();
         status.replicas()

@@ -52,7 +52,7 @@ public final class EquilibriumCommand implements Callable<Integer> {
     private static final int ROWS_SHOWN = 12;
     private static final long DRAWN_UTILITIES_MAX = 4_000_000;
 
-    /** How the numbers of a random market are drawn. */
+    /** How the numbers of a random market are generated. */
     enum Distribution {
         UNIFORM,
         TIES,

@@ -20,7 +20,7 @@ import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;
 
 /**
- * The role of each column in a table of payments: as the user says, else by usual names.
+ * The role of each column in a table of payments: as the user says, else by common names.
  * A table either names payer and payee, or is the statement of an account and names the counterparty.
  */
 final class PaymentColumns {

@@ -16,7 +16,7 @@ import org.kingcobra.cli.table.CellKind;
 import org.kingcobra.cli.table.NumberText;
 import org.kingcobra.cli.table.Table;
 
-/** Finds the columns of a table: by the user's options, else by usual names, else by their contents. */
+/** Finds the columns of a table: by the user's options, else by common names, else by their contents. */
 final class ColumnGuess {
     private static final String ROUND = "round";
     private static final List<String> TIMES = List.of(
@@ -99,7 +99,7 @@ final class ColumnGuess {
         return guess.values(round, sensor, values);
     }
 
-    /** Whether this is a usual name for a column of times. */
+    /** Whether this is a common name for a column of times. */
     static boolean isForTimes(String name) {
         return TIMES.contains(name.toLowerCase(Locale.ROOT));
     }
@@ -206,7 +206,7 @@ final class ColumnGuess {
 
     /**
      * All numeric columns were taken for sensors of one quantity. That is refused if their names form groups, such as
-     * S1_Temp, S2_Temp, S1_Sound and S2_Sound, whose usual values lie further apart than they vary.
+     * S1_Temp, S2_Temp, S1_Sound and S2_Sound, whose typical values lie further apart than they vary.
      */
     private void checkOneQuantity(List<Integer> columns) throws UsageException {
         Map<String, List<Integer>> byStem = new LinkedHashMap<>();

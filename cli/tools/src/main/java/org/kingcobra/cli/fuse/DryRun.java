@@ -34,7 +34,7 @@ final class DryRun {
     }
 
     /**
-     * The shortest usual interval in which enough sensors nearly always report. It is empty if the file's labels
+     * The shortest common interval in which enough sensors nearly always report. It is empty if the file's labels
      * already align the sensors, or if no interval does.
      */
     Optional<String> interval(FuseAdvice byLabel) throws UsageException {

@@ -71,7 +71,7 @@ public record MeasuredField(Optional<SensorField> field, boolean malformed) {
         return field;
     }
 
-    /** The faulty sensor is drawn at random, so the file itself must not contain an equivocation. */
+    /** The faulty sensor is chosen at random, so the file itself must not contain an equivocation. */
     private static Optional<Interval> single(RoundReadings round, int sensor, String id) throws UsageException {
         List<Interval> given = round.given().get(sensor);
         if (given.size() > 1) {

@@ -214,7 +214,10 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
                     : layout;
         }
 
-        /** The first line of the usual width is a row. The names may stand in a comment, or in a line of another width. */
+        /**
+         * The first line of the most common width is a row. The names may stand in a comment, or in a line of another
+         * width.
+         */
         private TextLayout withoutWholeHeader() throws IOException {
             Fields first = whole.get(0);
             int index = records.indexOf(first);

@@ -27,7 +27,7 @@ class DemoReadingsIT {
     @Test
     void aFilesReadingsArePlayedAndOnlyTheDrawnSensorIsCaught() throws IOException {
         List<String> lines = lines();
-        lines.remove("r3,s5,19.7"); // it measured nothing then, and so cannot be the one that is drawn
+        lines.remove("r3,s5,19.7"); // it measured nothing then, and so cannot be the one that is selected
         Path file = write(lines);
         CommandRun run = demo("--seed", "2", "--readings", file.toString(), "--half-width", "1");
         assertEquals(ExitCode.OK, run.status(), run.err());

@@ -136,7 +136,7 @@ public final class CoreDraws {
     }
 
     /**
-     * The announcement of a release near the versions in force. The executor's own code can run all that it names.
+     * The announcement of a release near the active versions. The executor's own code can run all that it names.
      *
      * @param ahead by how many versions the release is usually ahead
      */

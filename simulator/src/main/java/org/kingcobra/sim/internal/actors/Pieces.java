@@ -53,7 +53,7 @@ public final class Pieces {
         kept.add(piece);
     }
 
-    /** Recent pieces are drawn more often. */
+    /** Recent pieces are selected more often. */
     private <T> Optional<T> any(List<T> kept) {
         return kept.isEmpty()
                 ? Optional.empty()

@@ -85,7 +85,7 @@ final class BehaviourContext {
         return new Message.Propose(sign(SignedKind.PROPOSE, slot, batch.digest()), batch);
     }
 
-    /** Draws true with a chance of one in {@code times}. */
+    /** Draws true with a probability of one in {@code times}. */
     boolean onceIn(int times) {
         return random.below(times) == 0;
     }

@@ -231,7 +231,9 @@ public final class ByzantineReplica {
         /** Sends an envelope to all other replicas, as a client does. */
         void request(ByteString envelope);
 
-        /** An envelope with drawn core commands, under the replica's key; empty if the group's state cannot be seen. */
+        /**
+         * An envelope with random core commands, under the replica's key; empty if the group's state cannot be seen.
+         */
         default Optional<ByteString> anyCoreCommands() {
             return Optional.empty();
         }

@@ -67,7 +67,7 @@ final class ExecutionFaults {
             }
         }
 
-        /** All replicas with this behaviour send the same false result, each with a drawn mark. */
+        /** All replicas with this behaviour send the same false result, each with a random mark. */
         @Override
         public Optional<ReadResponse> insteadOfRead(ByteString query, ReadResponse honest) {
             ByteString falsified = ReadResults.encode(Reply.done("false result of " + query.toStringUtf8()));

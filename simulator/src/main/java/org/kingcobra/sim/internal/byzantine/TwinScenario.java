@@ -32,7 +32,7 @@ public record TwinScenario(int replicas, int replicaId, List<Round> rounds) {
         rounds = ImmutableList.copyOf(rounds);
     }
 
-    /** A few rounds, drawn at random. */
+    /** A few rounds, chosen at random. */
     public static TwinScenario random(int replicas, int replicaId, long roundMicros, RandomStream random) {
         List<Round> rounds = new ArrayList<>();
         int count = 2 + random.below(6);

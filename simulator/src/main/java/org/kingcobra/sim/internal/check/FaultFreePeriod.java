@@ -10,7 +10,7 @@ import org.kingcobra.bft.internal.pool.EnvelopeWork;
  * ({@code full-terms}, {@code fair-shares}).
  *
  * @param untilMicros its end; 0 if the run has no such period
- * @param linkMicros a delay that a message exceeds only with a negligible chance
+ * @param linkMicros a delay that a message exceeds only with a negligible probability
  * @param stepNanos the price of one step of metered work
  * @param transitMicros the most that a geography's distances and queues have added to a delay so far
  */

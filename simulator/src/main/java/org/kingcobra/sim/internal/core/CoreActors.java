@@ -210,7 +210,7 @@ final class CoreActors {
         }
     }
 
-    /** Only the first replica announces code that the executor lacks, so no quorum puts that in force. */
+    /** Only the first replica announces code that the executor lacks, so no quorum activates it. */
     private void announce() {
         int ahead = executor.hasServices() ? random.below(3) : 1 + random.below(2);
         AnnouncementProto release = draws.announcement(executor, ahead);

@@ -36,7 +36,7 @@ import org.kingcobra.bft.state.StateSpace;
 import org.kingcobra.sim.internal.kernel.Keys.SimKeys;
 import org.kingcobra.sim.random.RandomStream;
 
-/** The keys, limits and services of a group that exists as executors only. All are drawn from the seed. */
+/** The keys, limits and services of a group that exists as executors only. All are generated from the seed. */
 final class CoreGroup {
     /** The tags of the services. One more tag is unknown. */
     static final ImmutableSortedSet<Integer> TAGS = ImmutableSortedSet.of(1, 2);

@@ -49,7 +49,7 @@ public final class FaultFreeRuns {
                 transitMicros);
     }
 
-    /** A burst of delays is a fault, and the usual delays of a run are none. */
+    /** A burst of delays is a fault, and the normal delays of a run are none. */
     private static boolean isTimely(Fault.Links links) {
         return links.during().fromMicros() == 0
                 && links.policy().lossPpm() == 0

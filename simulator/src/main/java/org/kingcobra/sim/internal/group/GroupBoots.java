@@ -24,7 +24,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
 /**
- * The start of a simulated group from empty folders. Machines are switched on at drawn times, and {@link SimBoots}
+ * The start of a simulated group from empty folders. Machines are switched on at random times, and {@link SimBoots}
  * starts their replicas. The invariant {@code safe-start} demands a single history here, so the replicas sign under the
  * group's id as in any other run.
  */

@@ -39,9 +39,10 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
 /**
- * The authority of a simulated group. It adds a replica on each spare machine, then removes as many random ones. In between
- * it moves replicas and rotates their keys. It also replaces a replica that evidence convicts. In some runs it first restricts the clients,
- * and in some it hands over to two of three keys. It uses its other verbs at drawn moments.
+ * The authority of a simulated group. It adds a replica on each spare machine, then removes as many random ones. In
+ * between it moves replicas and rotates their keys. It also replaces a replica that evidence convicts. In some runs it
+ * first restricts the clients, and in some it hands over to two of three keys. It uses its other verbs at random
+ * moments.
  */
 final class SimOperator implements Observer, OperatorScript {
     private static final int POLLS_PER_TIMEOUT = 20;

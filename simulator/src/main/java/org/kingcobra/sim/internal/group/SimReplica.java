@@ -158,7 +158,7 @@ final class SimReplica {
         loop.reset();
     }
 
-    /** On a failed read: stop the replica if a new start can mend that, as its shell does in production. */
+    /** On a failed read: stop the replica if a new start can fix that, as its shell does in production. */
     boolean stopForRestart() {
         Optional<ReplicaNode> damaged = node.filter(ReplicaNode::needsRestart);
         damaged.ifPresent(ReplicaNode::stop);

@@ -33,7 +33,7 @@ import org.kingcobra.sim.report.Mark;
 
 /**
  * The operator of a rolling upgrade. It restarts each replica with the new release, and rolls some back for a while. It
- * orders the switch where a replica holds it up. Byzantine replicas announce drawn versions meanwhile.
+ * orders the switch where a replica holds it up. Byzantine replicas announce random versions meanwhile.
  *
  * <p>It checks {@code version-switch}: a service switches only if all correct voters have had the new release, or a
  * quorum and the authority has ordered it. A correct replica stops only for such a switch.
@@ -202,7 +202,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         }
     }
 
-    /** It claims drawn versions of some services, which its code may lack. */
+    /** It claims random versions of some services, which its code may lack. */
     private void announceFalsely(int replicaId, BatchExecutor executor) {
         List<Mount> claimed = group.session().mounts().stream()
                 .filter(mount -> random.below(4) > 0)

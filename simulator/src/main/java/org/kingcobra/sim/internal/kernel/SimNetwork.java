@@ -12,7 +12,7 @@ import org.kingcobra.sim.random.RandomStream;
 
 /**
  * The links between nodes. A message is delayed, and may be lost, duplicated, corrupted, cut off by a partition or held
- * in a clogged link. Its fate is drawn from the network's own random stream.
+ * in a clogged link. Its fate is decided by the network's own random stream.
  */
 public final class SimNetwork<M> {
     /** A node that receives messages. */
@@ -52,7 +52,7 @@ public final class SimNetwork<M> {
      * The way of one message.
      *
      * @param departureMicros the time until it leaves its sender
-     * @param delayMicros the delay that the link policy has drawn for it
+     * @param delayMicros the delay that the link policy has chosen for it
      */
     public record Trip(int from, int to, long departureMicros, long delayMicros) {}
 

@@ -110,7 +110,7 @@ public final class CoreModel {
         return fired;
     }
 
-    /** The version of a service in the present batch; 0 if it is not in force. */
+    /** The version of a service in the present batch; 0 if it is not active. */
     public int version(int tag) {
         return versions.running(tag);
     }

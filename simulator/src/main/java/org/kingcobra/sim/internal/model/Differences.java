@@ -19,7 +19,7 @@ final class Differences {
         return first;
     }
 
-    /** The usual text of bytes has their identity hash, and that of a configuration leaves out most of it. */
+    /** The default text of bytes has their identity hash, and that of a configuration leaves out most of it. */
     private static String text(Object value) {
         if (value instanceof Optional<?> optional) {
             return optional.map(Differences::text).orElse("none");

@@ -28,7 +28,7 @@ import org.kingcobra.bft.membership.Configuration;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
-/** The model of announcements and of the versions in force (docs/explanation/protocol.md, rule 19). */
+/** The model of announcements and of the active versions (docs/explanation/protocol.md, rule 19). */
 final class ModelVersions {
     private static final int ANNOUNCEMENT_BYTES_MAX = 20 << 10;
 

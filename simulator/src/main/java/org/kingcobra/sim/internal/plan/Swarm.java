@@ -14,8 +14,8 @@ import org.kingcobra.sim.fault.LinkPolicy;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * The parameters from which the faults of one run are drawn. They are drawn anew for each run, so that each run has
- * much of a few kinds (Groce et al., "Swarm testing", ISSTA 2012).
+ * The parameters from which the faults of one run are generated. They are generated anew for each run, so that each run
+ * has much of a few kinds (Groce et al., "Swarm testing", ISSTA 2012).
  *
  * @param enabled the kinds of faults in this run
  * @param incidents the number of incidents, each of one or several faults

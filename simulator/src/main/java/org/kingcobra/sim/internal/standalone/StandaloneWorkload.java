@@ -25,7 +25,10 @@ public interface StandaloneWorkload {
     /** The name that replay strings and the command line use. */
     String name();
 
-    /** The usual length of a run, in a unit of its own. A scenario holds it as the operations of one client, so it can shrink. */
+    /**
+     * The default length of a run, in a unit of its own. A scenario holds it as the operations of one client, so it can
+     * shrink.
+     */
     int length();
 
     /** The plural noun for the things that {@link SimReport#events} counts. */

@@ -10,7 +10,7 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
-/** Drawn groups under {@link FolderAccidents}, one after the other. */
+/** Random groups under {@link FolderAccidents}, one after the other. */
 public final class AccidentsWorkload implements StandaloneWorkload {
     public static final String NAME = "accidents";
 

@@ -256,7 +256,7 @@ final class FalseStart {
                 StartFrame.of(new Message.VoteMessage(sign(from, SignedKind.ACCEPT, slot, batch.digest()))));
     }
 
-    /** The entries of Q drawn voters, by ascending id. A few have old tokens. */
+    /** The entries of Q random voters, by ascending id. A few have old tokens. */
     private List<ByteString> entries() {
         List<Integer> ids = new ArrayList<>(foundings.voters().voters());
         while (ids.size() > genesis.size().quorum()) {

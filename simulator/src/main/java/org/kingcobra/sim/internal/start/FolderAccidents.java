@@ -30,9 +30,9 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.sim.report.Mark;
 
 /**
- * Several starts of a drawn group, with an accident before each but the first. An accident may hit every folder, so the
- * group may get several histories. The other invariants hold for one history only. So this group orders nothing, and
- * only its starts are run and judged.
+ * Several starts of a random group, with an accident before each but the first. An accident may hit every folder, so
+ * the group may get several histories. The other invariants hold for one history only. So this group orders nothing,
+ * and only its starts are run and judged.
  */
 public final class FolderAccidents implements BootSite {
     private static final List<Integer> VOTERS = List.of(4, 4, 4, 4, 5, 6, 7);
@@ -216,7 +216,7 @@ public final class FolderAccidents implements BootSite {
         harmed.set(replicaId);
     }
 
-    /** Machines start and crash at drawn times, and partitions come and go. Then all faults end. */
+    /** Machines start and crash at random times, and partitions come and go. Then all faults end. */
     private void startAll() {
         long turnMicros = timers.leaderTimeoutMicros() / 2;
         isCalm = false;

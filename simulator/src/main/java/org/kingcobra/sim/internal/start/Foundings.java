@@ -19,8 +19,8 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Genesis;
 
 /**
- * The truth about all starts of one group: who has drawn each token, and which histories were founded. It judges proofs
- * without the shipped checks, and holds the parts of {@code safe-start} that span several processes.
+ * The truth about all starts of one group: who has generated each token, and which histories were founded. It judges
+ * proofs without the shipped checks, and holds the parts of {@code safe-start} that span several processes.
  */
 final class Foundings {
     private static final int ENTRY_BYTES = 1 + BootToken.BYTES;

@@ -47,7 +47,7 @@ import org.kingcobra.sim.workload.OperationText;
 
 /** Records the events of a run for its page. */
 public final class Timeline implements Observer {
-    /** The most moments that are recorded. A usual run has a few thousand. */
+    /** The most moments that are recorded. A typical run has a few thousand. */
     private static final int MOMENTS_MAX = 200_000;
 
     private final int replicas;

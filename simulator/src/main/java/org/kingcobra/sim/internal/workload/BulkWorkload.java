@@ -11,7 +11,10 @@ import org.kingcobra.sim.workload.Actor;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
-/** A few commands of 256 KiB from each client, which fill a thin link. Each is answered with its size. It is never drawn. */
+/**
+ * A few commands of 256 KiB from each client, which fill a thin link. Each is answered with its size. It is never
+ * selected at random.
+ */
 public final class BulkWorkload extends SingleServiceWorkload {
     private static final int COMMAND_BYTES = 256 << 10;
     private static final int OPERATIONS_MAX = 4;

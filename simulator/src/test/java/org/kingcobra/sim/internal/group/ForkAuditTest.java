@@ -116,7 +116,10 @@ class ForkAuditTest {
         return "replay with -Dkingcobra.fork.seed=" + seed + ": " + found;
     }
 
-    /** Audits the run, and demands that no honest replica has signed evidence or is named, and that each proof convinces a stranger. */
+    /**
+     * Audits the run, and demands that no honest replica has signed evidence or is named, and that each proof convinces
+     * a third party.
+     */
     private ForkAudit audit(long seed, ForkSchedule run) throws IOException {
         assertEquals(List.of(), run.violations, () -> replay(seed, "faulty are " + run.faulty));
         GroupIdentities identities = run.group.identities();

@@ -35,7 +35,7 @@ import org.kingcobra.sim.internal.kernel.SimNetwork;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * A run with f+1 to 2f faulty replicas, drawn from a seed. Each faulty key runs two unchanged replicas, one on each
+ * A run with f+1 to 2f faulty replicas, generated from a seed. Each faulty key runs two unchanged replicas, one on each
  * side of a partition (Twins, OPODIS 2021). Honest replicas change sides, crash and restart. At the end the partition
  * heals.
  */

@@ -16,7 +16,7 @@ import org.kingcobra.sim.scenario.Scenario;
  * Looks for a schedule that shows a planted bug.
  *
  * @param workload its name; empty where each schedule draws one
- * @param shrinks false keeps the schedule as it was drawn
+ * @param shrinks false keeps the schedule as it was generated
  */
 record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> workload, boolean shrinks) {
     /**
@@ -34,7 +34,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
 
     /**
      * Keeps a schedule that still shows the bug. Otherwise it takes turns between that schedule under other seeds,
-     * and drawn schedules of its workload. A change of timing seldom spoils the faults that a bug needs.
+     * and random schedules of its workload. A change of timing seldom spoils the faults that a bug needs.
      */
     Outcome renew(PlantedBug bug, Scenario stored) throws UsageException {
         Schedules drawn = drawn(bug, workload.or(() -> Optional.of(stored.workload())));

@@ -31,7 +31,7 @@ import org.kingcobra.workload.ledger.LedgerWorkload;
  *     schedules then take turns
  * @param spareReplicas by how many replicas the group grows and shrinks again
  * @param standbys how many standbys the group has beside its replicas
- * @param geography a text for {@link Geography#of}. With one, no workload is drawn that brings its own group
+ * @param geography a text for {@link Geography#of}. With one, no standalone workload is selected
  */
 record Schedules(
         long seed,

@@ -45,8 +45,9 @@ import org.kingcobra.workload.consortium.FactoringApi.Offer;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**
- * One life of a consortium. The parties found a group from their cards, and f of them are hostile. Some {@link Milestone}s then happen
- * in a random order, with daily business before, within and after each. A recovery may interrupt each background job.
+ * Simulates the whole lifecycle of one consortium. The parties found a group from their cards, and f of them are
+ * hostile. Some {@link Milestone}s then happen in a random order, with daily business before, within and after each. A
+ * recovery may interrupt each background job.
  */
 final class ConsortiumLife implements AutoCloseable {
     private static final List<String> FOUNDERS = List.of("acme", "bolt", "cedar", "delta", "fir", "gale", "heath");
@@ -58,7 +59,7 @@ final class ConsortiumLife implements AutoCloseable {
     /** Few changes of the parties take more batches. */
     private static final int CHANGE_BATCHES = 36;
 
-    /** A life with all of them would be slow, so each happens only in a percentage of the lives. */
+    /** A run with all of them would be slow, so each happens only in a percentage of the runs. */
     private enum Milestone {
         UPGRADE(60),
         SECOND_UPGRADE(50),
@@ -188,7 +189,9 @@ final class ConsortiumLife implements AutoCloseable {
         }
     }
 
-    /** A life with nothing but a planned key rotation. Returns whether the hostile parties fell silent before its end. */
+    /**
+     * A run with nothing but a planned key rotation. Returns whether the hostile parties fell silent before its end.
+     */
     boolean liveOneRotation(int silentFromStep) throws IOException {
         found();
         return changes()

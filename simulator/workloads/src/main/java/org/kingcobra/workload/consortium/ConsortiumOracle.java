@@ -74,10 +74,10 @@ import org.kingcobra.workload.consortium.FactoringApi.Reminder;
  * Judges each batch and each read.
  *
  * <ol>
- *   <li>When the first replica has executed a batch, a reference executor runs it too. That executor has the newest release,
- *       never restarts, and gets no reads.
- *   <li>The models predict each answer and event of the batch. They take only three facts from the reference: agreed time, the
- *       configuration and the version in force.
+ *   <li>When the first replica has executed a batch, a reference executor runs it too. That executor has the newest
+ *       release, never restarts, and gets no reads.
+ *   <li>The models predict each answer and event of the batch. They take only three facts from the reference: agreed
+ *       time, the configuration and the active version.
  *   <li>Each replica must then have the reference's chain head, and must have counted the same work.
  * </ol>
  */
@@ -120,7 +120,10 @@ final class ConsortiumOracle {
         return release(release, Hotfix.NONE);
     }
 
-    /** The services of this life. Each further one slows every start and checkpoint, so only some lives have those of {@link Commerce}. */
+    /**
+     * The services of this run. Each further one slows every start and checkpoint, so only some lives have those of
+     * {@link Commerce}.
+     */
     List<Mount> release(int release, Hotfix hotfix) {
         return ImmutableList.copyOf(
                 Iterables.concat(Factoring.release(release, hotfix), hasCommerce ? COMMERCE : List.of()));

@@ -22,8 +22,8 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * Runs a {@link ConsortiumLife}. Its group has real signatures, and seven parties if the scenario has at least seven replicas.
- * Otherwise it has four, or seven in one life of six. Histories and backups are real files in a
+ * Runs a {@link ConsortiumLife}. Its group has real signatures, and seven parties if the scenario has at least seven
+ * replicas. Otherwise it has four, or seven in one run of six. Histories and backups are real files in a
  * temporary folder, because the shipped readers take paths.
  */
 public final class ConsortiumWorkload implements StandaloneWorkload {
@@ -61,7 +61,9 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
         }
     }
 
-    /** The shipped writers sync often, so a life is faster on a file system in memory. It takes a few megabytes there. */
+    /**
+     * The shipped writers sync often, so a run is faster on a file system in memory. It takes a few megabytes there.
+     */
     private static Path newFolder() throws IOException {
         Path memory = Path.of("/dev/shm");
         boolean fits = Files.isWritable(memory) && Files.getFileStore(memory).getUsableSpace() > 1 << 30;

@@ -121,7 +121,7 @@ final class DecisionChecks {
         }
     }
 
-    /** All parties repeat all approvals, after whatever erasures, rotations and recoveries the life has had. */
+    /** All parties repeat all approvals, after whatever erasures, rotations and recoveries the run has had. */
     void check(PartyGroup group) {
         if (!agreed.isEmpty()) {
             group.order(business.partyKeys.values().stream()

@@ -62,7 +62,10 @@ final class Forger {
 
     private final PartyGroup group;
 
-    /** Files have random names, so their order may change how often this stream is drawn. The group's own stream must not notice. */
+    /**
+     * Files have random names, so their order may change how often this random stream is used. The group's own stream
+     * must not notice.
+     */
     private final RandomStream random;
 
     private Optional<PartyMachine> expelled = Optional.empty();
@@ -230,7 +233,7 @@ final class Forger {
         return CompletableFuture.completedFuture(response.build());
     }
 
-    /** The party has a second chance only after a minute, so its first response is never true. */
+    /** The party has a second opportunity only after a minute, so its first response is never true. */
     CompletableFuture<ByteString> historyResponse(ByteString batches) {
         return batches.isEmpty()
                 ? CompletableFuture.failedFuture(new IOException("no link"))

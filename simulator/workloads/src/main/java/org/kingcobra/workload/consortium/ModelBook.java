@@ -56,7 +56,7 @@ final class ModelBook {
         return List.copyOf(entries.keySet());
     }
 
-    /** The value that readers see, after all migrations in force. */
+    /** The value that readers see, after all active migrations. */
     Optional<Invoice> get(InvoiceId id, int version) {
         return Optional.ofNullable(entries.get(id)).map(entry -> {
             Invoice invoice = entry.invoice();

@@ -101,7 +101,7 @@ final class ModelEvents {
         RefusedException.unless(
                 call.version() >= 2 || !query.topics().stream().allMatch(topic -> topic.startsWith(SETTLED)),
                 CoreStatus.MALFORMED_COMMAND);
-        String first = query.topics().get(0); // The only hash that is drawn is that of InvoiceChanged.
+        String first = query.topics().get(0); // The only hash that is generated is that of InvoiceChanged.
         RefusedException.unless(
                 query.hashes().isEmpty()
                         || first.startsWith(CHANGED)

@@ -25,8 +25,9 @@ import org.kingcobra.sim.random.RandomStream;
 import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 
 /**
- * All parties permit, claim, revoke and drop the same few keys. The oracle predicts each reply. Then the listings, the usage
- * and a service's view of the keys must fit the model. Few clients keep their permits, so this comes at the end of a life.
+ * All parties permit, claim, revoke and drop the same few keys. The oracle predicts each reply. Then the listings, the
+ * usage and a service's view of the keys must fit the model. Few clients keep their permits, so this comes at the end
+ * of a run.
  */
 final class PermitChecks {
     private static final int EDITS = 12;

@@ -98,7 +98,7 @@ class PlantedBugsTest {
         }
     }
 
-    /** The search takes turns between drawn schedules and the stored faults, and never runs the stored seed. */
+    /** The search takes turns between random schedules and the stored faults, and never runs the stored seed. */
     @ParameterizedTest
     @FieldSource("BUGS")
     @Tag("release")
