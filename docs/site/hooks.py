@@ -19,6 +19,7 @@ MERMAID_ONLINE = "https://unpkg.com/mermaid@11.6.0/dist/mermaid.min.js"
 CODE_OR_LINK = re.compile(r"^ *```.*?^ *```|`[^`\n]*`|(?<=\]\()(?![a-z]+:)(?P<path>[^)#\s]+)", re.M | re.S)
 SERVED_UNCHANGED = {".png", ".svg", ".html", ".css", ".js", ".csv", ".json"}
 UNSEARCHED = "---\nsearch:\n  exclude: true\n---\n"
+SEARCH_BOOSTS = {"how-to/": 1.3, "decisions/": 0.4, "repository/": 0.4, "reference/planted-bugs": 0.5}
 log = logging.getLogger("mkdocs.hooks")
 
 
@@ -99,6 +100,10 @@ def on_config(config):
     if "validation" in config:
         config["validation"]["links"]["anchors"] = logging.WARNING
         config["validation"]["nav"]["omitted_files"] = logging.DEBUG
+    search = config["plugins"].get("material/search")
+    if search and "fields" in search.config:
+        # With the default of 1,000, one common word in a heading outranks a section that contains the whole query.
+        search.config["fields"]["title"] = {"boost": 5}
     return config
 
 
@@ -106,6 +111,14 @@ def on_serve(server, **_):
     """Each build rewrites the staging folder, which must not trigger the next build."""
     server.unwatch(str(STAGE))
     return server
+
+
+def on_page_markdown(markdown, page, **_):
+    """Ranks guides above the pages for contributors."""
+    for prefix, boost in SEARCH_BOOSTS.items():
+        if page.url.startswith(prefix):
+            page.meta.setdefault("search", {})["boost"] = boost
+    return markdown
 
 
 def on_page_content(html, page, **_):

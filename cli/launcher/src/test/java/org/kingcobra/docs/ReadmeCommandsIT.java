@@ -1,6 +1,7 @@
 package org.kingcobra.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
@@ -52,6 +53,19 @@ class ReadmeCommandsIT {
         assertTrue(lines.stream().noneMatch(line -> line.startsWith("FAIL ")), lines::toString);
     }
 
+    @Test
+    @Tag("full")
+    void theMainReadmeQuotesTheDemo() throws IOException {
+        List<String> quoted = Files.readAllLines(ROOT.resolve("README.md")).stream()
+                .dropWhile(line -> !line.equals("```text"))
+                .skip(1)
+                .takeWhile(line -> !line.equals("```"))
+                .filter(line -> !line.equals("..."))
+                .toList();
+        assertFalse(quoted.isEmpty());
+        assertEquals(quoted, run("demo").lines().filter(quoted::contains).toList());
+    }
+
     private static List<String> commands() throws IOException {
         return Files.readAllLines(PAGE).stream()
                 .filter(line -> line.startsWith(PROMPT))
@@ -59,7 +73,7 @@ class ReadmeCommandsIT {
                 .toList();
     }
 
-    /** From the directory of this module: the user stands one above. */
+    /** Resolves paths against the repository's root, where the user runs the commands. */
     private static String run(String command) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
