@@ -41,9 +41,10 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "bench",
-        description = "Measures throughput and latency, of your own group or of the library. "
-                + "With --operation it loads your group at a fixed rate or in a sweep. "
-                + "Otherwise it runs the built-in workloads, also beside Raft.",
+        description = "Measures the throughput and latency of your own group, or of the library. Use --operation for"
+                + " load testing and capacity planning: it calls your service at a fixed rate, or at rising rates"
+                + " until the group is saturated. Without --operation, it runs the built-in benchmarks, which"
+                + " include a comparison with Raft libraries.",
         sortOptions = false,
         subcommands = {FaultsCommand.class, YcsbCommand.class, RecordCallsCommand.class, CheckCallsCommand.class},
         mixinStandardHelpOptions = true,
@@ -54,9 +55,10 @@ import picocli.CommandLine.Spec;
             "  kingcobra bench --operation shop.Restocking --service shop.Inventory",
             "  kingcobra bench --only application",
             "",
-            "Standard output is a summary and a table, or one JSON object. docs/how-to/measure.md has the steps, and docs/reference/benchmarks.md explains each row.",
+            "Standard output is a summary and a table, or one JSON object. docs/how-to/measure.md"
+                    + " describes the procedure, and docs/reference/benchmarks.md explains each row.",
             "",
-            "Exit status: 0 if all was measured, 1 if no operation succeeded, 2 for wrong usage, 3 if a group fails."
+            "Exit status: 0 on success, 1 if no operation succeeded, 2 for invalid usage, 3 if a group" + " fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class BenchCommand implements Callable<Integer> {
@@ -68,50 +70,55 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private LoadOptions load;
 
-    @Option(names = "--quick", description = "measure for a shorter time")
+    @Option(names = "--quick", description = "run shorter measurements, which give less precise results")
     private boolean quick;
 
     @Option(
             names = "--window-millis",
             paramLabel = "M",
-            description = "the length of each window and of the warm-up, in ms")
+            description =
+                    "the length of each measurement window and of the warm-up, in milliseconds (default: 4000, or 800 with --quick)")
     private @Nullable Integer windowMillis;
 
-    @Option(names = "--windows", paramLabel = "N", description = "the number of measured windows for each row")
+    @Option(
+            names = "--windows",
+            paramLabel = "N",
+            description = "the number of measurement windows for each benchmark (default: 7, or 3 with --quick)")
     private @Nullable Integer windows;
 
     @Option(
             names = "--only",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "measure only these rows or parts: summary, application, peers, sizes, embedded, slow-leader, terms, "
-                            + "transfers, durable, fuse, tls, async, join (default: summary)")
+            description = "run only these benchmarks or suites: summary, application, peers, sizes, embedded,"
+                    + " slow-leader, terms, transfers, durable, fuse, tls, async, join (default: summary)")
     private List<String> only = List.of();
 
     @Option(
             names = "--engine",
             paramLabel = "NAME",
             defaultValue = "smart",
-            description = "the ordering engine: smart or bftsmart (default: ${DEFAULT-VALUE})")
+            description = "the consensus engine: smart or bftsmart (default: ${DEFAULT-VALUE})")
     private String engine;
 
     @Option(
             names = "--against",
             paramLabel = "BUILD",
-            description = "compare with another build of KingCobra: a built checkout, or its class path")
+            description = "compare with another build of KingCobra, to detect a regression: the path of a built"
+                    + " checkout, or its class path")
     private @Nullable String against;
 
     @Option(
             names = "--payload",
             paramLabel = "BYTES",
-            description = "measure an echo service whose requests and replies have this size, such as 0 or 1024")
+            description = "measure an echo service whose requests and replies have this size in bytes, such as 0 or"
+                    + " 1024")
     private @Nullable Integer payloadBytes;
 
     @Option(
             names = "--html",
             paramLabel = "FILE",
-            description = "also write a page that plots latency against throughput")
+            description = "also write an HTML page that plots latency against throughput")
     private @Nullable Path html;
 
     @Option(
@@ -123,7 +130,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(names = "--json", description = "print one JSON object instead of the table")
     private boolean json;
 
-    @Option(names = "--jmh", description = "run the microbenchmarks of fusion and ledger instead")
+    @Option(names = "--jmh", description = "run the JMH microbenchmarks of sensor fusion and the ledger instead")
     private boolean jmh;
 
     @Override

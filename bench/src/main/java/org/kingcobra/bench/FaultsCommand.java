@@ -29,15 +29,16 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "faults",
-        description = "Kills, freezes and wipes four replica processes under load, and measures the effect on clients.",
+        description = "Measures how replica failures affect clients. It starts four replica processes under load, and"
+                + " then kills them, freezes them or deletes their data at random.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
             "docs/reference/benchmarks.md explains each figure.",
             "",
-            "Exit status: 0 if all was measured, 1 if anything was lost or done twice,",
-            "2 for wrong usage, 3 if an operation fails or a replica does not come back."
+            "Exit status: 0 on success, 1 if an operation was lost or executed twice,",
+            "2 for invalid usage, 3 if an operation fails or a replica does not recover."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class FaultsCommand implements Callable<Integer> {
@@ -48,7 +49,7 @@ final class FaultsCommand implements Callable<Integer> {
             names = "--count",
             paramLabel = "N",
             defaultValue = "20",
-            description = "the number of faults (default: ${DEFAULT-VALUE})")
+            description = "the number of faults to inject (default: ${DEFAULT-VALUE})")
     private int count;
 
     @Option(
@@ -63,28 +64,29 @@ final class FaultsCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "KIND",
             defaultValue = "KILL,SIGSTOP,WIPE",
-            description = "the kinds of faults, from ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+            description = "the kinds of faults to inject, from ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
     private List<Kind> kinds;
 
     @Option(
             names = "--sigstop-seconds",
             paramLabel = "S",
             defaultValue = "60",
-            description = "the longest SIGSTOP (default: ${DEFAULT-VALUE})")
+            description = "the longest time for which a replica is frozen with SIGSTOP, in seconds (default:"
+                    + " ${DEFAULT-VALUE})")
     private int sigstopSeconds;
 
     @Option(
             names = "--load-percent",
             paramLabel = "P",
             defaultValue = "60",
-            description = "the load, in percent of the measured peak (default: ${DEFAULT-VALUE})")
+            description = "the load, in percent of the measured peak throughput (default: ${DEFAULT-VALUE})")
     private int loadPercent;
 
     @Option(
             names = "--warmup-seconds",
             paramLabel = "S",
             defaultValue = "60",
-            description = "the warm-up before the peak is measured (default: ${DEFAULT-VALUE})")
+            description = "the warm-up before the peak is measured, in seconds (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Override

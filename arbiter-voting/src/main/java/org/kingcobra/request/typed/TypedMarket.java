@@ -178,7 +178,8 @@ public final class TypedMarket {
                 client.on(CourtCommands.TradeSettled.class, CourtCommands.subject(client.id()), trade -> {
                     if (trade.warrantyLost() > 0) {
                         LOG.warn(
-                                "The seller has lost a warranty of {} for {}: mend the defect, because sales stop at the limit on the loss",
+                                "The seller has lost a warranty of {} for {}: fix the defect, because"
+                                        + " sales stop at the loss limit",
                                 trade.warrantyLost(),
                                 trade.request());
                     }

@@ -21,17 +21,21 @@ import picocli.CommandLine.Spec;
 /** The command {@code bench check}. */
 @Command(
         name = "check",
-        description = "Checks that the calls which bench record has printed on one machine are linearizable.",
+        description = "Checks that recorded calls are linearizable. The input is the output of 'bench record', which"
+                + " must have run on one machine.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class CheckCallsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(arity = "1..*", paramLabel = "FILE", description = "the output of every client of the group")
+    @Parameters(arity = "1..*", paramLabel = "FILE", description = "the recorded output of every client of the group")
     private List<Path> files;
 
-    @Option(names = "--plant-stale-read", description = "also check a copy with one stale read, which must be found")
+    @Option(
+            names = "--plant-stale-read",
+            description =
+                    "test the checker itself: also check a copy with one injected stale read, which must be detected")
     private boolean plantsStaleRead;
 
     @Override

@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
 /** The command {@code bench record}. Its readers have their own client, which knows nothing of the writes. */
 @Command(
         name = "record",
-        description = "Runs the clients of bench/hosts.sh until standard input ends, and prints each call.",
+        description = "Sends reads and writes to a group, and prints each call for 'bench check'. It runs until"
+                + " standard input is closed. The script bench/hosts.sh uses it as its client.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -48,16 +49,25 @@ public final class RecordCallsCommand implements Callable<Integer> {
     @Mixin
     private GroupFileOptions group;
 
-    @Option(names = "--writers", paramLabel = "N", description = "the writes in flight (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--writers",
+            paramLabel = "N",
+            description = "the number of concurrent writes (default: ${DEFAULT-VALUE})")
     private int writers = 1;
 
-    @Option(names = "--readers", paramLabel = "N", description = "the reads in flight (default: 0)")
+    @Option(names = "--readers", paramLabel = "N", description = "the number of concurrent reads (default: 0)")
     private int readers;
 
-    @Option(names = "--bytes", paramLabel = "N", description = "the random bytes in each write (default: 0)")
+    @Option(
+            names = "--bytes",
+            paramLabel = "N",
+            description = "the size of each write's random payload, in bytes (default: 0)")
     private int bytes;
 
-    @Option(names = "--pause-ms", paramLabel = "N", description = "the mean pause after each call (default: 0)")
+    @Option(
+            names = "--pause-ms",
+            paramLabel = "N",
+            description = "the mean pause after each call, in milliseconds (default: 0)")
     private int pauseMillis;
 
     private volatile boolean isEnding;

@@ -30,16 +30,16 @@ public final class LoadOptions {
     @Option(
             names = "--operation",
             paramLabel = "CLASS",
-            description =
-                    "measure this operation on the running group of --config, or on a temporary group with --service: "
-                            + UserOperation.FORM)
+            description = "the operation to measure: " + UserOperation.FORM
+                    + ". It runs against the group of --config, or against a temporary group if you pass"
+                    + " --service")
     String operation = "";
 
     @Option(
             names = "--rate",
             split = ",",
             paramLabel = "N",
-            description = "start this many operations a second; several rates run one after the other")
+            description = "the request rate, in operations per second; several rates are measured one after the other")
     List<Double> rates = List.of();
 
     @Option(names = "--sweep", description = "raise the rate until the group is saturated (default with --service)")
@@ -50,14 +50,14 @@ public final class LoadOptions {
             paramLabel = "TIME",
             converter = TimeConverter.class,
             description =
-                    "the measured time at each rate, such as 30s or 5m (default: 30s for one rate, otherwise 10s)")
+                    "how long to measure each rate, such as 30s or 5m (default: 30s for one rate," + " otherwise 10s)")
     private @Nullable Duration duration;
 
     @Option(
             names = "--warmup",
             paramLabel = "TIME",
             converter = TimeConverter.class,
-            description = "the unmeasured load before the first rate (default: 30s)")
+            description = "how long to apply load before measuring begins (default: 30s)")
     private @Nullable Duration warmup;
 
     @Option(
@@ -70,7 +70,7 @@ public final class LoadOptions {
     @Option(
             names = "--concurrency",
             paramLabel = "N",
-            description = "the most operations in flight; each takes a thread (default: 1024)")
+            description = "the maximum number of concurrent operations; each uses a thread (default: 1024)")
     int concurrency = 1_024;
 
     @Option(
@@ -87,8 +87,8 @@ public final class LoadOptions {
             names = "--as",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "sign with these keys, NAME.p12 (default: a party's own key, otherwise a new key for each client)")
+            description = "sign requests with the key files NAME.p12 (default: a party's own key, otherwise a"
+                    + " new key for each client)")
     List<String> signers = List.of();
 
     @Option(

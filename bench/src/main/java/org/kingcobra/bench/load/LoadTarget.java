@@ -79,7 +79,7 @@ final class LoadTarget implements AutoCloseable {
                 () -> names.stream().distinct().map(config::identity).toList());
         if (!keys.isEmpty() && options.clients() > Limits.CONNECTED_INSTANCES_MAX * keys.size()) {
             throw new UsageException("a key can have at most " + Limits.CONNECTED_INSTANCES_MAX
-                    + " clients: lower --clients, or name more keys with --as");
+                    + " clients: lower --clients, or specify more keys with --as");
         }
         try {
             for (int i = 0; i < options.clients(); i++) {
@@ -91,7 +91,7 @@ final class LoadTarget implements AutoCloseable {
             }
         } catch (ClientNotPermittedException e) {
             if (keys.isEmpty()) {
-                throw new UsageException("the group serves only permitted keys: name one with --as");
+                throw new UsageException("the group serves only permitted keys: specify one with --as");
             }
             throw e;
         }

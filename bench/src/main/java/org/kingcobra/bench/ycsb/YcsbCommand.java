@@ -42,14 +42,15 @@ import picocli.CommandLine.Spec;
 /** The command {@code bench ycsb}. Each system has its own JVM, which stays warm from one workload to the next. */
 @Command(
         name = "ycsb",
-        description = "Runs the YCSB workloads A to F on a temporary group, or on your running group.",
+        description = "Runs the Yahoo! Cloud Serving Benchmark (YCSB), workloads A to F. It uses a temporary group, or"
+                + " your running group if you pass --config.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
             "docs/how-to/run-ycsb.md explains the method, and how to use YCSB's own client.",
             "",
-            "Exit status: 0 if all was measured, 2 for wrong usage, 3 if any operation fails."
+            "Exit status: 0 on success, 2 for invalid usage, 3 if any operation fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class YcsbCommand implements Callable<Integer> {
@@ -67,10 +68,14 @@ public final class YcsbCommand implements Callable<Integer> {
             names = "--workloads",
             split = ",",
             paramLabel = "LETTER",
-            description = "run only these of A to F (default: all)")
+            description = "run only these workloads, from A to F (default: all)")
     private Set<YcsbWorkload> workloads = Set.of();
 
-    @Option(names = "--raft", description = "also run A and C on SOFAJRaft, in alternating windows")
+    @Option(
+            names = "--raft",
+            description =
+                    "for comparison, also run workloads A and C on the Raft library SOFAJRaft, in alternating measurement"
+                            + " windows")
     private boolean raft;
 
     @Option(
@@ -82,28 +87,37 @@ public final class YcsbCommand implements Callable<Integer> {
     @Option(
             names = "--keys",
             paramLabel = "FOLDER",
-            description = "the folder of the key files (default: that of --config)")
+            description = "the folder that contains the key files (default: the folder of --config)")
     private @Nullable Path keys;
 
-    @Option(names = "--as", paramLabel = "NAME", description = "sign with the key in NAME.p12 (default: a new key)")
+    @Option(
+            names = "--as",
+            paramLabel = "NAME",
+            description = "sign requests with the key file NAME.p12 (default: a new key)")
     private @Nullable String identity;
 
-    @Option(names = "--records", paramLabel = "N", description = "the records to load (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--records",
+            paramLabel = "N",
+            description = "the number of records to load (default: ${DEFAULT-VALUE})")
     private int records = 10_000;
 
-    @Option(names = "--threads", paramLabel = "N", description = "the client threads (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            description = "the number of client threads (default: ${DEFAULT-VALUE})")
     private int threads = 64;
 
     @Option(
             names = "--windows",
             paramLabel = "N",
-            description = "the measured windows of each row (default: ${DEFAULT-VALUE})")
+            description = "the number of measurement windows for each result (default: ${DEFAULT-VALUE})")
     private int windows = 5;
 
     @Option(
             names = "--window-millis",
             paramLabel = "M",
-            description = "the length of each window, in ms (default: ${DEFAULT-VALUE})")
+            description = "the length of each measurement window, in milliseconds (default: ${DEFAULT-VALUE})")
     private int windowMillis = 2_000;
 
     @Option(

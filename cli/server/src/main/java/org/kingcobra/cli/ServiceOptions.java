@@ -53,23 +53,24 @@ public final class ServiceOptions {
     @Option(
             names = "--service",
             paramLabel = "CLASS",
-            description = "a typed service, whose constructor takes a Definition; it runs beside the standard "
-                    + "services. NAME=CLASS mounts it under that name. A StateMachine or a Supplier<List<Mount>> "
-                    + "replaces the standard services. Repeatable")
+            description = "the class of one of your services. A class whose constructor takes a Definition runs"
+                    + " alongside the standard services; write NAME=CLASS to choose its name. A StateMachine or a"
+                    + " Supplier<List<Mount>> replaces the standard services. Repeatable")
     private List<String> classes = new ArrayList<>();
 
     @Option(
             names = "--class-path",
             paramLabel = "PATH",
             split = "${sys:path.separator}",
-            description = "the jars and folders of the service classes and their libraries, as for java -cp; "
-                    + "FOLDER/* names all jars in a folder. A jar of Spring Boot brings its libraries")
+            description = "the jars and folders of the service classes and their libraries, as for java -cp; FOLDER/*"
+                    + " selects all jars in a folder. The libraries inside a Spring Boot jar are loaded too")
     private List<String> classPath = new ArrayList<>();
 
     @Option(
             names = "--add-standard-services",
             paramLabel = "NAMES",
-            description = "standard services that the group was founded without, such as ledger,market")
+            description = "also run these standard services, which were not selected when the group was created, such"
+                    + " as ledger,market (default: none)")
     private String added = "none";
 
     private final List<Mount> typed = new ArrayList<>();

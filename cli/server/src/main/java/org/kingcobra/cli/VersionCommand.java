@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "version",
-        description = "Prints the version of this build and its platform.",
+        description = "Prints the version of KingCobra, and the platform on which it runs.",
         mixinStandardHelpOptions = true)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class VersionCommand implements Callable<Integer> {

@@ -41,7 +41,7 @@ public final class Geography {
     public static final Geography NONE = new Geography(List.of());
 
     /** The text for which {@link #of} draws a geography. */
-    public static final String DRAWN = "drawn";
+    public static final String RANDOM = "random";
 
     private static final ImmutableMap<String, String> NAMED = ImmutableMap.of(
             "continent", "rtt=80", "world", "rtt=300", "thin", "rtt=80,mbit=20", "far-replica", "rtt=10,r3/rtt=200");
@@ -54,9 +54,9 @@ public final class Geography {
     private static final String SITE = "site";
     private static final long MILLION = 1_000_000;
 
-    private static final List<Integer> DRAWN_MILLIS = List.of(0, 2, 10, 30, 80, 160, 300);
-    private static final List<Integer> DRAWN_MBIT = List.of(0, 10, 20, 20, 100, 1_000);
-    private static final int DRAWN_SITES_MAX = 4;
+    private static final List<Integer> RANDOM_MILLIS = List.of(0, 2, 10, 30, 80, 160, 300);
+    private static final List<Integer> RANDOM_MBIT = List.of(0, 10, 20, 20, 100, 1_000);
+    private static final int RANDOM_SITES_MAX = 4;
 
     /** One rule. An empty name stands for all hosts. */
     private record Rule(String hosts, String peers, String key, int value) {
@@ -113,24 +113,24 @@ public final class Geography {
     }
 
     /**
-     * The geography of one schedule. It is generated from the seed if the text is {@link #DRAWN}, with round trips of 0
+     * The geography of one schedule. It is generated from the seed if the text is {@link #RANDOM}, with round trips of 0
      * to 300 ms and rates from 10 Mbit/s. Any other text is {@linkplain #parse parsed}.
      *
      * @throws IllegalArgumentException if the text is no geography
      */
     public static Geography of(String text, long seed, int replicas) {
-        return parse(text.equals(DRAWN) ? draw(RandomStream.named(seed, "geography"), replicas) : text);
+        return parse(text.equals(RANDOM) ? draw(RandomStream.named(seed, "geography"), replicas) : text);
     }
 
     private static String draw(RandomStream random, int replicas) {
         List<String> words = new ArrayList<>();
-        words.add("rtt=" + random.pick(DRAWN_MILLIS));
-        words.add("mbit=" + random.pick(DRAWN_MBIT));
+        words.add("rtt=" + random.pick(RANDOM_MILLIS));
+        words.add("mbit=" + random.pick(RANDOM_MBIT));
         if (random.below(3) == 0) {
-            int sites = Math.min(replicas, 2 + random.below(DRAWN_SITES_MAX - 1));
+            int sites = Math.min(replicas, 2 + random.below(RANDOM_SITES_MAX - 1));
             for (int site = 0; site < sites; site++) {
                 for (int other = 0; other < site; other++) {
-                    words.add("r" + other + "-r" + site + "/rtt=" + random.pick(DRAWN_MILLIS));
+                    words.add("r" + other + "-r" + site + "/rtt=" + random.pick(RANDOM_MILLIS));
                 }
             }
             for (int replicaId = sites; replicaId < replicas; replicaId++) {
@@ -139,10 +139,10 @@ public final class Geography {
             words.add("c/site=" + random.below(sites));
             words.add("c0/site=" + random.below(sites));
         } else if (random.below(2) == 0) {
-            words.add(drawHosts(random, replicas) + "/rtt=" + random.pick(DRAWN_MILLIS));
+            words.add(drawHosts(random, replicas) + "/rtt=" + random.pick(RANDOM_MILLIS));
         }
         if (random.below(3) == 0) {
-            words.add(drawHosts(random, replicas) + random.pick(List.of("/up=", "/down=")) + random.pick(DRAWN_MBIT));
+            words.add(drawHosts(random, replicas) + random.pick(List.of("/up=", "/down=")) + random.pick(RANDOM_MBIT));
         }
         return String.join(",", words);
     }

@@ -51,7 +51,7 @@ class GeographyTest {
     void aDrawnGeographyIsInTheReplayString() {
         Set<Long> roundTrips = new TreeSet<>();
         for (int seed = 0; seed < 100; seed++) {
-            Geography geography = Geography.of(Geography.DRAWN, seed, 7);
+            Geography geography = Geography.of(Geography.RANDOM, seed, 7);
             Scenario scenario = Simulation.generate(seed, 7, Workloads.named("heavy"), geography);
 
             assertEquals(

@@ -57,7 +57,7 @@ class DrawnSchedulesTest {
     @Tag("full")
     void theClocksOfADistantGroupFitItsCapacityAndItsChannels(long seed, int replicas) {
         Scenario scenario =
-                Simulation.generate(seed, replicas, Workloads.named("market"), Geography.of("drawn", seed, replicas));
+                Simulation.generate(seed, replicas, Workloads.named("market"), Geography.of("random", seed, replicas));
         assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
     }
 

@@ -27,13 +27,17 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "arbiter",
-        description = "Runs an arbiter: it asks a judge about each case for which it is drawn, and votes.",
+        description = "Runs an arbiter, which votes on disputes between buyers and sellers. Whenever the arbiter is"
+                + " selected for a case, it passes the case to your judge, a program or a Java class, and casts the"
+                + " vote that the judge returns.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
-            "A program gets one JSON object on its standard input: offence, claimant, accused, subject, type, request, reply.",
-            "It prints uphold, reject or abstain. --as may name several keys, with commas. See docs/how-to/arbitrate.md."
+            "A judge program reads one JSON object from standard input, with the fields%noffence,"
+                    + " claimant, accused, subject, type, request and reply.",
+            "It must print uphold, reject or abstain. See docs/how-to/arbitrate.md.%nTo run several"
+                    + " arbiters, pass a comma-separated list of keys to --as."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class ArbiterCommand implements Callable<Integer> {
@@ -47,20 +51,20 @@ public final class ArbiterCommand implements Callable<Integer> {
             names = "--judge",
             required = true,
             paramLabel = "PROGRAM|CLASS",
-            description = "an executable file, or a class that implements Judge")
+            description = "the judge that decides each case: an executable file, or a class that implements Judge")
     private String judgeName;
 
     @Option(
             names = "--judge-timeout",
             paramLabel = "SECONDS",
-            description = "the time limit of the judge's program for one matter (default: 60)")
+            description = "how long the judge program may run for one case, in seconds (default: 60)")
     private int judgeTimeoutSeconds = 60;
 
     @Option(
             names = "--class-path",
             paramLabel = "PATH",
             split = "${sys:path.separator}",
-            description = "the jars and folders of the judge's class")
+            description = "the jars and folders that contain the judge's class")
     private List<String> classPath = new ArrayList<>();
 
     @Override

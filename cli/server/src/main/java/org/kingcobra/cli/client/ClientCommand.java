@@ -53,7 +53,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "client",
         modelTransformer = ClientCommand.VerbList.class,
-        description = "Sends one command to a running group.",
+        description = "Sends one command or query to a running group, and prints the answer. Use it to call your own"
+                + " services with JSON, to use the standard services, or to create a client key.",
         mixinStandardHelpOptions = true,
         footerHeading = "%nCommands:%n")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -67,31 +68,37 @@ public final class ClientCommand implements Callable<Integer> {
     @Option(
             names = "--id",
             paramLabel = "ID",
-            description = "a request id: the command takes effect once, however often it is run")
+            description = "a request id (idempotency key): if you repeat the command with the same id, it takes effect"
+                    + " only once")
     private @Nullable String id;
 
     @Option(
             names = "--receipt",
             paramLabel = "FILE",
-            description = "also save a receipt of the answer, which anybody can check with 'kingcobra verify'")
+            description = "also save a receipt to this file: a signed proof of the answer, which anybody can check with"
+                    + " 'kingcobra verify'")
     private @Nullable Path receipt;
 
-    @Option(names = "--count", paramLabel = "N", description = "end watch after N events (default: never)")
+    @Option(names = "--count", paramLabel = "N", description = "with watch: exit after N events (default: no limit)")
     private long count = Long.MAX_VALUE;
 
     @Option(
             names = "--loss-max",
             paramLabel = "AMOUNT",
-            description = "sell only while lost and locked warranties stay within this (default: no limit)")
+            description = "with sell: sell only while the lost and locked warranties total at most this amount"
+                    + " (default: no limit)")
     private long lossMax = Long.MAX_VALUE;
 
     @Option(
             names = "--warranty",
             paramLabel = "PERCENT",
-            description = "the share of the price that sell locks with each reply (default: 200)")
+            description = "with sell: the warranty to lock for each reply, in percent of the price (default: 200)")
     private int warrantyPercent = OrderTerms.USUAL_WARRANTY_PERCENT;
 
-    @Parameters(arity = "1..*", paramLabel = "WORD", description = "a command and its arguments")
+    @Parameters(
+            arity = "1..*",
+            paramLabel = "WORD",
+            description = "one of the commands listed below, followed by its arguments")
     private List<String> words;
 
     @Override
@@ -376,11 +383,10 @@ public final class ClientCommand implements Callable<Integer> {
         public CommandSpec transform(CommandSpec command) {
             Stream<String> key = Stream.of(
                     Strings.padEnd("  sell TYPE PRICE SECONDS PROG...", 35, ' ')
-                            + "answer orders with a program, and contest disputes",
-                    Strings.padEnd("  await CASE", 35, ' ')
-                            + "take your turns in a case, appeal, and print its verdict",
+                            + "run a program for each order, and contest disputes",
+                    Strings.padEnd("  await CASE", 35, ' ') + "take part in a case, appeal if lost, print the verdict",
                     Strings.padEnd("  watch EVENT [SUBJECT]", 35, ' ') + "print a typed service's events as JSON",
-                    Strings.padEnd("  renew RECEIPT NEW", 35, ' ') + "have an old receipt signed by today's keys",
+                    Strings.padEnd("  renew RECEIPT NEW", 35, ' ') + "have an old receipt signed with the current keys",
                     Strings.padEnd("  schema", 35, ' ') + "print the typed services' .proto file",
                     Strings.padEnd("  key NAME [PARTY]", 35, ' ')
                             + "create or print a key, with its consent to a party");

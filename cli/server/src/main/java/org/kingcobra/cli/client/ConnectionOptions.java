@@ -34,23 +34,27 @@ final class ConnectionOptions {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
-            description = "the group's file (default: KINGCOBRA_CONFIG, or group/group.yaml)")
+            description = "the group's configuration file (default: KINGCOBRA_CONFIG, or group/group.yaml)")
     Path file;
 
     @Option(
             names = "--keys",
             paramLabel = "DIR",
-            description = "the folder of the key files (default: that of --config)")
+            description = "the folder that contains the key files (default: the folder of --config)")
     private @Nullable Path keys;
 
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "sign with the key NAME.p12; queries in an open group need none")
+            description = "sign requests with the key file NAME.p12; optional for queries if the group serves all"
+                    + " clients")
     @Nullable
     String signer;
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for the group (default: 60)")
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "how long to wait for the group, in seconds (default: 60)")
     private int timeoutSeconds = 60;
 
     private UnaryOperator<Client> decorator = UnaryOperator.identity();

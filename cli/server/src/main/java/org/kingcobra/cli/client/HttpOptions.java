@@ -21,31 +21,30 @@ final class HttpOptions {
             paramLabel = "HOST:PORT",
             arity = "0..1",
             fallbackValue = "127.0.0.1:7680",
-            description =
-                    "serves typed services as HTTP and JSON; default address: 127.0.0.1:7680. Beyond loopback it needs TLS, and a token in "
-                            + TOKEN)
+            description = "serve typed services as JSON over HTTP (default address: 127.0.0.1:7680). An address"
+                    + " other than loopback requires TLS, and a bearer token in " + TOKEN)
     private @Nullable String listen;
 
     @Option(
             names = "--http-services",
             split = ",",
             paramLabel = "NAME",
-            description = "the services that HTTP reaches; default: all")
+            description = "the services to expose over HTTP (default: all)")
     private List<String> services = new ArrayList<>();
 
     @Option(
             names = "--relay",
-            description =
-                    "with --http: only relay requests that callers have signed with their own keys; needs no token")
+            description = "with --http: only forward requests that callers have signed with their own keys; no"
+                    + " token is required")
     private boolean isRelay;
 
-    @Option(names = "--tls-cert", paramLabel = "FILE", description = "the certificate chain for HTTPS, as PEM")
+    @Option(names = "--tls-cert", paramLabel = "FILE", description = "the certificate chain for HTTPS, in PEM format")
     private @Nullable Path certificate;
 
     @Option(
             names = "--tls-key",
             paramLabel = "FILE",
-            description = "its private key, as PEM (PKCS #8) without a password")
+            description = "the private key of --tls-cert, in PEM format (PKCS #8) without a password")
     private @Nullable Path key;
 
     /** Whether HTTP reaches every typed service. */

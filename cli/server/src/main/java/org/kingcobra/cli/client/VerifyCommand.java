@@ -30,7 +30,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "verify",
-        description = "Checks a receipt or a proof against a replica offline, and explains its meaning.",
+        description = "Verifies a receipt, or a proof that a replica is faulty. It checks the signatures offline"
+                + " against the public keys in group.yaml, and explains what the file does and does not prove.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -45,7 +46,8 @@ public final class VerifyCommand implements Callable<Integer> {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
-            description = "the group.yaml that you trust (default: KINGCOBRA_CONFIG, or group/group.yaml)")
+            description = "a trusted copy of the group's configuration file (default: KINGCOBRA_CONFIG, or"
+                    + " group/group.yaml)")
     private Path configFile;
 
     @Option(names = "--json", description = "print one JSON object instead of text")

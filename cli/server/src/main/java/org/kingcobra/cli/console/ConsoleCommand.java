@@ -29,9 +29,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "console",
-        description =
-                "Serves live, read-only pages on loopback. They show the group's state, warnings, corrupt members, "
-                        + "parties, proposals, payments and sensors.",
+        description = "Serves a read-only web console for a running group, on localhost. Open it in a browser"
+                + " to watch replica health, warnings, corrupt members, parties, proposals, payments and" + " sensors.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -54,23 +53,27 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "read with the key NAME.p12; required if the group serves only listed clients")
+            description = "authenticate with the key file NAME.p12; required if the group serves only listed clients")
     private Optional<String> reader = Optional.empty();
 
     @Option(
             names = "--seeds",
             paramLabel = "NAME",
             split = ",",
-            description = "the names or keys from which merit flows (default: all clients in the file)")
+            description = "the trusted members, by name or key, from whose ratings reputation (merit) is computed"
+                    + " (default: all clients in the key folder)")
     private List<String> seeds = new ArrayList<>();
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for an answer (default: 5)")
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "how long to wait for an answer from the group, in seconds (default: 5)")
     private int timeoutSeconds = 5;
 
     @Option(
             names = "--proposal-values",
-            description =
-                    "show the values in proposed commands of services; each user of this machine can then read them")
+            description = "show the arguments of service commands that await approval; every user of this"
+                    + " machine can then read them")
     private boolean showsProposalValues;
 
     /** Serves until the process ends, or the thread is interrupted. The group need not run yet. */

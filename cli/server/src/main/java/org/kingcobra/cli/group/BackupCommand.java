@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "backup",
-        description = "Writes a running group's certified state into one file. It has everything acknowledged so far.",
+        description = "Backs up a running group to a single file. The backup is signed by a quorum of replicas, and"
+                + " includes every command acknowledged so far. Restore it with 'kingcobra recover'.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -47,20 +48,21 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description = "sign with NAME.p12, a key of the authority or of a replica (default: authority)")
+            description = "authenticate with the key file NAME.p12, which must belong to the authority or to a replica"
+                    + " (default: authority)")
     private String key = GroupConfig.AUTHORITY;
 
     @Option(
             names = "--rate-mb",
             paramLabel = "N",
-            description =
-                    "the read rate in MiB a second; a lower rate disturbs clients less (default: ${DEFAULT-VALUE})")
+            description = "the maximum read rate, in MiB per second; a lower rate has less impact on clients"
+                    + " (default: ${DEFAULT-VALUE})")
     private int rateMegabytes = (int) (Backups.Pace.DEFAULT.bytesPerSecond() >> 20);
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "how long to retry while the group does not answer (default: ${DEFAULT-VALUE})")
+            description = "how long to retry while the group does not answer, in seconds (default: ${DEFAULT-VALUE})")
     private long timeoutSeconds = Backups.Pace.DEFAULT.timeout().toSeconds();
 
     @Override

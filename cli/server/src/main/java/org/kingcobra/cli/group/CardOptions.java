@@ -21,7 +21,8 @@ final class CardOptions {
             names = "--cards",
             arity = "1..*",
             paramLabel = "FILE",
-            description = "the card of each party, from kingcobra party; no private key is made")
+            description = "the public card of each party, as written by 'kingcobra party'; with this option, no private"
+                    + " keys are generated")
     private List<Path> files = List.of();
 
     @Option(

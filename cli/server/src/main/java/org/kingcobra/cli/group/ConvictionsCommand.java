@@ -37,7 +37,9 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "convictions",
-        description = "Lists the replicas that the group has convicted, with offence, time and evidence.",
+        description = "Lists the replicas that the group has proven to be faulty. A replica is convicted when its own"
+                + " signature proves a fault, such as a false answer. Each entry shows the offence, the time and"
+                + " the evidence.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -54,7 +56,10 @@ public final class ConvictionsCommand implements Callable<Integer> {
     @Option(names = "--json", description = "print one JSON object, with the evidence in Base64")
     private boolean isJson;
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", description = "how long to wait for the group (default: 60)")
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "how long to wait for the group, in seconds (default: 60)")
     private int timeoutSeconds = 60;
 
     @Option(

@@ -27,14 +27,18 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "find-fork",
-        description = "Compares replicas' folders, detects a fork, and identifies the faulty replicas.",
+        description = "Detects a fork by comparing the data folders of several replicas. A fork means that replicas"
+                + " decided different commands for the same position in the log, which requires more faulty"
+                + " replicas than the group tolerates. The command also identifies the replicas that signed"
+                + " conflicting votes.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
-            "The folders are only read, so the replicas may be running. Name as many folders as you can.",
+            "The folders are only read, so the replicas may be running. Pass as many folders as you can.",
             "",
-            "Exit status: 0, 1 after a fork or a faulty replica, 2 for wrong usage or nothing to compare."
+            "Exit status: 0 if no fault is found, 1 for a fork or a faulty replica,%n2 for invalid usage"
+                    + " or if there is nothing to compare."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class FindForkCommand implements Callable<Integer> {
@@ -44,7 +48,7 @@ public final class FindForkCommand implements Callable<Integer> {
     @Parameters(
             arity = "1..*",
             paramLabel = "FOLDER",
-            description = "a replica's folder, or a folder that holds several")
+            description = "a replica's data folder, or a folder that contains several")
     private List<Path> folders;
 
     @Option(

@@ -15,13 +15,13 @@ public final class GroupFileOptions {
             names = "--config",
             paramLabel = "FILE",
             defaultValue = "${env:KINGCOBRA_CONFIG:-group/group.yaml}",
-            description = "the group.yaml that init wrote (default: KINGCOBRA_CONFIG, or group/group.yaml)")
+            description = "the group's configuration file (default: KINGCOBRA_CONFIG, or group/group.yaml)")
     private Path file = Path.of("group", GroupConfig.FILE_NAME);
 
     @Option(
             names = "--keys",
             paramLabel = "FOLDER",
-            description = "the folder of the key files (default: that of --config)")
+            description = "the folder that contains the key files (default: the folder of --config)")
     private @Nullable Path keys;
 
     public GroupConfig load() throws UsageException {

@@ -34,7 +34,9 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "init",
-        description = "Creates a new group.yaml: from the cards of parties, or with all keys for one owner.",
+        description = "Creates the configuration file, group.yaml, for a new group. For a group with a single owner, it"
+                + " also generates all private keys. For a group of independent parties, each party first runs"
+                + " 'kingcobra party', and you pass the resulting cards with --cards.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -48,8 +50,8 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--standbys",
             paramLabel = "N",
-            description = "the number of standbys, which can replace convicted replicas; they use the last hosts "
-                    + "(default: 0)")
+            description = "the number of standby replicas, which take over from replicas that are proven faulty; they"
+                    + " use the last entries of --hosts (default: 0)")
     private int standbys;
 
     @Mixin
@@ -60,9 +62,9 @@ public final class InitCommand implements Callable<Integer> {
             paramLabel = "NAMES",
             arity = "0..1",
             fallbackValue = "all",
-            description =
-                    "the standard services to run, with commas: ledger, market, court, exchange, fusion, eventnet. "
-                            + "Without names it means all (default: none with --cards, else all)")
+            description = "the built-in services to run, separated by commas: ledger, market, court, exchange,"
+                    + " fusion, eventnet. Without a value, all are selected (default: none with --cards,"
+                    + " otherwise all)")
     private @Nullable String standardServices;
 
     @Mixin
@@ -71,8 +73,8 @@ public final class InitCommand implements Callable<Integer> {
     @Option(
             names = "--set",
             paramLabel = "NAME=VALUE",
-            description = "a setting of a standard service, or SERVICE.NAME for one of yours. "
-                    + "With --service, a name that no service reads is refused. Repeatable")
+            description = "set a setting of a standard service; write SERVICE.NAME=VALUE for your own service. With"
+                    + " --service, a setting that no service reads is an error. Repeatable")
     private Map<String, String> settings = new TreeMap<>();
 
     @Override

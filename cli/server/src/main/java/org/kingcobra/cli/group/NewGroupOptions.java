@@ -22,13 +22,14 @@ final class NewGroupOptions {
             names = "--dir",
             required = true,
             paramLabel = "FOLDER",
-            description = "the output folder; existing files are never replaced")
+            description = "the output folder; existing files are never overwritten")
     Path folder;
 
     @Option(
             names = "--replicas",
             paramLabel = "N",
-            description = "the number of replicas (default: one for each host, or 4)")
+            description = "the number of replicas; 3f+1 replicas tolerate f faulty ones (default: one for each host, or"
+                    + " 4)")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(
@@ -41,20 +42,21 @@ final class NewGroupOptions {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "the port of hosts that give none, or the first port on localhost (default: 7400)")
+            description = "the port for hosts that do not specify one, or the first port on localhost (default: 7400)")
     private Optional<Integer> port = Optional.empty();
 
     @Option(
             names = "--heap-mb",
             paramLabel = "N",
-            description =
-                    "the smallest Java heap of any replica in MiB; it determines the group's limits (default: 2048)")
+            description = "the Java heap size of the smallest replica, in MiB; the group's permanent limits are"
+                    + " derived from it (default: 2048)")
     private Optional<Integer> heapMegabytes = Optional.empty();
 
     @Option(
             names = "--envelope-kb",
             paramLabel = "N",
-            description = "with --heap-mb: the largest envelope in KiB; lower it for thin links (default: 1024)")
+            description = "with --heap-mb: the maximum size of a client's signed message (envelope), in KiB; lower it"
+                    + " for low-bandwidth networks (default: 1024)")
     private Optional<Integer> envelopeKibibytes = Optional.empty();
 
     /** Whether an option gives the number of replicas or their addresses. */

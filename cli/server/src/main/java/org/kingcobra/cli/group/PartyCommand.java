@@ -26,8 +26,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "party",
         description = {
-            "Creates one party's private keys, and its public card for init or recover.",
-            "It keeps an authority.p12 in the folder, or an authority.pub of an SSH agent."
+            "Generates the private keys and the public card of one party. A party is an organisation that"
+                    + " operates a replica, and governs the group together with the other parties. Its card lists"
+                    + " its public keys and its address: send it to the others for init, recover or 'govern admit'.",
+            "If the folder already contains authority.p12, or authority.pub for a key in an SSH agent,"
+                    + " that key is reused."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -36,27 +39,29 @@ public final class PartyCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "NAME", description = "lower-case letters, digits and hyphens")
+    @Parameters(
+            paramLabel = "NAME",
+            description = "the party's name, which consists of lower-case letters, digits and hyphens")
     private String name;
 
     @Option(
             names = "--dir",
             required = true,
             paramLabel = "FOLDER",
-            description = "the party's own folder; existing files are never replaced")
+            description = "the output folder for the keys and the card; existing files are never overwritten")
     private Path folder;
 
     @Option(
             names = "--host",
             required = true,
             paramLabel = "HOST:PORT",
-            description = "the address of the party's replica")
+            description = "the address at which peers and clients reach the party's replica")
     private String host;
 
     @Option(
             names = "--standby",
             paramLabel = "HOST:PORT",
-            description = "also bring a standby at this address, which runs with replica --key standby")
+            description = "also add a standby replica at this address; start it with 'replica --key standby'")
     private Optional<String> standbyHost = Optional.empty();
 
     @Override

@@ -17,8 +17,8 @@ final class ReaderOptions {
     @Option(
             names = "--as",
             paramLabel = "NAME",
-            description =
-                    "read with the key NAME.p12; required if the group serves only listed clients (default for a party: authority)")
+            description = "authenticate with the key file NAME.p12; required if the group serves only listed"
+                    + " clients (default for a party: authority)")
     private Optional<String> name = Optional.empty();
 
     /** The named key, or else the authority's if it is here. */

@@ -36,7 +36,9 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "replica",
-        description = "Runs one replica of a group until it is stopped. On SIGTERM a leader hands over first.",
+        description = "Runs one replica of a group, until the process is stopped. Run it on each host, after 'kingcobra"
+                + " init' has created group.yaml. On SIGTERM the replica shuts down gracefully: a leader first"
+                + " hands over to another replica.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -50,7 +52,7 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Option(
             names = "--id",
             paramLabel = "N",
-            description = "the replica's id (default: the one that group.yaml gives its key)")
+            description = "the replica's id (default: the id of its key in group.yaml)")
     private Optional<Integer> namedId = Optional.empty();
 
     private int id;
@@ -58,54 +60,58 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "FOLDER",
-            description = "the folder of its log and state (default: replica-N beside the keys)")
+            description = "the data folder, for the write-ahead log and the snapshots (default: replica-N in the key"
+                    + " folder)")
     private Optional<Path> data = Optional.empty();
 
     @Option(
             names = "--history",
             paramLabel = "FOLDER",
-            description =
-                    "keep every batch in this folder, for audits and for renewing receipts (default: with parties, history in --data; otherwise off)")
+            description = "keep an audit history of all ordered commands in this folder; renewing a receipt"
+                    + " also requires it (default: the subfolder history of --data in a group of parties,"
+                    + " otherwise off)")
     private Optional<Path> history = Optional.empty();
 
-    @Option(names = "--no-history", description = "keep no history, even in a group of parties")
+    @Option(names = "--no-history", description = "do not keep an audit history, even in a group of parties")
     private boolean isHistoryOff;
 
     @Option(
             names = "--history-max-age",
             paramLabel = "AGE",
-            description = "delete older batches from the history, such as 90d or 12h (default: no limit)")
+            description = "delete history entries that are older than this, such as 90d or 12h (default: no limit)")
     private Optional<String> historyMaxAge = Optional.empty();
 
     @Option(
             names = "--history-max-size",
             paramLabel = "SIZE",
-            description =
-                    "delete the oldest batches while the history is larger, such as 80Gi or 500M (default: no limit)")
+            description = "delete the oldest history entries when the history exceeds this size, such as 80Gi"
+                    + " or 500M (default: no limit)")
     private Optional<String> historyMaxSize = Optional.empty();
 
     @Option(
             names = "--key",
             paramLabel = "NAME",
-            description = "its voting key, NAME.p12 (default: replica-N, or replica)")
+            description = "the replica's key file, NAME.p12 (default: replica-N, or replica)")
     private Optional<String> key = Optional.empty();
 
     @Option(
             names = "--listen",
             paramLabel = "HOST:PORT",
-            description = "the address to bind (default: the port of its address)")
+            description = "the local address to listen on (default: the replica's port from group.yaml, on all"
+                    + " interfaces unless its address is loopback)")
     private Optional<String> listen = Optional.empty();
 
     @Option(
             names = "--monitor",
             paramLabel = "HOST:PORT",
-            description = "serve /livez, /readyz and /metrics at this address (default: off)")
+            description = "serve health checks (/livez, /readyz) and Prometheus metrics (/metrics) at this address"
+                    + " (default: off)")
     private Optional<String> monitor = Optional.empty();
 
     @Option(
             names = "--idle-after-leaving",
-            description =
-                    "do not exit after leaving the group; for a supervisor that restarts every process, such as Kubernetes")
+            description = "keep the process alive after the replica is removed from the group; use it under a"
+                    + " supervisor that restarts every process, such as Kubernetes")
     private boolean idlesAfterLeaving;
 
     private volatile boolean isTerminating;
@@ -113,33 +119,40 @@ public final class ReplicaCommand implements Callable<Integer> {
     @Mixin
     private ServiceOptions services;
 
-    @Option(names = "--durability", paramLabel = "MODE", description = "durable (default) or async")
+    @Option(
+            names = "--durability",
+            paramLabel = "MODE",
+            description =
+                    "durable syncs the write-ahead log to disk before sending; async does not wait for the disk, but a"
+                            + " crashed replica must then fetch its state from its peers (default: durable)")
     private Durability durability = Durability.DURABLE;
 
     @Option(
             names = "--format-version",
             paramLabel = "N",
-            description = "the newest wire and log format to use (default: ${DEFAULT-VALUE})")
+            description = "the newest version of the network and log formats to use; lower it to stay compatible with"
+                    + " an older release (default: ${DEFAULT-VALUE})")
     private int formatVersion = FormatVersion.NEWEST.number();
 
     @Option(
             names = "--leader-timeout-ms",
             paramLabel = "N",
-            description =
-                    "how long a request may be pending before the leader is suspected (default: ${DEFAULT-VALUE})")
+            description = "how long a request may be pending before the replica suspects the leader, in"
+                    + " milliseconds (default: ${DEFAULT-VALUE})")
     private long leaderTimeoutMillis = EngineSettings.DEFAULT.leaderTimeout().toMillis();
 
     @Option(
             names = "--leader-term-ms",
             paramLabel = "N",
-            description = "how long each leader serves; at least the leader timeout (default: ${DEFAULT-VALUE})")
+            description = "how long a replica leads before leadership rotates, in milliseconds; at least the leader"
+                    + " timeout (default: ${DEFAULT-VALUE})")
     private long leaderTermMillis = EngineSettings.DEFAULT.leaderTerm().toMillis();
 
     @Option(
             names = "--confirm-date",
             paramLabel = "YYYY-MM-DD",
-            description = "today's date; needed after the group was stopped for more than "
-                    + EngineSettings.CLOCK_JUMP_DAYS_MAX + " days")
+            description = "confirm today's date; required if the group was stopped for more than "
+                    + EngineSettings.CLOCK_JUMP_DAYS_MAX + " days, because a jump of the group's time cannot be undone")
     private LocalDate confirmedDate = LocalDate.EPOCH;
 
     @Override

@@ -17,7 +17,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "schema",
-        description = "Prints the .proto file of typed services. 'client schema' prints that of a running group.",
+        description = "Prints the Protocol Buffers schema (.proto file) of your services. Use it to generate types for"
+                + " other languages. It reads the classes of --service; for a running group, use 'client schema'.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -34,7 +35,10 @@ public final class SchemaCommand implements Callable<Integer> {
             description = "print the schema of this version of the service (default: the newest)")
     private int version = RecordCodec.NEWEST;
 
-    @Option(names = "--package", paramLabel = "NAME", description = "the file's package (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--package",
+            paramLabel = "NAME",
+            description = "the package name in the .proto file (default: ${DEFAULT-VALUE})")
     private String packageName = ProtoFile.USUAL_PACKAGE;
 
     @Override

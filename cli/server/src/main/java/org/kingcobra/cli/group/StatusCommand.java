@@ -46,7 +46,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "status",
-        description = "Shows each replica's state, the leader, the faults still tolerated, and advice.",
+        description = "Shows the health of a running group. It reports each replica's state, the current leader and how"
+                + " many more replicas may fail, and suggests a remedy for each problem.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -65,13 +66,13 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--timeout-ms",
             paramLabel = "N",
-            description = "how long a replica may take to answer (default: 5000)")
+            description = "how long to wait for each replica's answer, in milliseconds (default: 5000)")
     private int timeoutMillis = 5_000;
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "first wait up to this long until all replicas are ready (default: 0)")
+            description = "wait up to this many seconds for all replicas to become ready (default: 0)")
     private int waitSeconds;
 
     @Option(names = "--json", description = "print one JSON object instead of text")

@@ -17,8 +17,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "trust",
         description = {
-            "Prints the file by which the callers of 'gateway --relay' verify their answers.",
-            "Run it with your own group.yaml, and never take the file from a gateway."
+            "Prints the trust file with which HTTP clients verify the group's answers. Callers of"
+                    + " 'gateway --relay' check the replicas' signatures against this file, so they need not trust"
+                    + " the gateway.",
+            "Generate it from your own group.yaml. Never accept it from a gateway, which could substitute"
+                    + " its own keys."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -33,7 +36,7 @@ public final class TrustCommand implements Callable<Integer> {
     @Mixin
     private ReaderOptions reader;
 
-    @Option(names = "--openapi", description = "print the OpenAPI document instead, to generate types")
+    @Option(names = "--openapi", description = "print the OpenAPI document instead, to generate client types")
     private boolean printsOpenApi;
 
     @Override

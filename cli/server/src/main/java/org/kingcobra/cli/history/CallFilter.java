@@ -19,29 +19,36 @@ final class CallFilter {
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description =
-                    "only this caller: a name in the key folder, or the first hexadecimal digits of a key. Repeatable")
+            description = "list only the commands of this caller: a name in the key folder, or the first"
+                    + " hexadecimal digits of a key. Repeatable")
     private List<String> keys = new ArrayList<>();
 
-    @Option(names = "--party", paramLabel = "NAME", description = "only this party and its clients. Repeatable")
+    @Option(
+            names = "--party",
+            paramLabel = "NAME",
+            description = "list only the commands of this party and its clients. Repeatable")
     private List<String> parties = new ArrayList<>();
 
     @Option(
             names = "--type",
             paramLabel = "NAME",
-            description = "only this type of request, such as Offer or permit. Repeatable")
+            description = "list only this type of request, such as Offer or permit. Repeatable")
     private List<String> types = new ArrayList<>();
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "only from this agreed time on: a day in UTC, or a time in ISO 8601")
+            description = "list only commands from this time on, by the group's clock: a date in UTC, or an ISO 8601"
+                    + " timestamp")
     private Optional<String> since = Optional.empty();
 
-    @Option(names = "--before", paramLabel = "TIME", description = "only before this agreed time")
+    @Option(
+            names = "--before",
+            paramLabel = "TIME",
+            description = "list only commands before this time, in the format of --since")
     private Optional<String> before = Optional.empty();
 
-    @Option(names = "--core", description = "also the commands that keep the group running, such as clock readings")
+    @Option(names = "--core", description = "also list internal commands, such as the replicas' clock readings")
     private boolean showsCore;
 
     boolean isEmpty() {

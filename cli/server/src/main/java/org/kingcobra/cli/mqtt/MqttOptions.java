@@ -31,53 +31,56 @@ public final class MqttOptions {
     @Option(
             names = "--mqtt",
             paramLabel = "URL",
-            description =
-                    "bridge sensors from mqtt://HOST[:PORT] or mqtts://HOST[:PORT]; the login is in KINGCOBRA_MQTT_USER and KINGCOBRA_MQTT_PASSWORD")
+            description = "forward sensor readings from the MQTT broker at mqtt://HOST[:PORT] or"
+                    + " mqtts://HOST[:PORT]; the credentials are read from KINGCOBRA_MQTT_USER and"
+                    + " KINGCOBRA_MQTT_PASSWORD")
     private @Nullable String url;
 
     @Option(
             names = "--mqtt-channel",
             paramLabel = "NAME[=FILTER][#FIELD[#TIME]]",
-            description =
-                    "a channel, its topics with a last + for the sensor (default: sensors/NAME/+), and the JSON Pointers of value and time, or a SenML name. Repeatable")
+            description = "a sensor channel to feed. FILTER is its topic filter, whose last + matches the"
+                    + " sensor's name (default: sensors/NAME/+). FIELD and TIME are JSON Pointers to the"
+                    + " value and the timestamp; FIELD may also be a SenML name. Repeatable")
     private List<String> channels = new ArrayList<>();
 
     @Option(
             names = "--mqtt-sensor",
             paramLabel = "CHANNEL/SENSOR=TOPIC[#FIELD[#TIME]]",
-            description = "one sensor's own topic and fields. Repeatable")
+            description = "the topic and the fields of a single sensor. Repeatable")
     private List<String> sensors = new ArrayList<>();
 
     @Option(
             names = "--mqtt-hold",
             paramLabel = "CHANNEL[/SENSOR]=AGE[,mixed]",
-            description =
-                    "repeat a sensor's last value in each round, up to an age such as 65m. With mixed, a message without its field does not end the hold. Repeatable")
+            description = "for sensors that report rarely: reuse the last value in each round until it reaches"
+                    + " this age, such as 65m. With mixed, a message that lacks the value's field does not"
+                    + " discard the last value. Repeatable")
     private List<String> holds = new ArrayList<>();
 
     @Option(
             names = "--mqtt-client-id",
             paramLabel = "ID[,ID]",
-            description =
-                    "the client ids for readings (default: random) and results (default: the first with Out appended). Equal ids share one connection")
+            description = "the MQTT client ids for receiving readings (default: random) and for publishing"
+                    + " results (default: the first with Out appended). Equal ids share one connection")
     private @Nullable String clientIds;
 
     @Option(
             names = "--mqtt-ca",
             paramLabel = "FILE",
-            description = "the certificates to trust for mqtts, as PEM (default: those of Java)")
+            description = "the CA certificates to trust for mqtts, in PEM format (default: Java's trust store)")
     private @Nullable Path authorities;
 
     @Option(
             names = "--mqtt-cert",
             paramLabel = "FILE",
-            description = "the client's certificate chain for mqtts, as PEM")
+            description = "the client certificate chain for mutual TLS, in PEM format")
     private @Nullable Path certificate;
 
     @Option(
             names = "--mqtt-key",
             paramLabel = "FILE",
-            description = "the private key of --mqtt-cert, as PEM without a password")
+            description = "the private key of --mqtt-cert, in PEM format without a password")
     private @Nullable Path key;
 
     /** Checked options. */

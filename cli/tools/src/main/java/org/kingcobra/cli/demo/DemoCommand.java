@@ -28,14 +28,16 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "demo",
-        description = "Simulates corrupt members and a tampered replica, and shows how they are caught.",
+        description = "Runs a demonstration in which a group detects corrupt participants. It simulates a market with"
+                + " cheating traders, faulty sensors and a tampered replica, and requires no setup.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Without --members, --corrupt and --rounds it narrates a short story. With any of them it "
-                    + "runs at scale.",
-            "Equal seeds give equal output; durations go to standard error.",
-            "Exit status: 0 if every invariant holds, 1 if one is broken or a line malformed, 2 for wrong usage, 3 if the group fails."
+            "By default it narrates a short scenario.%nWith --members, --corrupt or --rounds it runs a"
+                    + " larger simulation (\"at scale\").",
+            "The same seed produces the same output. Timings are written to standard error.",
+            "Exit status: 0 if every invariant holds, 1 if one is violated or an input line is malformed,"
+                    + " 2 for invalid usage, 3 if the group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class DemoCommand implements Callable<Integer> {
@@ -66,28 +68,28 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--corrupt",
             paramLabel = "SHARE",
-            description = "the corrupt share of each role, 0 to 0.333 (default at scale: " + USUAL_CORRUPT + ")")
+            description = "the fraction of corrupt members in each role, 0 to 0.333 (default at scale: " + USUAL_CORRUPT
+                    + ")")
     private @Nullable Double corrupt;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description =
-                    "the number of rounds; each seller gets one order a round (default at scale: " + USUAL_ROUNDS + ")")
+            description = "the number of rounds; each seller gets one order per round (default at scale: "
+                    + USUAL_ROUNDS + ")")
     private @Nullable Integer rounds;
 
     @Option(
             names = "--disputed",
             paramLabel = "SHARE",
-            description =
-                    "the share of poor goods that buyers dispute against the strategies, 0 to 1 (default at scale: "
-                            + USUAL_DISPUTED + ")")
+            description = "the fraction of defective deliveries that buyers dispute when attack strategies are"
+                    + " evaluated, 0 to 1 (default at scale: " + USUAL_DISPUTED + ")")
     private @Nullable Double disputed;
 
-    @Option(names = "--no-strategies", description = "at scale, do not play the attackers' strategies")
+    @Option(names = "--no-strategies", description = "at scale, skip the evaluation of attack strategies")
     private boolean skipsStrategies;
 
-    @Option(names = "--engine", paramLabel = "NAME", description = "the ordering engine (default: smart)")
+    @Option(names = "--engine", paramLabel = "NAME", description = "the consensus engine (default: smart)")
     private @Nullable String engine;
 
     @Option(names = "--local", description = "run the services in one thread, without replicas")
@@ -96,13 +98,17 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--readings",
             paramLabel = "FILE",
-            description = "the sensors' true values, in a file as for fuse; only its first rounds are used")
+            description = "read the sensors' true values from this file, in the format of 'analyse fuse'; only its"
+                    + " first rounds are used")
     private @Nullable Path readings;
 
     @Mixin
     private ReadingOptions columns;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "save the console's page of the cloud")
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            description = "save the web console's view of the simulated group as an HTML page")
     private @Nullable Path html;
 
     @Option(names = "--json", description = "print one JSON object instead of text")

@@ -34,12 +34,14 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "equilibrium",
-        description = "Solves linear Fisher markets: prices, allocation and a checked certificate.",
+        description = "Computes the equilibrium prices of a linear Fisher market. From the buyers' budgets and"
+                + " utilities, it derives the prices, the allocation of goods, and a verified certificate of the"
+                + " solution.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
-            "A market, dense or with [buyer, good, utility] entries that count from 0:",
+            "A market in JSON has a utility matrix, or zero-based [buyer, good, utility] entries:",
             "  {\"money\": [1, 2], \"utilities_buyer_by_good\": [[1, 0], [3, 1]]}",
             "  {\"money\": [1, 2], \"utilities_sparse\": [[0, 0, 1], [1, 0, 3], [1, 1, 1]]}",
             "Optional fields: name, goods, supply. Several markets: {\"cases\": [...]}.",
@@ -75,29 +77,29 @@ public final class EquilibriumCommand implements Callable<Integer> {
                 names = "--random",
                 required = true,
                 paramLabel = "N",
-                description = "draw a market of N buyers and N goods")
+                description = "generate a random market of N buyers and N goods")
         private int size;
 
         @Option(
                 names = "--wants",
                 paramLabel = "K",
                 defaultValue = "10",
-                description = "the number of goods that each buyer wants (default: 10)")
+                description = "with --random: the number of goods that each buyer wants (default: 10)")
         private int wants;
 
         @Option(
                 names = "--numbers",
                 paramLabel = "KIND",
                 defaultValue = "uniform",
-                description = "the drawn numbers: uniform (1 to 1e6, the default), ties (1 to 3), close (within 1e-9), "
-                        + "scaled (1e-15 to 1e15)")
+                description = "with --random: the distribution of the generated numbers: uniform (1 to 1e6, the"
+                        + " default), ties (1 to 3), close (within 1e-9), scaled (1e-15 to 1e15)")
         private Distribution numbers;
 
         @Option(
                 names = "--seed",
                 paramLabel = "S",
                 defaultValue = "1",
-                description = "the random seed; equal seeds draw equal markets (default: 1)")
+                description = "the random seed; the same seed generates the same market (default: 1)")
         private long seed;
 
         NamedMarket draw() throws UsageException {
@@ -125,7 +127,10 @@ public final class EquilibriumCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--input", paramLabel = "FILE", description = "markets as JSON, or one as a CSV or Parquet table")
+    @Option(
+            names = "--input",
+            paramLabel = "FILE",
+            description = "a JSON file with one or more markets, or a CSV or Parquet table with one market")
     private @Nullable Path input;
 
     @ArgGroup(exclusive = false)
@@ -140,10 +145,13 @@ public final class EquilibriumCommand implements Callable<Integer> {
     @Option(
             names = "--buyer-column",
             paramLabel = "NAME",
-            description = "a table's column with the names of the buyers")
+            description = "a table's column with the names of the buyers (default: detected)")
     private Optional<String> buyerColumn = Optional.empty();
 
-    @Option(names = "--budget-column", paramLabel = "NAME", description = "a table's column with the buyers' budgets")
+    @Option(
+            names = "--budget-column",
+            paramLabel = "NAME",
+            description = "a table's column with the buyers' budgets (default: detected)")
     private Optional<String> budgetColumn = Optional.empty();
 
     @Mixin
@@ -186,7 +194,7 @@ public final class EquilibriumCommand implements Callable<Integer> {
 
     private void checkNoTableOptions() throws UsageException {
         if (buyerColumn.isPresent() || budgetColumn.isPresent() || !tableOptions.areDefault()) {
-            throw new UsageException("--where and the other table options need a table: name one with --input");
+            throw new UsageException("--where and the other table options need a table: specify one with --input");
         }
     }
 

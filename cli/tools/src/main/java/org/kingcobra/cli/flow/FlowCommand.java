@@ -36,7 +36,8 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "flow",
-        description = "Analyses payments: hubs, cuts, cycles, inequality and hidden money.",
+        description = "Analyses the flow of money in a ledger or a table of payments. It reports hubs, bottlenecks"
+                + " (minimum cuts), cycles, inequality and signs of hidden money.",
         footer = "%nTry: kingcobra analyse flow --sample --html report.html",
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -51,16 +52,20 @@ public final class FlowCommand implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "TIME",
-            description = "the first time to include: a date, a hop number, or a table's time")
+            description = "the start of the period to analyse, inclusive: a date, the number of a coin movement (hop),"
+                    + " or a value of the table's time column")
     private Optional<String> from = Optional.empty();
 
-    @Option(names = "--until", paramLabel = "TIME", description = "the first time to leave out")
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "the end of the period to analyse, exclusive, in the format of --from")
     private Optional<String> until = Optional.empty();
 
     @Option(
             names = "--window",
             paramLabel = "LENGTH",
-            description = "also split the time into windows; dates count in seconds")
+            description = "also report on consecutive time windows of this length; in seconds if the times are dates")
     private Optional<Long> window = Optional.empty();
 
     @Option(
@@ -77,13 +82,17 @@ public final class FlowCommand implements Callable<Integer> {
             hideParamSyntax = true,
             paramLabel = "K,L",
             defaultValue = "1,1",
-            description = "the minimum numbers of payers and payees in the D-core (default: 1,1)")
+            description = "report the D-core: the subgraph in which each party has at least K payers and L payees"
+                    + " (default: 1,1)")
     private int[] degrees;
 
-    @Option(names = "--tax-hub", paramLabel = "PARTY", description = "audit colored money: the party that collects tax")
+    @Option(
+            names = "--tax-hub",
+            paramLabel = "PARTY",
+            description = "look for untaxed (colored) money; PARTY is the tax collector")
     private Optional<String> hub = Optional.empty();
 
-    @Option(names = "--tax-rate", paramLabel = "R", description = "the tax on stored money, from 0 to 1")
+    @Option(names = "--tax-rate", paramLabel = "R", description = "the tax rate on stored money, from 0 to 1")
     private Optional<BigDecimal> rate = Optional.empty();
 
     @Option(
@@ -97,22 +106,26 @@ public final class FlowCommand implements Callable<Integer> {
             split = ",",
             hideParamSyntax = true,
             paramLabel = "LINE,FLOOR,BUDGET",
-            description = "solve the poverty programme for a poverty line, a floor for the rich and a budget")
+            description = "compute an optimal redistribution of money, given a poverty line, a minimum that the rich"
+                    + " keep, and a budget")
     private long[] policy = {};
 
     @Option(
             names = "--exchanges",
             paramLabel = "FILE",
-            description = "find gain cycles in a table with the columns from,to,given,received")
+            description = "find arbitrage cycles in a table with the columns from,to,given,received")
     private Optional<Path> exchanges = Optional.empty();
 
-    @Option(names = "--prices", paramLabel = "FILE", description = "draw a table with the columns good,period,price")
+    @Option(
+            names = "--prices",
+            paramLabel = "FILE",
+            description = "plot the prices in a table with the columns good,period,price")
     private Optional<Path> prices = Optional.empty();
 
-    @Option(names = "--html", paramLabel = "FILE", description = "write the report with its pictures as one page")
+    @Option(names = "--html", paramLabel = "FILE", description = "write the report and its charts as one HTML page")
     private Optional<Path> html = Optional.empty();
 
-    @Option(names = "--svg", paramLabel = "FOLDER", description = "write each picture as an SVG file")
+    @Option(names = "--svg", paramLabel = "FOLDER", description = "write each chart as an SVG file into this folder")
     private Optional<Path> svg = Optional.empty();
 
     @Option(names = "--json", description = "print one JSON object with all rows")

@@ -244,9 +244,9 @@ final class PaymentColumns {
         }
         if (!isStatement() || has(Role.PAYER) || has(Role.PAYEE)) {
             throw new UsageException("no columns for payer and payee were found among " + Table.listed(table.header())
-                    + ": name them with --columns PAYER,PAYEE[,AMOUNT[,TIME]],"
-                    + " or with --columns counterparty=NAME for the statement of one account."
-                    + " If these are not the names, give --header-line");
+                    + ": specify them with --columns PAYER,PAYEE[,AMOUNT[,TIME]], or with --columns"
+                    + " counterparty=NAME for the statement of one account. If these are not the names, give"
+                    + " --header-line");
         }
         if (isGuessing) {
             checkCounterparty();

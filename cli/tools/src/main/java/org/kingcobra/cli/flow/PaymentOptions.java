@@ -40,16 +40,17 @@ final class PaymentOptions {
             names = "--columns",
             split = ",",
             paramLabel = "NAME",
-            description =
-                    "PAYER,PAYEE[,AMOUNT[,TIME]] by name or number, or ROLE=NAME for the roles payer, payee, amount,"
-                            + " time, account, counterparty, debit, credit, direction, currency and status;"
-                            + " an empty name means none (default: by their names)")
+            description = "the columns to read: PAYER,PAYEE[,AMOUNT[,TIME]] by name or number, or ROLE=NAME for"
+                    + " the roles payer, payee, amount, time, account, counterparty, debit, credit,"
+                    + " direction, currency and status; an empty name means none (default: detected from"
+                    + " the header)")
     List<String> columns = new ArrayList<>();
 
     @Option(
             names = "--decimals",
             paramLabel = "N",
-            description = "the decimals of the results' unit; 2 means cents (default: as many as the amounts have)")
+            description = "the number of decimal places of the unit in which results are reported; 2 means cents"
+                    + " (default: as many as the amounts have)")
     Optional<Integer> decimals = Optional.empty();
 
     @Option(names = "--round", description = "round amounts that have more decimals than --decimals")
@@ -58,20 +59,21 @@ final class PaymentOptions {
     @Option(
             names = "--negative",
             paramLabel = "RULE",
-            description = "a negative amount from payer to payee goes the other way (reverse), the same way (absolute),"
-                    + " or is left out (skip)")
+            description = "how to treat a negative amount: swap payer and payee (reverse), ignore the sign (absolute),"
+                    + " or ignore the row (skip)")
     Optional<Negative> negative = Optional.empty();
 
     @Option(
             names = "--outgoing",
             paramLabel = "SIGN",
-            description = "the sign of money that leaves the account of a statement: negative or positive")
+            description = "the sign of outgoing payments in an account statement: negative or positive")
     Optional<Sign> outgoing = Optional.empty();
 
     @Option(
             names = "--time-unit",
             paramLabel = "UNIT",
-            description = "the time column counts s, ms, us or ns since 1970 (default: by the size of its numbers)")
+            description = "the unit of Unix timestamps in the time column: s, ms, us or ns (default: detected from"
+                    + " their magnitude)")
     Optional<EpochUnit> timeUnit = Optional.empty();
 
     @Mixin

@@ -271,7 +271,7 @@ final class PaymentTable {
 
     private void checkRows() throws UsageException {
         if (rows == 0 && table.isFiltered()) {
-            throw new UsageException("no row meets --where in " + table.name());
+            throw new UsageException("no row matches --where in " + table.name());
         }
         if (!columns.isStatement()) {
             return;

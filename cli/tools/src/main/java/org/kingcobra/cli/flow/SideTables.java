@@ -84,8 +84,8 @@ final class SideTables {
         List<Integer> columns = new ArrayList<>();
         for (String name : names) {
             if (table.header().stream().noneMatch(name::equalsIgnoreCase)) {
-                throw new UsageException("expected the columns " + Table.listed(List.of(names)) + " in " + table.name()
-                        + ", found " + Table.listed(table.header()));
+                throw new UsageException("columns are missing: expected the columns " + Table.listed(List.of(names))
+                        + " in " + table.name() + ", found " + Table.listed(table.header()));
             }
             columns.add(table.column(name));
         }

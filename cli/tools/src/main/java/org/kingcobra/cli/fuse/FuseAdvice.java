@@ -136,7 +136,7 @@ final class FuseAdvice implements RoundReader.Sink, FusedRow.Sink {
             BigDecimal needed = BigDecimal.valueOf(advisedHalfWidth(widest.widthMissing()), scale.decimals());
             String width = plain(halfWidthToFuse().orElse(needed).max(needed));
             return "to avoid false accusations, "
-                    + (areEnds ? "let every interval grow by at least " : "take at least --half-width ")
+                    + (areEnds ? "let every interval grow by at least " : "use at least --half-width ")
                     + width + ": with less, " + Table.quoted(List.of(sensors.get(widest.sensor())))
                     + " is so far from the others that faulty sensors may get honest ones alarmed. If that sensor is faulty, "
                     + "leave it out and run again";

@@ -24,57 +24,66 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "fuse",
-        description = "Fuses sensor readings round by round and identifies the faulty sensors.",
+        description = "Combines the readings of redundant sensors, and identifies faulty sensors. It applies"
+                + " Brooks-Iyengar sensor fusion to each round of readings in a file.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "The file is a table: a line for each reading with its round or time, its sensor and its "
-                    + "value, or the ends lo and hi of its interval; or a line for each round with a column for "
-                    + "each sensor. Standard error says how it was read. Without --half-width or --tau it "
-                    + "proposes values that fit the file.",
+            "The input table has either one row per reading, or one row per round with a column per"
+                    + " sensor.%nA reading has a round or time, a sensor, and a value or the bounds lo and hi of an"
+                    + " interval.%nThe detected layout is reported on standard error.%nIf --half-width or --tau is"
+                    + " missing, the command suggests values that fit the file.",
             "",
-            "How far the estimate can be from the truth, in half-widths of the widest honest reading:",
+            "Maximum error of each estimator, in half-widths of the widest honest reading:",
             "  BI_MIDPOINT      less than 2, and 1.7 with one faulty sensor of four; the published estimator",
             "  LENGTH_WEIGHTED  2",
             "  BOUNDS_MIDPOINT  1; use it if a machine acts on the value",
             "  FTI_MIDPOINT     1",
             "  MEDIAN           1",
-            "The truth is never outside lo and hi. All this holds while at most --tau sensors are faulty or silent.",
+            "The true value is always between lo and hi.%nThese guarantees hold while at most --tau"
+                    + " sensors are faulty or silent.",
             "",
             "Without --local every sensor signs its own readings, which a group of four replicas orders and fuses.",
             "",
-            "Exit status: 0 for any outcomes, 1 after a malformed line or a label that stands for "
-                    + "several rounds, 2 for wrong usage, 3 if the group fails."
+            "Exit status: 0 whatever the fusion results, 1 for a malformed line or a round label%nthat"
+                    + " stands for several rounds, 2 for invalid usage, 3 if the group fails."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class FuseCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--input", required = true, paramLabel = "FILE", description = "the readings; - for standard input")
+    @Option(
+            names = "--input",
+            required = true,
+            paramLabel = "FILE",
+            description = "the table of readings, or - for standard input")
     private Path input;
 
-    @Option(names = "--tau", paramLabel = "T", description = "how many sensors may be faulty, less than half of them")
+    @Option(
+            names = "--tau",
+            paramLabel = "T",
+            description = "the number of faulty sensors to tolerate; must be less than half of all sensors")
     private @Nullable Integer tau;
 
     @Option(
             names = "--estimator",
             paramLabel = "NAME",
             defaultValue = "BI_MIDPOINT",
-            description = "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
+            description = "how to compute the fused value: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE})")
     private Estimator estimator;
 
     @Option(
             names = "--roster",
             paramLabel = "KIND",
-            description = "fixed: every sensor counts in every round; changing: only from its first reading to its last"
-                    + " (default: fixed, unless most rounds would have no answer)")
+            description = "which sensors count in a round. With fixed, all do; with changing, each counts only from its"
+                    + " first reading to its last (default: fixed, unless most rounds would have no result)")
     private Optional<SensorRoster.Kind> roster = Optional.empty();
 
     @Option(names = "--local", description = "fuse in this process, without a group")
     private boolean local;
 
-    @Option(names = "--engine", paramLabel = "NAME", description = "the ordering engine (default: smart)")
+    @Option(names = "--engine", paramLabel = "NAME", description = "the consensus engine (default: smart)")
     private @Nullable String engine;
 
     @Option(names = "--json", description = "print one JSON object for each round")
@@ -145,10 +154,10 @@ public final class FuseCommand implements Callable<Integer> {
                     new GroupFusion.Task(parameters, estimator, profile.sensors(), rows), wantedEngine, rounds);
         }
         String together = options.rules().isByInterval()
-                ? ": take longer ones, or add --hold 1h if the file holds only changes"
+                ? ": use longer rounds, or add --hold 1h if the file holds only changes"
                 : new DryRun(file, profile, parameters, options.rules(), roster)
                         .interval(advice)
-                        .map(length -> "; they report at times of their own: add --every " + length)
+                        .map(length -> "; they report at different times: add --every " + length)
                         .orElse("");
         advice.lines(file.areEnds(), together).forEach(this::say);
         advice.alarmLine(alarms, profile.sensors(), file.areEnds()).ifPresent(this::say);

@@ -31,16 +31,15 @@ public final class ReadingOptions {
     @Option(
             names = "--half-width",
             paramLabel = "W",
-            description =
-                    "a value stands for the interval from value-W to value+W: how far an honest sensor may be off")
+            description = "the maximum error of a correct sensor, in the unit of its values; a reading stands"
+                    + " for the interval from value-W to value+W")
     private @Nullable String halfWidth;
 
     @Option(
             names = "--every",
             paramLabel = "TIME",
-            description =
-                    "a round is an interval of time, such as 30s, 5m, 1h: for sensors that report at times of their own;"
-                            + " the last reading in it counts")
+            description = "group readings into rounds of this length, such as 30s, 5m or 1h, for sensors that"
+                    + " are not synchronized; each sensor's last reading in a round is used")
     private @Nullable String every;
 
     @Option(
@@ -53,37 +52,41 @@ public final class ReadingOptions {
     @Option(
             names = "--repeated",
             paramLabel = "WHICH",
-            description = "which reading counts where a sensor has several in one round: ${COMPLETION-CANDIDATES}; "
-                    + "ACCUSE treats different readings as equivocation")
+            description = "which reading to use if a sensor has several in one round: ${COMPLETION-CANDIDATES}; ACCUSE"
+                    + " treats different readings as equivocation")
     private @Nullable Repeated repeated;
 
     @Option(
             names = "--round-column",
             paramLabel = "NAME",
-            description = "the column of the round or time; give it twice if date and time are separate columns")
+            description = "the column of the round or time; give it twice if date and time are separate columns"
+                    + " (default: detected)")
     private List<String> roundColumns = List.of();
 
-    @Option(names = "--sensor-column", paramLabel = "NAME", description = "the column of the sensor's id")
+    @Option(
+            names = "--sensor-column",
+            paramLabel = "NAME",
+            description = "the column of the sensor's id (default: detected)")
     private @Nullable String sensorColumn;
 
     @Option(
             names = "--value-column",
             paramLabel = "NAME",
-            description = "the column of the value; repeat it if each sensor has its own column")
+            description = "the column of the value; repeat it if each sensor has its own column (default: detected)")
     private List<String> valueColumns = List.of();
 
     @Option(
             names = "--missing",
             split = ",",
             paramLabel = "CODE",
-            description = "numbers and words that stand for no reading, such as -127,ERR")
+            description = "values that mean a missing reading, such as -127,ERR")
     private List<String> missing = List.of();
 
     @Option(
             names = "--valid",
             split = ",",
             paramLabel = "NUMBER",
-            description = "numbers that are readings, although they look like error codes")
+            description = "values to accept as readings, although they look like error codes")
     private List<BigDecimal> valid = List.of();
 
     @Mixin

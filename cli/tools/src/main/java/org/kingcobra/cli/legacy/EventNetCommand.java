@@ -23,21 +23,29 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "eventnet",
-        description = "Sorts a graph of events and gives each its Lamport and vector clock.",
+        description = "Sorts a graph of events in causal order, and computes each event's Lamport clock and vector"
+                + " clock.",
         mixinStandardHelpOptions = true,
-        footer = {"", "Exit status: 1 if a line is refused, the edges form a cycle, or the files disagree."})
+        footer = {"", "Exit status: 1 if a line is rejected, the edges form a cycle, or the files disagree."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class EventNetCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "EDGES", description = "a file with lines of cause,effect")
+    @Parameters(
+            paramLabel = "EDGES",
+            description = "the edges of the graph: a file with lines of the form 'cause,effect'")
     private Path input;
 
-    @Option(names = "--vertices", paramLabel = "FILE", description = "a file with lines of event - a,b,c - (a,b)#(b,c)")
+    @Option(
+            names = "--vertices",
+            paramLabel = "FILE",
+            description =
+                    "the events with their participants and interactions: a file with lines of the form 'event - a,b,c -"
+                            + " (a,b)#(b,c)'")
     private Optional<Path> vertices = Optional.empty();
 
     @Option(
             names = "--check-order",
             paramLabel = "FILE",
-            description = "a file with lines of index - event, to check against the edges")
+            description = "check an existing order against the edges: a file with lines of the form 'index - event'")
     private Optional<Path> order = Optional.empty();
 
     @Option(
@@ -47,16 +55,16 @@ public final class EventNetCommand implements Callable<Integer> {
             description = "report whether one event happened before another; repeatable")
     private List<String> compared = new ArrayList<>();
 
-    @Option(names = "--write-order", paramLabel = "FILE", description = "write the order")
+    @Option(names = "--write-order", paramLabel = "FILE", description = "write the computed order to this file")
     private Optional<Path> orderOutput = Optional.empty();
 
-    @Option(names = "--zero-based", description = "count the order from 0 instead of 1")
+    @Option(names = "--zero-based", description = "number the events from 0 instead of 1")
     private boolean zeroBased;
 
-    @Option(names = "--write-vertices", paramLabel = "FILE", description = "write the events, in order")
+    @Option(names = "--write-vertices", paramLabel = "FILE", description = "write the sorted events to this file")
     private Optional<Path> verticesOutput = Optional.empty();
 
-    @Option(names = "--write-edges", paramLabel = "FILE", description = "write the edges, in order")
+    @Option(names = "--write-edges", paramLabel = "FILE", description = "write the sorted edges to this file")
     private Optional<Path> edgesOutput = Optional.empty();
 
     @Mixin

@@ -23,38 +23,43 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import-ledger",
-        description = "Reads a ledger in the design notes' HyperLedger text and checks that each payer held the coin.",
+        description = "Validates and converts a ledger in the legacy HyperLedger text format of KingCobra's design"
+                + " notes. It checks that each payer owned the coin that it spent.",
         mixinStandardHelpOptions = true,
-        footer = {"", "Exit status: 1 if a line is refused or the edges file differs."})
+        footer = {"", "Exit status: 1 if a line is rejected or the edges file differs."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class ImportLedgerCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
-            description = "a file with lines of commodity:buy:#uuid:denomination - buyer,seller - (buyer,seller)#")
+            description = "a file with lines of the form commodity:buy:#uuid:denomination - buyer,seller -"
+                    + " (buyer,seller)#")
     private Path input;
 
     @Option(names = "--edges", paramLabel = "FILE", description = "an edges file to compare with the accepted lines")
     private Optional<Path> edges = Optional.empty();
 
-    @Option(names = "--strict", description = "refuse coin ids that are not UUIDs by RFC 9562")
+    @Option(names = "--strict", description = "reject coin ids that are not valid UUIDs according to RFC 9562")
     private boolean strict;
 
-    @Option(names = "--write-ledger", paramLabel = "FILE", description = "write the accepted lines")
+    @Option(names = "--write-ledger", paramLabel = "FILE", description = "write the accepted lines to this file")
     private Optional<Path> ledgerOutput = Optional.empty();
 
-    @Option(names = "--write-edges", paramLabel = "FILE", description = "write the edges of the accepted lines")
+    @Option(
+            names = "--write-edges",
+            paramLabel = "FILE",
+            description = "write the edges of the accepted lines to this file")
     private Optional<Path> edgesOutput = Optional.empty();
 
     @Option(
             names = "--write-events",
             paramLabel = "FILE",
-            description = "write the accepted lines as EventNet vertices")
+            description = "write the accepted lines to this file as EventNet vertices")
     private Optional<Path> eventsOutput = Optional.empty();
 
     @Option(
             names = "--write-causes",
             paramLabel = "FILE",
-            description = "write the EventNet edges among the accepted lines")
+            description = "write the EventNet edges among the accepted lines to this file")
     private Optional<Path> causesOutput = Optional.empty();
 
     @Mixin

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import-queue",
-        description = "Reads an old queue file of 256-byte records and accepts each message once.",
+        description = "Validates a legacy queue file of 256-byte records, and removes duplicate messages.",
         mixinStandardHelpOptions = true,
         footer = {"", "Exit status: 1 if a record is malformed or reuses an id for other content."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
@@ -31,7 +31,7 @@ public final class ImportQueueCommand implements Callable<Integer> {
     @Option(
             names = "--write-queue",
             paramLabel = "FILE",
-            description = "write the accepted records, with zeros after their text")
+            description = "write the accepted records to this file, padded with zeros")
     private Optional<Path> output = Optional.empty();
 
     @Mixin

@@ -43,16 +43,18 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "merit",
-        description = "Ranks members by the trust and blame that flow to them from members whom you trust.",
+        description = "Ranks members by reputation (merit), based on their ratings of each other. Trust and blame"
+                + " spread along the ratings, starting from the members that you specify with --seeds.",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         footer = {
             "",
             "The table has the columns rater,ratee,rating,time. A rating is a number from -10 to 10.",
             "The newest rating of a pair counts, and it loses half of its weight after each full half-life.",
-            "Merit is (trust + 1) / (trust + blame + 2), so 0.5 means that the seeds know nothing. See docs/explanation/advice.md.",
+            "Merit is (trust + 1) / (trust + blame + 2), so 0.5 means that there is no evidence either"
+                    + " way. See docs/explanation/advice.md.",
             "",
-            "Exit status: 0, 1 after a malformed line, 2 for wrong usage."
+            "Exit status: 0 on success, 1 for a malformed line, 2 for invalid usage."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class MeritCommand implements Callable<Integer> {
@@ -61,13 +63,17 @@ public final class MeritCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--ratings", paramLabel = "FILE", description = "a CSV or Parquet table; - for standard input")
+    @Option(
+            names = "--ratings",
+            paramLabel = "FILE",
+            description = "the ratings, as a CSV or Parquet table, or - for standard input")
     private Optional<Path> ratings = Optional.empty();
 
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description = "a running group, whose members' citations are ranked in place of a table")
+            description = "read the ratings (citations) from the running group of this group.yaml, instead of from a"
+                    + " table")
     private Optional<Path> config = Optional.empty();
 
     @Option(
@@ -76,33 +82,36 @@ public final class MeritCommand implements Callable<Integer> {
             split = "\\s*,\\s*",
             splitSynopsisLabel = ",",
             paramLabel = "MEMBER",
-            description = "the members whom you trust without evidence")
+            description =
+                    "the members that you trust from the outset; all scores are computed from their point of view")
     private List<String> seeds;
 
     @Option(
             names = "--explain",
             paramLabel = "MEMBER",
-            description = "show only this member, with its two minimum cuts")
+            description = "show only this member, with the ratings that determine its trust and its blame (two minimum"
+                    + " cuts)")
     private Optional<String> explain = Optional.empty();
 
     @Option(
             names = "--at",
             paramLabel = "TIME",
-            description = "the time of the scores; later ratings do not count (default: that of the newest rating)")
+            description = "compute the scores as of this time, and ignore later ratings (default: the time of the"
+                    + " newest rating)")
     private Optional<String> at = Optional.empty();
 
     @Option(
             names = "--half-life",
             paramLabel = "TIME",
-            description =
-                    "after how long a rating has half of its weight, such as 12h, 1.5d or 365d; or never (default: 30d)")
+            description = "the age at which a rating has lost half of its weight, such as 12h, 1.5d or 365d; or"
+                    + " never (default: 30d)")
     private Optional<String> halfLife = Optional.empty();
 
     @Option(
             names = "--top",
             paramLabel = "N",
             defaultValue = "10",
-            description = "how many of the best and of the worst members the text shows (default: 10)")
+            description = "the number of highest-ranked and lowest-ranked members to print (default: 10)")
     private int top;
 
     @Option(names = "--json", description = "print one JSON object with all members")
@@ -193,7 +202,7 @@ public final class MeritCommand implements Callable<Integer> {
     private Optional<Instant> time(RatingsTable file, List<Citation<String>> citations) throws UsageException {
         if ((at.isPresent() || halfLife.isPresent()) && !file.hasTimes()) {
             throw new UsageException((at.isPresent() ? "--at" : "--half-life")
-                    + " needs a table with times: name their column with --time-column");
+                    + " needs a table with times: specify their column with --time-column");
         }
         if (at.isPresent()) {
             return Optional.of(Instant.ofEpochMilli(file.millis(at.get())));
@@ -214,7 +223,7 @@ public final class MeritCommand implements Callable<Integer> {
                 .filter(member -> !named.contains(member))
                 .toList();
         if (!unknown.isEmpty()) {
-            throw new UsageException("no rating names " + Table.quoted(unknown) + "; write them as the table does");
+            throw new UsageException("no rating mentions " + Table.quoted(unknown) + "; write them as the table does");
         }
         Merit<String> merit =
                 Merit.of(citations, seeds, time.map(Instant::toEpochMilli).orElse(0L), halfLifeMillis);

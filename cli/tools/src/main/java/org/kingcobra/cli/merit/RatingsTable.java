@@ -24,16 +24,28 @@ final class RatingsTable {
 
     /** The options that name the columns. */
     static final class Columns {
-        @Option(names = "--rater-column", paramLabel = "NAME", description = "the column of the rating member")
+        @Option(
+                names = "--rater-column",
+                paramLabel = "NAME",
+                description = "the column of the member who gave the rating (default: detected)")
         private Optional<String> rater = Optional.empty();
 
-        @Option(names = "--ratee-column", paramLabel = "NAME", description = "the column of the rated member")
+        @Option(
+                names = "--ratee-column",
+                paramLabel = "NAME",
+                description = "the column of the rated member (default: detected)")
         private Optional<String> ratee = Optional.empty();
 
-        @Option(names = "--rating-column", paramLabel = "NAME", description = "the column of the rating, -10 to 10")
+        @Option(
+                names = "--rating-column",
+                paramLabel = "NAME",
+                description = "the column of the rating, -10 to 10 (default: detected)")
         private Optional<String> rating = Optional.empty();
 
-        @Option(names = "--time-column", paramLabel = "NAME", description = "the column of the time")
+        @Option(
+                names = "--time-column",
+                paramLabel = "NAME",
+                description = "the column of the time (default: detected)")
         private Optional<String> time = Optional.empty();
     }
 
@@ -82,7 +94,7 @@ final class RatingsTable {
         String name = role.name().toLowerCase(Locale.ROOT);
         return find(role, given)
                 .orElseThrow(() -> new UsageException("a column is missing: expected `" + name + "` in " + table.name()
-                        + ", got " + Table.listed(table.header()) + "; name it with --" + name + "-column"));
+                        + ", got " + Table.listed(table.header()) + "; specify it with --" + name + "-column"));
     }
 
     private Optional<Integer> find(Role role, Optional<String> given) throws UsageException {

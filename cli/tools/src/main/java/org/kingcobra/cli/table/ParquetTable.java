@@ -49,7 +49,7 @@ final class ParquetTable implements TableFormat {
             try (ParquetFileReader reader = open(part)) {
                 if (!reader.getFileMetaData().getSchema().getFields().equals(schema.getFields())) {
                     throw new IOException(part.getFileName() + " has other columns than "
-                            + parts.get(0).getFileName() + "; name one file");
+                            + parts.get(0).getFileName() + "; specify one file");
                 }
                 rows += reader.getRecordCount();
             }

@@ -24,13 +24,14 @@ public final class TableOptions {
     @Option(
             names = "--separator",
             paramLabel = "CHARACTER",
-            description = "the separator of cells: one character, tab or blank (default: detected)")
+            description = "the column separator: one character, tab or blank (default: detected)")
     private Optional<String> separator = Optional.empty();
 
     @Option(
             names = "--header-line",
             paramLabel = "N",
-            description = "the line with the names of the columns; 0 if there is none (default: detected)")
+            description = "the number of the line that contains the column names; 0 if there is none (default:"
+                    + " detected)")
     Optional<Integer> headerLine = Optional.empty();
 
     @Option(

@@ -18,8 +18,8 @@ public final class TabledHistoryCommand extends HistoryCommand {
     @Option(
             names = "--tables",
             paramLabel = "FOLDER",
-            description =
-                    "write commands, events and maps as Parquet files into this new folder, instead of the list. The server's archive lacks this")
+            description = "export commands, events and maps as Parquet files into this new folder, instead of"
+                    + " listing them. Not available in the standalone server distribution")
     private Optional<Path> folder = Optional.empty();
 
     @Override
@@ -30,7 +30,7 @@ public final class TabledHistoryCommand extends HistoryCommand {
     @Override
     protected Optional<Tables> openTables(List<Mount> mounts) throws IOException, UsageException {
         if (folder.filter(Files::exists).isPresent()) {
-            throw new UsageException(SafeText.line(folder.get() + " exists: name a new folder with --tables"));
+            throw new UsageException(SafeText.line(folder.get() + " exists: specify a new folder with --tables"));
         }
         return folder.isPresent() ? Optional.of(new HistoryTables(folder.get(), mounts)) : Optional.empty();
     }

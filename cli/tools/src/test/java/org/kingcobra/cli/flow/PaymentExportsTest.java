@@ -116,7 +116,7 @@ class PaymentExportsTest {
         assertRefused(file, "there are several currencies", "--where", "currency=*");
         assertEquals("eva>max:40", edges(file, "--where", "currency=CHF"));
         assertEquals("max>eva:35", edges(file, "--where", "status=Failed"));
-        assertRefused(file, "meets --where", "--where", "currency=SEK");
+        assertRefused(file, "matches --where", "--where", "currency=SEK");
         CommandRun run = flow(file, "--where", "currency=CHF");
         assertHas(run, "unit:1 CHF,");
         assertEquals(

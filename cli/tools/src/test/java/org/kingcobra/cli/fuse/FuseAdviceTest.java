@@ -146,7 +146,7 @@ class FuseAdviceTest {
     }
 
     static Optional<BigDecimal> widthForAccusing(CommandRun run) {
-        return Pattern.compile("to avoid false accusations, take at least --half-width ([0-9.]+)")
+        return Pattern.compile("to avoid false accusations, use at least --half-width ([0-9.]+)")
                 .matcher(run.err())
                 .results()
                 .findFirst()

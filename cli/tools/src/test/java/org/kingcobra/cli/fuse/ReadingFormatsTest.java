@@ -70,7 +70,7 @@ class ReadingFormatsTest {
         assertTrue(
                 apart.err()
                         .endsWith("in 6 of 6 rounds fewer than 2 of 3 sensors have a reading;"
-                                + " they report at times of their own: add --every 5m\n"),
+                                + " they report at different times: add --every 5m\n"),
                 apart.err());
         CommandRun run = fuseAsProposed(file);
         assertFused(

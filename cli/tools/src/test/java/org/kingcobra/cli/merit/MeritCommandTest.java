@@ -109,7 +109,7 @@ class MeritCommandTest {
         assertTrue(merit(file, "a").err().contains("name it with --rater-column"));
         CommandRun run = merit(file, "a,z", "--rater-column=buyer", "--ratee-column=seller", "--rating-column=stars");
         assertEquals(new CommandRun(ExitCode.USAGE, "", run.err()), run);
-        assertTrue(run.err().contains("no rating names `z`"), run.err());
+        assertTrue(run.err().contains("no rating mentions `z`"), run.err());
     }
 
     @Test

@@ -48,10 +48,12 @@ final class ScheduleOptions {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            description = "the clients' workload (default: drawn for each schedule)")
+            description = "the clients' workload (default: chosen at random for each schedule)")
     private @Nullable String workload;
 
-    @Option(names = "--reconfigure", description = "add four replicas and remove four, and move and replace some")
+    @Option(
+            names = "--reconfigure",
+            description = "also test membership changes: add four replicas, remove four, and move and replace some")
     private boolean reconfigures;
 
     @Option(
@@ -63,8 +65,8 @@ final class ScheduleOptions {
     @Option(
             names = "--geography",
             paramLabel = "TEXT",
-            description = "the hosts' distances and rates: continent, world, thin, far-replica, rules such as"
-                    + " rtt=80,mbit=20, or drawn for each schedule (default: none)")
+            description = "the simulated network's latency and bandwidth: continent, world, thin, far-replica, rules"
+                    + " such as rtt=80,mbit=20, or random for a new choice in each schedule (default: none)")
     private String geography = "";
 
     @Option(
@@ -92,7 +94,7 @@ final class ScheduleOptions {
         try {
             if (!Geography.of(geography, seed, replicas).isNone() && StandaloneWorkload.ALL.containsKey(workload)) {
                 throw new UsageException(
-                        "invalid --geography: the workload " + workload + " brings its own group, so choose another");
+                        "invalid --geography: the workload " + workload + " creates its own group, so choose another");
             }
             return geography;
         } catch (IllegalArgumentException e) {

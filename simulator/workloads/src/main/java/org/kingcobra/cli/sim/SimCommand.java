@@ -5,7 +5,9 @@ import picocli.CommandLine.HelpCommand;
 
 @Command(
         name = "sim",
-        description = "Simulates groups under random faults, and reports violated invariants.",
+        description = "Tests KingCobra by deterministic simulation with fault injection. A schedule is one simulated"
+                + " run of a group with random faults, such as crashes, network partitions and Byzantine replicas."
+                + " The simulator checks invariants during each schedule, and can replay any failure exactly.",
         subcommands = {
             SimRunCommand.class,
             SimReplayCommand.class,

@@ -20,18 +20,19 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "explain",
-        description = "Replays one schedule and writes each node's timeline as an HTML page.",
+        description = "Replays one schedule and writes each node's timeline as an HTML page. Use it to understand why"
+                + " an invariant was violated.",
         mixinStandardHelpOptions = true,
-        footer = {"", "Exit status: 0 without a violation, 1 with one, 2 for wrong usage."})
+        footer = {"", "Exit status: 0 if all invariants hold, 1 if one is violated, 2 for invalid usage."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class SimExplainCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "STRING", description = "a replay string, as sim run prints it")
+    @Parameters(paramLabel = "STRING", description = "the replay string that 'sim run' printed for the schedule")
     private String replay;
 
-    @Option(names = "--html", required = true, paramLabel = "FILE", description = "the page to write")
+    @Option(names = "--html", required = true, paramLabel = "FILE", description = "the HTML file to write")
     private Path html;
 
     @Override

@@ -23,13 +23,16 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "planted",
-        description = "Plants bugs in the product, one at a time, and searches for each with the schedules of sim run.",
+        description = "Checks that the simulator finds known bugs (mutation testing). It plants one bug at a time in a"
+                + " copy of KingCobra's code, and runs random schedules until one exposes the bug.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "A line for each bug: whether it was found, its name, the schedules and seconds, and the faults after shrinking.",
+            "Prints one line per bug: whether it was found, its name, the number of schedules run,%nthe"
+                    + " seconds taken, and the number of faults left after shrinking.",
             "",
-            "Exit status: 0 if every bug was found, 1 if one was not, 2 for wrong usage or without a Java compiler."
+            "Exit status: 0 if every bug was found, 1 if one was not, 2 for invalid usage or without a"
+                    + " Java compiler."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class SimPlantedCommand implements Callable<Integer> {
@@ -62,16 +65,19 @@ final class SimPlantedCommand implements Callable<Integer> {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            description = "run only this workload (default: drawn for each schedule)")
+            description = "run only this workload (default: chosen at random for each schedule)")
     private @Nullable String workload;
 
     @Option(
             names = "--renew",
             paramLabel = "FILE",
-            description = "keep a schedule for each bug in this file, and search only where it no longer shows its bug")
+            description = "store a failing schedule for each bug in this file, and search again only if the stored"
+                    + " schedule no longer exposes its bug")
     private @Nullable Path renewed;
 
-    @Option(names = "--no-shrink", description = "do not shrink the schedules; shrinking one can take many minutes")
+    @Option(
+            names = "--no-shrink",
+            description = "do not reduce failing schedules to fewer faults; shrinking one can take many minutes")
     private boolean noShrink;
 
     @Override

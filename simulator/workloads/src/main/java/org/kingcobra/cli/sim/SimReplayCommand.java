@@ -18,9 +18,10 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "replay",
-        description = "Replays one schedule and reports its result.",
+        description = "Replays one schedule exactly, and reports its result. Use it to reproduce a failure, or to"
+                + " confirm a fix.",
         mixinStandardHelpOptions = true,
-        footer = {"", "Exit status: 0 without a violation, 1 with one, 2 for wrong usage."})
+        footer = {"", "Exit status: 0 if all invariants hold, 1 if one is violated, 2 for invalid usage."})
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class SimReplayCommand implements Callable<Integer> {
     private static final int SHRINKING_RUNS_MAX = 1_000;
@@ -31,7 +32,7 @@ final class SimReplayCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "STRING",
             arity = "0..1",
-            description = "a replay string, as sim run prints it (default with --bug: that bug's stored schedule)")
+            description = "the replay string that 'sim run' printed (default with --bug: that bug's stored schedule)")
     private @Nullable String replay;
 
     @Option(

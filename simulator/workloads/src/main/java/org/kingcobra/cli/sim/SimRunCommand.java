@@ -20,13 +20,15 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "run",
-        description = "Runs random schedules. The last line counts those that violated an invariant.",
+        description = "Runs random schedules, and prints a replay string for each one that violates an invariant. The"
+                + " last line of output counts those schedules.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Schedule number i depends on --seed and i alone: with --schedules a run repeats, however many threads it has.",
+            "Each schedule depends only on --seed and its own number.%nA run with --schedules is"
+                    + " therefore reproducible, with any number of threads.",
             "",
-            "Exit status: 0 without a violation, 1 with one (each has a replay string), 2 for wrong usage."
+            "Exit status: 0 if all invariants hold, 1 if one is violated, 2 for invalid usage."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class SimRunCommand implements Callable<Integer> {
@@ -41,22 +43,25 @@ final class SimRunCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             paramLabel = "SECONDS",
-            description = "start no schedule after this time (default: 60)")
+            description = "stop starting new schedules after this many seconds (default: 60)")
     private @Nullable Integer seconds;
 
     @Option(
             names = "--schedules",
             paramLabel = "N",
-            description = "the number of schedules; there is then no time limit without --seconds")
+            description = "run this many schedules, with no time limit unless you also pass --seconds")
     private @Nullable Integer schedules;
 
     @Option(
             names = "--index",
             paramLabel = "I",
-            description = "part I of a run on many machines: start at schedule I * N; needs --schedules N")
+            description = "run shard I of a simulation that is split across machines, starting at schedule I * N;"
+                    + " requires --schedules N")
     private int index;
 
-    @Option(names = "--hashes", description = "print the trace hash of each schedule instead of statistics")
+    @Option(
+            names = "--hashes",
+            description = "print the hash of each schedule's trace instead of statistics, to compare two runs")
     private boolean hashes;
 
     @Mixin

@@ -122,7 +122,7 @@ class SimCommandsTest {
                 "sim run --hashes | --hashes needs a fixed number of schedules: add --schedules",
                 "sim run --faults rain | but was 'rain'",
                 "sim run --geography mars | invalid --geography: expected a geography from [continent, world, thin, far-replica]",
-                "sim run --geography thin --workload core | the workload core brings its own group",
+                "sim run --geography thin --workload core | the workload core creates its own group",
                 "sim run --workload rain | unknown --workload: expected one of [accidents, append-log, bulk, commerce, consortium, core, counter, court, heavy, ledger, maps, market, money, register, sensors, upgrade], got 'rain'",
                 "sim replay v0:4 | \"v0:4\" is not a replay string: expected a replay string of version v2, got 'v0'",
                 "sim explain v1 --html page.html | is not a replay string",
