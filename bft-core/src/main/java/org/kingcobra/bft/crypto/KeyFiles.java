@@ -185,10 +185,10 @@ public final class KeyFiles {
             store.load(new ByteArrayInputStream(Files.readAllBytes(file)), password);
             return store;
         } catch (IOException e) {
-            String expected = e.getCause() instanceof UnrecoverableKeyException
+            String message = e.getCause() instanceof UnrecoverableKeyException
                     ? "wrong or missing password for " + file
                     : "cannot read the PKCS#12 key file " + file + ": " + e;
-            throw new KeyFileException(expected, e);
+            throw new KeyFileException(message, e);
         } catch (GeneralSecurityException | RuntimeException e) {
             throw new KeyFileException("cannot read the PKCS#12 key file " + file + ": " + e.getMessage(), e);
         }

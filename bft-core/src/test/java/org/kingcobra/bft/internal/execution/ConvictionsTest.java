@@ -172,7 +172,7 @@ class ConvictionsTest {
         assertRefused("a different history", accuse(falseReply(1, 1, OTHER.bytes())));
         assertRefused("a different history", accuse(falseReply(1, Long.MAX_VALUE, OTHER.bytes())));
         assertRefused(
-                "has signed",
+                "not signed by a current member",
                 accuse(falseReply(1, 1).toBuilder()
                         .setSignature(honest.getSignature())
                         .build()));
