@@ -29,8 +29,8 @@ import org.kingcobra.bft.state.WorkMeter;
  *
  * <pre>{@code
  * record User(String email, String city) {}
- * record UsersIn(String city, long afterId) implements Query<Page> {}
  * record Page(List<Long> ids) {}
+ * record UsersIn(String city, long afterId) implements Query<Page> {}
  * enum Refusal { EMAIL_TAKEN }
  *
  * ServiceMap<Long, User> users = service.map("users", Long.class, User.class);
