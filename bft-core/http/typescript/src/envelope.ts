@@ -46,7 +46,7 @@ export interface RequestId {
 
 export const EXECUTE_ONCE = "idempotency.ExecuteOnce";
 
-export const ENVELOPE_LIFE_MICROS = 600_000_000;
+export const ENVELOPE_LIFETIME_MICROS = 600_000_000;
 const CORE = 0;
 const TYPED = 2 ** 31 - 1;
 const OPERATION = record({ service: "UINT32", payload: "RAW" });
@@ -93,7 +93,7 @@ export async function seal(
   agreedMicros: number,
 ) {
   const operation = { service, payload };
-  const deadlineMicros = service === CORE ? 0 : agreedMicros + ENVELOPE_LIFE_MICROS;
+  const deadlineMicros = service === CORE ? 0 : agreedMicros + ENVELOPE_LIFETIME_MICROS;
   const fields = { group, client: signer.id, firstOperation: number, floor: number, operations: [operation], instance };
   const body = encode(BODY, { ...fields, repliers: "", deadlineMicros });
   return encode(SIGNED, { body, signature: await signer.sign(await sha256(sized("kingcobra envelope 1"), body)) });

@@ -58,7 +58,7 @@ public final class Court implements StandingRegistry, MarketCourt {
 
     /** The {@link CourtLimits} that tests make smaller. */
     record Capacity(int members, int arbiters, int questions) {
-        static final Capacity USUAL = new Capacity(CourtLimits.MEMBERS, CourtLimits.ARBITERS, CourtLimits.QUESTIONS);
+        static final Capacity DEFAULT = new Capacity(CourtLimits.MEMBERS, CourtLimits.ARBITERS, CourtLimits.QUESTIONS);
     }
 
     private final CourtRules rules;
@@ -135,7 +135,7 @@ public final class Court implements StandingRegistry, MarketCourt {
 
     /** Returns the mount of a court. All replicas of a group need the same rules. */
     public static Mount mount(CourtRules rules) {
-        return mount(rules, Capacity.USUAL);
+        return mount(rules, Capacity.DEFAULT);
     }
 
     static Mount mount(CourtRules rules, Capacity capacity) {

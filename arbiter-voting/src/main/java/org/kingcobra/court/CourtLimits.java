@@ -31,7 +31,7 @@ public final class CourtLimits {
      * How many such verdicts against other keys are kept at least. The sentence of such a key ends when its verdict is
      * forgotten.
      */
-    public static final int CONVICTIONS_OF_STRANGERS = 1_024;
+    public static final int CONVICTIONS_OF_NON_MEMBERS = 1_024;
 
     /** How many verdicts of cases are kept at least. */
     public static final int DECISIONS = 4_096;

@@ -60,9 +60,9 @@ public record CourtRules(
                 responseTime);
     }
 
-    /** A bond of 100, a fee of 1 for each seat, an hour for each step, and {@link PanelAssumptions#USUAL}. */
+    /** A bond of 100, a fee of 1 for each seat, an hour for each step, and {@link PanelAssumptions#DEFAULT}. */
     public static CourtRules usual(ClientId authority, List<ClientId> arbiters) {
-        return new CourtRules(authority, arbiters, 100, 1, Duration.ofHours(1), PanelAssumptions.USUAL);
+        return new CourtRules(authority, arbiters, 100, 1, Duration.ofHours(1), PanelAssumptions.DEFAULT);
     }
 
     /** The same rules with another bond, from 0 to 2^40 in the ledger's unit of value. */

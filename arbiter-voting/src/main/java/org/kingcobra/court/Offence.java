@@ -37,7 +37,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
     /** The share of bad observations that the default test is tuned to find. */
     static final Rational CHEATING = Rational.of(1, 4);
 
-    private static final Cusum USUAL_TEST = Cusum.of(Rational.of(1, 50), CHEATING, THRESHOLD_BITS);
+    private static final Cusum DEFAULT_TEST = Cusum.of(Rational.of(1, 50), CHEATING, THRESHOLD_BITS);
     private static final Duration SUSPENSION_MAX = Duration.ofDays(366);
 
     /**
@@ -58,7 +58,7 @@ public record Offence(String name, Cusum test, Duration suspension) {
 
     /** An offence that an honest key seems to commit in at most 2 % of its observations. Six in a row suspend for 30 days. */
     public static Offence named(String name) {
-        return new Offence(name, USUAL_TEST, CourtRules.SUSPENSION);
+        return new Offence(name, DEFAULT_TEST, CourtRules.SUSPENSION);
     }
 
     /**

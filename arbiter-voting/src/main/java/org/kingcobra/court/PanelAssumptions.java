@@ -18,7 +18,7 @@ import org.kingcobra.bft.model.Rational;
  */
 public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     /** A quarter of the roll is corrupt, and 5 % of the honest votes are wrong. */
-    public static final PanelAssumptions USUAL = new PanelAssumptions(250, 50);
+    public static final PanelAssumptions DEFAULT = new PanelAssumptions(250, 50);
 
     private static final int MILLE = 1_000;
     private static final Rational APPEAL_ERROR_MAX = Rational.perMille(1);

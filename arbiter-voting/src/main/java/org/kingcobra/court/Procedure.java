@@ -167,11 +167,11 @@ final class Procedure {
     }
 
     private void convene(CourtCase open, int seats, Invocation call) {
-        CourtCase drawn = panels.draw(open, seats);
-        if (drawn.panel().seats() == 0) {
-            close(drawn, Outcome.UNDECIDED, call);
+        CourtCase withPanel = panels.draw(open, seats);
+        if (withPanel.panel().seats() == 0) {
+            close(withPanel, Outcome.UNDECIDED, call);
         } else {
-            cases.begin(drawn, Phase.SEAL, call);
+            cases.begin(withPanel, Phase.SEAL, call);
         }
     }
 

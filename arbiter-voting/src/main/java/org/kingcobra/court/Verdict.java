@@ -76,14 +76,14 @@ public record Verdict(
         static Alarm of(Cusum test, String observed, String honestFault) {
             BigDecimal up = POINT.pow(Math.min(test.up(), POINTS_MAX), MathContext.DECIMAL64);
             BigDecimal down = POINT.pow(Math.max(test.down(), -POINTS_MAX), MathContext.DECIMAL64);
-            BigDecimal chance =
+            BigDecimal probability =
                     BigDecimal.ONE.subtract(down).divide(up.subtract(down), new MathContext(2, RoundingMode.DOWN));
             return new Alarm(
                     test.thresholdBits(),
                     observed,
                     honestFault + " "
                             + CourtReason.WITH_PROBABILITY.with(
-                                    percentage(chance.movePointRight(6).longValue())));
+                                    percentage(probability.movePointRight(6).longValue())));
         }
     }
 

@@ -47,7 +47,7 @@ public final class MarketCommands {
      *
      * @param timeFrameMicros how long the provider may take; 0 stands for the longest time frame
      * @param warrantyPercent the share of the price that each delivery locks, and that a lost case takes. If empty, it is
-     *     {@link OrderTerms#USUAL_WARRANTY_PERCENT}. A type without a dispute window has no warranty
+     *     {@link OrderTerms#DEFAULT_WARRANTY_PERCENT}. A type without a dispute window has no warranty
      * @param lossMax the most that the provider is ready to lose in this type from now on. The market refuses each sale
      *     whose warranty could take it beyond that
      */
@@ -98,7 +98,7 @@ public final class MarketCommands {
      *
      * @param seller if empty, the market chooses. It then passes the order on when a seller declines it or lets it expire
      * @param timeFrame how long the buyer waits for each seller; if empty, as long as its offer says
-     * @param terms if empty, {@link OrderTerms#USUAL}
+     * @param terms if empty, {@link OrderTerms#DEFAULT}
      */
     public record Buy(
             TypeId type,

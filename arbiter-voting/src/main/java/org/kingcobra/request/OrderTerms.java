@@ -11,14 +11,14 @@ import org.kingcobra.bft.model.Digest;
  * @param schema the schema that the body follows; it must equal that of the type
  * @param typeTerms the terms that the buyer expects of the type; if empty, those with which the type is defined
  * @param warrantyPercent the least warranty, in percent of the price, up to 1,000. If empty, it is
- *     {@value #USUAL_WARRANTY_PERCENT} for a type with a dispute window. Other types have no warranty
+ *     {@value #DEFAULT_WARRANTY_PERCENT} for a type with a dispute window. Other types have no warranty
  */
 public record OrderTerms(Optional<Digest> schema, Optional<TypeTerms> typeTerms, Optional<Integer> warrantyPercent) {
     /** Offers give a warranty of twice the price, and orders ask for it, unless they name another. */
-    public static final int USUAL_WARRANTY_PERCENT = 200;
+    public static final int DEFAULT_WARRANTY_PERCENT = 200;
 
     /** The terms of an order that names none. */
-    public static final OrderTerms USUAL = new OrderTerms(Optional.empty(), Optional.empty(), Optional.empty());
+    public static final OrderTerms DEFAULT = new OrderTerms(Optional.empty(), Optional.empty(), Optional.empty());
 
     public OrderTerms {
         warrantyPercent.ifPresent(MarketArguments::warranty);
@@ -40,6 +40,6 @@ public record OrderTerms(Optional<Digest> schema, Optional<TypeTerms> typeTerms,
 
     static long warranty(long price, Optional<Integer> percent, TypeTerms type) {
         return LongMath.divide(
-                price * percent.orElse(type.isDisputable() ? USUAL_WARRANTY_PERCENT : 0), 100, RoundingMode.CEILING);
+                price * percent.orElse(type.isDisputable() ? DEFAULT_WARRANTY_PERCENT : 0), 100, RoundingMode.CEILING);
     }
 }

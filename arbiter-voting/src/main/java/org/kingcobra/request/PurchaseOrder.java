@@ -18,7 +18,7 @@ import org.kingcobra.mac.CoinId;
  * @param coins empty to pay by amount, as {@link MarketCommands.Buy} does. Otherwise the coins must add up to the
  *     price, and the order is never rerouted to another seller
  * @param timeFrameMicros how long the buyer waits; 0 stands for the offer's time frame
- * @param terms if empty, {@link OrderTerms#USUAL}
+ * @param terms if empty, {@link OrderTerms#DEFAULT}
  */
 public record PurchaseOrder(
         MessageId message,
@@ -49,7 +49,7 @@ public record PurchaseOrder(
     }
 
     OrderTerms signed() {
-        return terms.orElse(OrderTerms.USUAL);
+        return terms.orElse(OrderTerms.DEFAULT);
     }
 
     boolean allowsPrice(long quote) {

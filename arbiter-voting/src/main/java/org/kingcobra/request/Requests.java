@@ -146,7 +146,7 @@ final class Requests {
     }
 
     /**
-     * The refusal of an old id names the boot epoch before the latest acceptable one, not that of the floor. Unknown
+     * The refusal of an old id names the boot epoch before the latest acceptable one, not that of the floor. Unrelated
      * buyers share the floor, and could raise it above each new boot before its first request arrives. Nobody has an id
      * of a later boot than the latest, and the floor reaches that only after a week.
      */

@@ -75,7 +75,7 @@ class MeritTest {
     }
 
     @Test
-    void blameIsNotPassedOnAndStrangersCountForNothing() {
+    void blameIsNotPassedOnAndNonMembersCountForNothing() {
         cite("seed", "friend", 5);
         cite("seed", "enemy", -5);
         cite("enemy", "friend", -10);

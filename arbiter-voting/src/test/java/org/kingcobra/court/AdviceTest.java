@@ -103,12 +103,12 @@ class AdviceTest {
         Party member = court.seller("member", 0);
         assertRefused(CourtStatus.NOT_A_MEMBER, buyer.client, new Cite(member.key, 1));
         assertRefused(CourtStatus.CITES_ITSELF, member.client, new Cite(member.key, 10));
-        IntFunction<ClientId> stranger =
+        IntFunction<ClientId> outsider =
                 i -> new ClientId(Digest.hasher().add(i).digest().bytes());
         IntStream.range(0, CourtLimits.CITATIONS_PER_MEMBER)
-                .forEach(i -> member.client.call(new Cite(stranger.apply(i), 1)));
+                .forEach(i -> member.client.call(new Cite(outsider.apply(i), 1)));
         assertRefused(CourtStatus.TOO_MANY_CITATIONS, member.client, new Cite(buyer.key, -3));
-        member.client.call(new Cite(stranger.apply(0), 0));
+        member.client.call(new Cite(outsider.apply(0), 0));
         member.client.call(new Cite(buyer.key, -3));
         assertEquals(
                 CourtLimits.CITATIONS_PER_MEMBER - 4,

@@ -70,7 +70,7 @@ class AttackTest {
         cheat.client.call(new RegisterOffer(
                 CourtFixture.GOODS, "goods", 20, 0, Optional.empty(), Optional.of(0), Optional.empty()));
         Buy own = new Buy(CourtFixture.GOODS, 20, "own", Optional.of(cheat.key), Optional.empty())
-                .on(OrderTerms.USUAL.withWarrantyPercent(0));
+                .on(OrderTerms.DEFAULT.withWarrantyPercent(0));
         for (int trade = 0; trade < CourtLimits.DECISIONS + 2_100; trade++) {
             RequestId request = puppet.client.call(own).request();
             cheat.client.call(new Deliver(request, "own"));

@@ -326,9 +326,10 @@ class DisputeTest {
         seller.litigant.step().join();
         buyer.litigant.step().join();
 
-        List<ClientId> drawn = court.openCase(number).awaited();
+        List<ClientId> selected = court.openCase(number).awaited();
         assertEquals(
-                List.of(3, false, false), List.of(drawn.size(), drawn.contains(seller.key), drawn.contains(buyer.key)));
+                List.of(3, false, false),
+                List.of(selected.size(), selected.contains(seller.key), selected.contains(buyer.key)));
     }
 
     @Test

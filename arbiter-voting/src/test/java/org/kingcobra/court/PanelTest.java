@@ -68,12 +68,16 @@ class PanelTest {
     @Test
     void arbiterThatLeavesCannotSteerTheLot() {
         List<ClientId> roll = roll(20);
-        List<ClientId> drawn = Panel.draw(roll, 6, seed(1), 0);
+        List<ClientId> selected = Panel.draw(roll, 6, seed(1), 0);
         for (ClientId leaver : roll) {
             List<ClientId> without =
                     Panel.draw(roll.stream().filter(key -> !key.equals(leaver)).toList(), 5, seed(1), 0);
             assertEquals(
-                    drawn.stream().filter(key -> !key.equals(leaver)).limit(5).toList(), without);
+                    selected.stream()
+                            .filter(key -> !key.equals(leaver))
+                            .limit(5)
+                            .toList(),
+                    without);
         }
     }
 
@@ -85,7 +89,7 @@ class PanelTest {
         List<ClientId> roll = roll(64);
         Set<ClientId> corrupt = Set.copyOf(roll.subList(0, 16));
         Random random = new Random(1);
-        int[] seats = {CourtRules.SEATS, PanelAssumptions.USUAL.appealSeats(roll.size())};
+        int[] seats = {CourtRules.SEATS, PanelAssumptions.DEFAULT.appealSeats(roll.size())};
         int[] wrong = new int[2];
         for (int dispute = 0; dispute < disputes; dispute++) {
             boolean isWrong = true;
@@ -99,7 +103,7 @@ class PanelTest {
         }
         for (int round = 0; round < 2; round++) {
             double expected = (round == 0 ? disputes : wrong[0])
-                    * PanelAssumptions.USUAL.error(roll.size(), seats[round]).toDouble();
+                    * PanelAssumptions.DEFAULT.error(roll.size(), seats[round]).toDouble();
             assertEquals(
                     expected, wrong[round], 4 * Math.sqrt(expected), "wrong verdicts of " + seats[round] + " seats");
         }

@@ -31,16 +31,16 @@ final class PartyMarket {
     private record Probe(StorageBudget storage) {}
 
     PartyMarket() {
-        this(LedgerConfiguration.Budget.USUAL);
+        this(LedgerConfiguration.Budget.DEFAULT);
     }
 
     PartyMarket(LedgerConfiguration.Budget budget) {
         ClientId mint = CourtFixture.key("judge");
-        LedgerConfiguration usual = LedgerConfiguration.usual(mint, 1_000_000_000);
+        LedgerConfiguration defaults = LedgerConfiguration.usual(mint, 1_000_000_000);
         harness = ServiceHarness.ofParties(
                 List.of("judge", "ann", "bob", "eve", "sam"),
                 3,
-                Ledger.mount(new LedgerConfiguration(mint, usual.supplyCap(), usual.denominations(), budget)),
+                Ledger.mount(new LedgerConfiguration(mint, defaults.supplyCap(), defaults.denominations(), budget)),
                 RequestService.mount(mint),
                 Court.mount(
                         CourtRules.usual(

@@ -79,7 +79,7 @@ class PenaltyTest {
     }
 
     @Test
-    void oneMemberWithManyDefectsCountsOnceAndStrangersNever() {
+    void oneMemberWithManyDefectsCountsOnceAndNonMembersNever() {
         for (int day = 0; day < 8; day++) {
             lose(rival, "defect " + day);
             lose(court.party("stranger " + day, 100), "flaw " + day);

@@ -180,7 +180,7 @@ class RoutingTest {
         assertEquals(
                 cheap.key,
                 buyer.client
-                        .call(ORDER.on(OrderTerms.USUAL.withWarrantyPercent(0)))
+                        .call(ORDER.on(OrderTerms.DEFAULT.withWarrantyPercent(0)))
                         .seller());
     }
 }

@@ -279,12 +279,12 @@ class SentenceTest {
 
     @Test
     void keyWithoutABondIsNamedAndSuspendedForThirtyDays() {
-        Party stranger = court.party("stranger", 100);
-        redeem(victim, promiseAndSpend(stranger, 20, victim));
+        Party outsider = court.party("stranger", 100);
+        redeem(victim, promiseAndSpend(outsider, 20, victim));
         assertEquals(
-                List.of(Standing.SUSPENDED, 100L), List.of(stranger.record().standing(), victim.balance()));
+                List.of(Standing.SUSPENDED, 100L), List.of(outsider.record().standing(), victim.balance()));
         court.pass(MONTH);
-        stranger.client.call(new Join("stranger"));
+        outsider.client.call(new Join("stranger"));
     }
 
     private FusionConfig channel(String owner, String name) {

@@ -32,8 +32,8 @@ import org.kingcobra.request.TypeTerms;
 class StrainedLedgerTest {
     private static final int ESCROWS = 120;
 
-    private final PartyMarket market = new PartyMarket(
-            new Budget(Budget.USUAL.coinMoves(), Budget.USUAL.periodMicros(), ESCROWS, Budget.USUAL.escrowMicros()));
+    private final PartyMarket market = new PartyMarket(new Budget(
+            Budget.DEFAULT.coinMoves(), Budget.DEFAULT.periodMicros(), ESCROWS, Budget.DEFAULT.escrowMicros()));
     private final Client mint = market.client("judge");
     private final Client buyer = market.client("ann");
     private final Client seller = market.client("sam");

@@ -322,7 +322,7 @@ class TradeProperties {
             group.harness.advance(Duration.ofMillis(1)); // The court pays by a timer.
             model.endWindows(group.harness.agreedTimeMicros());
             model.deals.forEach((id, deal) -> {
-                OrderTerms signed = expected.getOrDefault(id, OrderTerms.USUAL);
+                OrderTerms signed = expected.getOrDefault(id, OrderTerms.DEFAULT);
                 ServiceRequest.RequestTerms terms = deal.request.terms();
                 assertEquals(signed.typeTerms().orElse(terms.typeTerms()), terms.typeTerms(), "the signed terms");
                 assertTrue(

@@ -78,7 +78,7 @@ class QueueTest {
     }
 
     @Test
-    void aLeaseThatLapsedButWasNotYetSweptTakesNoAcknowledgement() {
+    void aLeaseThatExpiredButWasNotYetSweptTakesNoAcknowledgement() {
         int each = MarketLimits.CLAIMS_PER_CLIENT;
         int queues = 16; // Their leases end together, and need more work than one clock reading may do.
         for (int i = 0; i < queues; i++) {

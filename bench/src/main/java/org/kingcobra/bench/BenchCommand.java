@@ -245,10 +245,10 @@ public final class BenchCommand implements Callable<Integer> {
     }
 
     private Report measure(Comparison.Settings settings) {
-        Scale usual = (quick ? Scale.QUICK : Scale.FULL)
+        Scale defaults = (quick ? Scale.QUICK : Scale.FULL)
                 .with(windowMillis, coins)
                 .withPayloadBytes(requireNonNullElse(payloadBytes, 0));
-        Scale scale = windows == null ? usual : usual.withWindowCount(windows);
+        Scale scale = windows == null ? defaults : defaults.withWindowCount(windows);
         Machine machine = Machine.here(); // before our own load
         List<String> summary = new ArrayList<>();
         if (jmh) {

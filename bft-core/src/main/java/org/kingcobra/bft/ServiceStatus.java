@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param oldestVersion the oldest version that this replica's code can run
  * @param newestVersion the newest one
- * @param versionInForce the version that the group runs; 0 while the group has not activated the service
+ * @param activeVersion the version that the group runs; 0 while the group has not activated the service
  * @param sinceSequence the first batch under that version; 0 if there is none
  * @param awaitedVoters the voters that have not announced {@code newestVersion}, ascending; empty if that version is
  *     active
@@ -17,7 +17,7 @@ public record ServiceStatus(
         String name,
         int oldestVersion,
         int newestVersion,
-        int versionInForce,
+        int activeVersion,
         long sinceSequence,
         List<Integer> awaitedVoters) {
     public ServiceStatus {

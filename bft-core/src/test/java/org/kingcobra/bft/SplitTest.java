@@ -46,7 +46,7 @@ class SplitTest {
     }
 
     @Test
-    void aLiarNeitherBlamesTheServiceNorHidesItsBatch() {
+    void aFaultyReplicaNeitherBlamesTheServiceNorHidesItsBatch() {
         assertEquals(
                 Split.Cause.MINORITY,
                 among(false, "aaa", "aaa", "aaa", "xxx").orElseThrow().cause());

@@ -121,20 +121,20 @@ class DetectionGoalsTest {
     // 8.2 a
     @Test
     void aMillionHonestReadingsAreNeverDisjointWithAtMostTauFaultySensors() {
-        Random chance = new Random(11);
+        Random random = new Random(11);
         int seen = 0;
         while (seen < 1_000_000) {
-            int sensors = 3 + chance.nextInt(20);
-            int tau = chance.nextInt((sensors - 1) / 2 + 1);
-            int faultySensors = chance.nextInt(tau + 1);
+            int sensors = 3 + random.nextInt(20);
+            int tau = random.nextInt((sensors - 1) / 2 + 1);
+            int faultySensors = random.nextInt(tau + 1);
             FusionParameters parameters = new FusionParameters(sensors, tau);
             FusionScratch scratch = new FusionScratch(sensors);
             long[] lows = new long[sensors];
             long[] highs = new long[sensors];
             for (int round = 0; round < 50; round++) {
                 for (int i = 0; i < sensors; i++) {
-                    lows[i] = i < faultySensors ? falseReading(chance, lows, highs, i) : -chance.nextInt(1000);
-                    highs[i] = i < faultySensors ? lows[i] + chance.nextInt(600) : chance.nextInt(1000);
+                    lows[i] = i < faultySensors ? falseReading(random, lows, highs, i) : -random.nextInt(1000);
+                    highs[i] = i < faultySensors ? lows[i] + random.nextInt(600) : random.nextInt(1000);
                 }
                 assertEquals(Outcome.FUSED, scratch.fuse(parameters, lows, highs, sensors, Estimator.BOUNDS_MIDPOINT));
                 for (int i = faultySensors; i < sensors; i++) {
@@ -149,11 +149,11 @@ class DetectionGoalsTest {
      * A false reading lies anywhere, right beside an honest reading of the previous round, or beside the other faulty
      * readings.
      */
-    private static long falseReading(Random chance, long[] lows, long[] highs, int self) {
-        return switch (chance.nextInt(4)) {
-            case 0 -> chance.nextInt(4000) - 2000;
-            case 1 -> highs[chance.nextInt(highs.length)] + 1;
-            case 2 -> lows[chance.nextInt(lows.length)] - chance.nextInt(600);
+    private static long falseReading(Random random, long[] lows, long[] highs, int self) {
+        return switch (random.nextInt(4)) {
+            case 0 -> random.nextInt(4000) - 2000;
+            case 1 -> highs[random.nextInt(highs.length)] + 1;
+            case 2 -> lows[random.nextInt(lows.length)] - random.nextInt(600);
             default -> lows[Math.max(0, self - 1)];
         };
     }

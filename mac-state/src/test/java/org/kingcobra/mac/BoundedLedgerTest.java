@@ -46,14 +46,14 @@ class BoundedLedgerTest {
     /** The threshold of the alert KingCobraStoreFillsUp. */
     private static final double ALERT = 0.4;
 
-    private static final LedgerConfiguration USUAL = LedgerConfiguration.usual(MINT.id(), 1L << 40);
+    private static final LedgerConfiguration DEFAULT = LedgerConfiguration.usual(MINT.id(), 1L << 40);
 
     /** Small pages make small tile files, so a short history reaches them. */
     private final MeteredLedger ledger = new MeteredLedger(
             new LedgerConfiguration(
                     MINT.id(),
-                    USUAL.supplyCap(),
-                    USUAL.denominations(),
+                    DEFAULT.supplyCap(),
+                    DEFAULT.denominations(),
                     new LedgerConfiguration.Budget(250, 1_000_000, PLACES, 31 * DAY_MICROS)),
             1_024);
 

@@ -106,7 +106,7 @@ class JointTransactionTest {
     }
 
     @Test
-    void threePartiesSignInParallelAndAStrangerCommits() {
+    void threePartiesSignInParallelAndANonSignerCommits() {
         JointTransaction one = terms(ALICE_PAYS);
         JointTransaction two = terms(paying(BOB, spend(3, 0, CAROL), 100));
         JointTransaction three = terms(issuing(new Goods(CAROL.id(), "salt", 1, EXPIRY), ALICE, "", 1));

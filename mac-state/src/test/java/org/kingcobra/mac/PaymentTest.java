@@ -41,12 +41,12 @@ import org.kingcobra.mac.ledger.HopKind;
 
 /** A client's own payments by amount, and its statement. */
 class PaymentTest {
-    private static final LedgerConfiguration USUAL = LedgerConfiguration.usual(MINT.id(), 1L << 40);
+    private static final LedgerConfiguration DEFAULT = LedgerConfiguration.usual(MINT.id(), 1L << 40);
     private static final long COMMAND_STEPS = 1 << 21;
 
     private final Cast cast =
-            new Cast(ServiceHarness.with(Ledger.mount(USUAL), IdempotencyService.mount(Duration.ofDays(1), 16_000)));
-    private final PureLedger pure = new PureLedger(USUAL, TransferRule::new);
+            new Cast(ServiceHarness.with(Ledger.mount(DEFAULT), IdempotencyService.mount(Duration.ofDays(1), 16_000)));
+    private final PureLedger pure = new PureLedger(DEFAULT, TransferRule::new);
 
     private <R> R run(Identity sender, Request<R> request) {
         pure.journal.work().start(COMMAND_STEPS);
@@ -60,7 +60,8 @@ class PaymentTest {
         assertEquals(
                 new Payment(2, paid.time(), ALICE.id(), BOB.id(), 30, Optional.of("invoice 17"), 7, 2, false), paid);
         assertEquals(
-                new Supply(USUAL.supplyCap(), 100, 100, 0, 0, 0), cast.ledger().supply());
+                new Supply(DEFAULT.supplyCap(), 100, 100, 0, 0, 0),
+                cast.ledger().supply());
         assertEquals(
                 new Statement(List.of(new StatementLine(2, paid, 70)), 2, 70),
                 cast.answer(ALICE, new StatementOf(ALICE.id(), 1)));
@@ -80,7 +81,7 @@ class PaymentTest {
     }
 
     @Test
-    void aStrangerReadsNoReferenceAndThePayeeResumesItsEvents() throws InterruptedException {
+    void aThirdPartyReadsNoReferenceAndThePayeeResumesItsEvents() throws InterruptedException {
         cast.done(MINT, new Mint(100, 1, ALICE.id()));
         cast.done(ALICE, new Pay(BOB.id(), 1, "secret"));
         for (Query<?> query : List.<Query<?>>of(
@@ -93,7 +94,7 @@ class PaymentTest {
         MacClient bob = new MacClient(cast.harness.client(BOB));
         try (EventFollower<Received> first = bob.received();
                 EventFollower<Received> restarted = bob.received();
-                EventFollower<Received> stranger = EventFollower.of(
+                EventFollower<Received> outsider = EventFollower.of(
                         cast.harness.client(CAROL), Ledger.NAME, Received.subject(BOB.id()), Received.class)) {
             first.seekToOldest();
             restarted.seek(first.next().position());
@@ -103,7 +104,7 @@ class PaymentTest {
                     restarted.next().events().stream()
                             .map(event -> event.value().payment())
                             .toList());
-            assertTrue(assertThrows(RefusedException.class, stranger::next).is(CoreStatus.NOT_A_READER));
+            assertTrue(assertThrows(RefusedException.class, outsider::next).is(CoreStatus.NOT_A_READER));
         }
     }
 

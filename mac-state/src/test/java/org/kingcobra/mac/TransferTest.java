@@ -88,7 +88,7 @@ class TransferTest {
     }
 
     @Test
-    void aStrangersSpendOfAPastHopConvictsNobody() {
+    void aNonHoldersSpendOfAPastHopConvictsNobody() {
         cast.transfers(ALICE, spend(1, 0, BOB));
         cast.refused(LedgerStatus.NOT_THE_OWNER, CAROL, LedgerCommands.transfer(List.of(spend(1, 0, CAROL))));
     }

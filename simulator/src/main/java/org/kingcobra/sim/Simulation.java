@@ -87,7 +87,7 @@ public final class Simulation {
         if (workload instanceof MapWorkload) {
             plan = PlanGenerator.withRot(RandomStream.named(seed, "rot"), swarm, plan);
         }
-        Scenario drawn = Scenario.builder()
+        Scenario generated = Scenario.builder()
                 .replicas(replicas)
                 .seed(seed)
                 .workload(workload.name())
@@ -102,14 +102,16 @@ public final class Simulation {
                 .plan(plan)
                 .deployment(deployment(RandomStream.named(seed, "deployment"), swarm, workload, geography))
                 .build();
-        if (drawn.deployment().hasEmptyFolders()) {
-            drawn = drawn.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));
+        if (generated.deployment().hasEmptyFolders()) {
+            generated = generated.with(PlanGenerator.withOldCopies(RandomStream.named(seed, "copies"), plan));
         }
         RandomStream disk = RandomStream.named(seed, "slow disk");
-        if (geography.isNone() && SlowDiskRuns.suits(drawn) && disk.below(8) == 0) {
-            return SlowDiskRuns.of(drawn, disk);
+        if (geography.isNone() && SlowDiskRuns.suits(generated) && disk.below(8) == 0) {
+            return SlowDiskRuns.of(generated, disk);
         }
-        return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0 ? FaultFreeRuns.of(drawn) : drawn;
+        return workload.isHeavy() && RandomStream.named(seed, "calm").below(2) == 0
+                ? FaultFreeRuns.of(generated)
+                : generated;
     }
 
     /** Makes the last replicas of a scenario spare. The group then grows by them and shrinks again. */

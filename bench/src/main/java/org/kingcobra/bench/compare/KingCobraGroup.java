@@ -108,10 +108,11 @@ final class KingCobraGroup implements MeasuredGroup {
     private Load terms(int clients, int count) {
         ClosedLoop loop = closedLoop(clients);
         if (spec.kind() == Kind.PERMANENT_LEADER) {
-            return nanos -> loop.run(count * WholeTerms.usual().orElseThrow().toNanos());
+            return nanos ->
+                    loop.run(count * WholeTerms.defaultTerm().orElseThrow().toNanos());
         }
         ReplicaMetrics observer = hosting.metrics(1);
-        return WholeTerms.usual()
+        return WholeTerms.defaultTerm()
                 .<Load>map(term -> new WholeTerms(
                         loop,
                         () -> observer.count(Count.COMPLETED_TERMS) + observer.count(Count.LEADER_CHANGES),

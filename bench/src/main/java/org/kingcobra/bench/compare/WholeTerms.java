@@ -22,7 +22,7 @@ record WholeTerms(ClosedLoop loop, LongSupplier changes, int count, Duration ter
     private static final int LONGEST_TERM_MILLIS = 600_000;
 
     /** The default term; empty in a build whose leaders have no terms. */
-    static Optional<Duration> usual() {
+    static Optional<Duration> defaultTerm() {
         return PortableOptions.defaultLeaderTerm();
     }
 

@@ -34,7 +34,7 @@ public final class BareGroup implements AutoCloseable {
     private static final int POLLS_MAX = 3_000;
 
     /** No process has this id, so its connection is refused. */
-    private static final byte[] STRANGER = {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xfe};
+    private static final byte[] OUTSIDER = {(byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xfe};
 
     private final PeerThreads threads = new PeerThreads();
     private final HostsConfig hosts;
@@ -150,7 +150,7 @@ public final class BareGroup implements AutoCloseable {
         }
         int port = hosts.getServerToServerPort(replica);
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write(STRANGER); // wakes its listener, which then notices the shutdown
+            socket.getOutputStream().write(OUTSIDER); // wakes its listener, which then notices the shutdown
         } catch (IOException e) {
             return; // it had ended before
         }

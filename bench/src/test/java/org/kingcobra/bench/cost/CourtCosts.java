@@ -63,21 +63,21 @@ public final class CourtCosts {
     private static final Digest NONCE = Digest.ZERO;
 
     public static final ServiceCosts COMMANDS = court(IntStream.range(0, CourtLimits.ARBITERS)
-                    .mapToObj(CourtCosts::stranger)
+                    .mapToObj(CourtCosts::outsider)
                     .toList())
             .add("join, leave", replica -> {
                 replica.advanceTo(MarketCosts.START_MICROS);
                 return commands(MANY, i -> i % 2 == 0 ? new Join("eve") : new Leave());
             })
             .add("enrol, dismiss", replica -> {
-                asked(replica, MINT, 1, i -> new Dismiss(stranger(0)));
+                asked(replica, MINT, 1, i -> new Dismiss(outsider(0)));
                 List<ByteString> changes = MarketCosts.payloads(
-                        MANY, i -> i % 2 == 0 ? new Enrol(stranger(MANY + i)) : new Dismiss(stranger(MANY + i - 1)));
+                        MANY, i -> i % 2 == 0 ? new Enrol(outsider(MANY + i)) : new Dismiss(outsider(MANY + i - 1)));
                 return new Asked(MINT, NamedRequest.TAG, changes);
             })
             .add("cite", replica -> {
                 asked(replica, EVE, 1, i -> new Join("eve"));
-                return commands(MANY, i -> new Cite(stranger(i % CourtLimits.CITATIONS_PER_MEMBER), 1));
+                return commands(MANY, i -> new Cite(outsider(i % CourtLimits.CITATIONS_PER_MEMBER), 1));
             })
             .add("reply, with a window", replica -> {
                 orders(replica, BOB, EVE);
@@ -183,7 +183,7 @@ public final class CourtCosts {
         return new SealVote(1 + number, 0, Panel.seal(EVE.id(), Panel.Vote.REJECT, NONCE));
     }
 
-    private static ClientId stranger(int number) {
+    private static ClientId outsider(int number) {
         return new ClientId(
                 Digest.of(ByteString.copyFromUtf8("stranger " + number)).bytes());
     }

@@ -287,7 +287,7 @@ public final class LedgerCosts {
 
     /** Sends the first coin to its own holder this number of times, over as many periods as that takes. */
     private static void moveOn(ServiceHarness replica, int times) {
-        LedgerConfiguration.Budget budget = LedgerConfiguration.Budget.USUAL;
+        LedgerConfiguration.Budget budget = LedgerConfiguration.Budget.DEFAULT;
         for (int hop = 0; hop < times; hop += budget.coinMoves()) {
             replica.advanceTo((1L + hop / budget.coinMoves()) * budget.periodMicros());
             List<Spend> onwards = IntStream.range(hop, hop + budget.coinMoves())

@@ -26,7 +26,7 @@ public final class Limits {
     public static final int JUDGED_BATCHES = 1 << 14;
 
     /** How far the deadline of an envelope may lie ahead of agreed time: ten minutes (docs/explanation/clients.md). */
-    public static final long ENVELOPE_LIFE_MICROS = 600_000_000;
+    public static final long ENVELOPE_LIFETIME_MICROS = 600_000_000;
 
     /** The most operations in one envelope. */
     public static final int ENVELOPE_OPERATIONS_MAX = 8_192;

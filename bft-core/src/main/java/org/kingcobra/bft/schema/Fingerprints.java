@@ -93,9 +93,9 @@ final class Fingerprints {
             return false;
         }
         ByteBuffer hashes = clients.asReadOnlyByteBuffer().slice();
-        int inForce = hash(lastChange(version));
+        int active = hash(lastChange(version));
         while (hashes.hasRemaining()) {
-            if (hashes.getInt() == inForce) {
+            if (hashes.getInt() == active) {
                 return true;
             }
         }

@@ -25,7 +25,7 @@ import org.kingcobra.bft.schema.ApiSchema.Member;
  */
 public final class ProtoFile {
     /** The package of a file for which the user names none. */
-    public static final String USUAL_PACKAGE = "kingcobra.services";
+    public static final String DEFAULT_PACKAGE = "kingcobra.services";
 
     private static final String HEADER = """
             // The requests, answers and events of KingCobra services. This file is generated: do not edit it.

@@ -33,7 +33,7 @@ public record ChangeSetting(String name, String value) {
     }
 
     /** Reads the changeable settings of all services. Every client that the group permits may ask. */
-    public static List<InForce> inForce(Client client) {
+    public static List<InForce> active(Client client) {
         return Describe.ask(client).entries().stream()
                 .filter(entry -> entry.name().equals(entry.service() + QUERY)
                         && entry.answerHashes()

@@ -18,9 +18,9 @@ public final class LeasedMap<K, V> {
     /**
      * An entry that has ended without its owner's command.
      *
-     * @param hasLapsed true if it was unused for too long, false if an owner with more stake displaced it
+     * @param hasExpired true if it was unused for too long, false if an owner with more stake displaced it
      */
-    public record Removed<K, V>(K key, V value, ClientId owner, boolean hasLapsed) {}
+    public record Removed<K, V>(K key, V value, ClientId owner, boolean hasExpired) {}
 
     private final ServiceMap<K, V> entries;
 
@@ -117,11 +117,11 @@ public final class LeasedMap<K, V> {
     }
 
     /** The entry that has been unused for longest, if it has expired. */
-    Optional<K> nextLapsed(long nowMicros, Context reading) {
-        return leases.lapsed(nowMicros, 1).stream()
+    Optional<K> nextExpired(long nowMicros, Context reading) {
+        return leases.expired(nowMicros, 1).stream()
                 .findFirst()
                 .filter(key -> reading.runningClockMicros().isEmpty()
-                        || delays.endOf(nextLapseMicros() - idleMicros, nextLapseMicros()) <= nowMicros)
+                        || delays.endOf(nextExpiryMicros() - idleMicros, nextExpiryMicros()) <= nowMicros)
                 .map(entries.keyCodec()::decode);
     }
 
@@ -129,17 +129,17 @@ public final class LeasedMap<K, V> {
         return entries.name();
     }
 
-    long nextLapseMicros() {
-        return leases.nextLapseMicros();
+    long nextExpiryMicros() {
+        return leases.nextExpiryMicros();
     }
 
-    void lapse(K key, Invocation call) {
+    void expire(K key, Invocation call) {
         ClientId owner = owner(key).orElseThrow();
         leases.close(entries.sortKey(key));
         removed(key, owner, true, call);
     }
 
-    private void removed(K key, ClientId owner, boolean hasLapsed, Invocation call) {
-        entries.remove(key).ifPresent(value -> onRemoval.accept(new Removed<>(key, value, owner, hasLapsed), call));
+    private void removed(K key, ClientId owner, boolean hasExpired, Invocation call) {
+        entries.remove(key).ifPresent(value -> onRemoval.accept(new Removed<>(key, value, owner, hasExpired), call));
     }
 }

@@ -19,7 +19,7 @@ final class ContentChunker {
     private static final int WINDOW_BYTES = Long.SIZE;
 
     /** The test uses the highest bits of the hash, because they depend on the most bytes of the window. */
-    private static final int CHANCE_BITS = 31;
+    private static final int PROBABILITY_BITS = 31;
 
     private static final long[] GEAR = gear();
 
@@ -53,8 +53,8 @@ final class ContentChunker {
         for (int at = Math.max(0, end - WINDOW_BYTES); at < end; at++) {
             sum = (sum << 1) + GEAR[bytes.get(at) & 0xff];
         }
-        long chance = chance(aboutBytes);
-        while (end < most && !isBorder(sum, chance)) {
+        long probability = probability(aboutBytes);
+        while (end < most && !isBorder(sum, probability)) {
             sum = (sum << 1) + GEAR[bytes.get(end) & 0xff];
             end++;
         }
@@ -62,12 +62,12 @@ final class ContentChunker {
     }
 
     /** The number of values of the hash's highest bits that make a border. */
-    private static long chance(int aboutBytes) {
-        return (1L << CHANCE_BITS) / Math.max(1, aboutBytes / 2);
+    private static long probability(int aboutBytes) {
+        return (1L << PROBABILITY_BITS) / Math.max(1, aboutBytes / 2);
     }
 
-    private static boolean isBorder(long sum, long chance) {
-        return sum >>> (Long.SIZE - CHANCE_BITS) < chance;
+    private static boolean isBorder(long sum, long probability) {
+        return sum >>> (Long.SIZE - PROBABILITY_BITS) < probability;
     }
 
     /**

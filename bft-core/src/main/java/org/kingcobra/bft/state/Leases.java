@@ -287,7 +287,7 @@ public final class Leases<K extends Comparable<K>> {
      * At most {@code most} expired leases, longest unused first. The caller removes their data and closes them. A lease
      * that was opened before the group had a time counts as used now.
      */
-    public List<K> lapsed(long nowMicros, int most) {
+    public List<K> expired(long nowMicros, int most) {
         if (uses.size() == 0 || uses.view().firstKey().micros > Math.max(0, nowMicros - terms.idleMicros)) {
             return List.of();
         }
@@ -304,10 +304,10 @@ public final class Leases<K extends Comparable<K>> {
     }
 
     /**
-     * The agreed time from which {@link #lapsed} has work, in microseconds since the epoch; {@link Long#MAX_VALUE} if
+     * The agreed time from which {@link #expired} has work, in microseconds since the epoch; {@link Long#MAX_VALUE} if
      * there is no lease. A lease that was opened before the group had a time gets its date at once.
      */
-    public long nextLapseMicros() {
+    public long nextExpiryMicros() {
         if (uses.size() == 0) {
             return Long.MAX_VALUE;
         }

@@ -181,7 +181,7 @@ public final class StateSpace {
                 .toList();
     }
 
-    boolean isInForce() {
+    boolean isActive() {
         return version > 0;
     }
 

@@ -71,7 +71,7 @@ public final class StorageBudget {
     public long shareBytes(ClientId account, long capacityBytes) {
         long services = users.stream()
                 .map(User::space)
-                .filter(StateSpace::isInForce)
+                .filter(StateSpace::isActive)
                 .distinct()
                 .count();
         return accounts.equalPart(account, Math.min(capacityBytes, bytesMax / Math.max(1, services)) / 2);
@@ -80,7 +80,7 @@ public final class StorageBudget {
     /** The bytes that an account holds in all services. This reads stored pages. */
     public long heldBy(ClientId account) {
         return users.stream()
-                .filter(user -> user.space.isInForce())
+                .filter(user -> user.space.isActive())
                 .mapToLong(user -> user.heldBy.applyAsLong(account))
                 .sum();
     }
@@ -110,7 +110,7 @@ public final class StorageBudget {
     public long usedBytes() {
         long used = 0;
         for (User user : users) {
-            used += user.space.isInForce() ? user.bytes.getAsLong() : 0;
+            used += user.space.isActive() ? user.bytes.getAsLong() : 0;
         }
         return used;
     }
@@ -127,12 +127,12 @@ public final class StorageBudget {
     public SortedMap<String, Usage> usage() {
         SortedMap<String, Usage> usage = new TreeMap<>();
         users.stream()
-                .filter(user -> user.space.isInForce())
+                .filter(user -> user.space.isActive())
                 .forEach(user -> usage.put(
                         user.name,
                         new Usage(user.bytes.getAsLong(), Math.min(bytesMax, user.capacityBytes.getAsLong()))));
         tables.stream()
-                .filter(table -> table.space.isInForce())
+                .filter(table -> table.space.isActive())
                 .forEach(table -> usage.put(table.name, table.usage.get()));
         return usage;
     }

@@ -87,7 +87,7 @@ public final class UnreliableNetwork {
     private final HarnessScheduler scheduler;
     private double faultRate = 0.3;
     private long timeoutMicros = TimeUnit.MICROSECONDS.convert(ClientOptions.DEFAULT.timeout());
-    private long maxDelayMicros = Limits.ENVELOPE_LIFE_MICROS - 2 * timeoutMicros;
+    private long maxDelayMicros = Limits.ENVELOPE_LIFETIME_MICROS - 2 * timeoutMicros;
     private boolean hasPendingFutures;
 
     /** Null while the settings may change. */

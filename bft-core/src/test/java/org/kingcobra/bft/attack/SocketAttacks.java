@@ -36,7 +36,7 @@ record SocketAttacks(AttackedGroup group, int target, Random random) {
         return ByteString.copyFrom(noise);
     }
 
-    Intruder stranger() {
+    Intruder outsider() {
         return Intruder.as(group, target, Identities.generate(), Lane.CLIENT_LANE);
     }
 
@@ -95,7 +95,7 @@ record SocketAttacks(AttackedGroup group, int target, Random random) {
     }
 
     private void assertEndsTheConnection(ByteString bytes) throws IOException {
-        try (Intruder intruder = stranger()) {
+        try (Intruder intruder = outsider()) {
             assertTrue(intruder.isServed());
             intruder.write(bytes);
             assertFalse(intruder.isServed());
@@ -105,7 +105,7 @@ record SocketAttacks(AttackedGroup group, int target, Random random) {
     /** Ten times the quota of handshakes and one frame, none of which ever ends. */
     void slowLoris(Runnable meanwhile) throws IOException {
         try (Closer closer = Closer.create()) {
-            List<Intruder> open = new ArrayList<>(List.of(closer.register(stranger())));
+            List<Intruder> open = new ArrayList<>(List.of(closer.register(outsider())));
             open.get(0).write(Intruder.header(1 << 20, FrameKind.REQUEST_VALUE));
             for (int i = 0; i < 10 * AttackedGroup.LIMITS.handshakesPerAddress(); i++) {
                 Intruder intruder = closer.register(new Intruder(group.address(target)));
@@ -131,7 +131,7 @@ record SocketAttacks(AttackedGroup group, int target, Random random) {
                 closer.register(
                                 EnvelopeCheck.names(request, own.id())
                                         ? Intruder.as(group, target, own, Lane.CLIENT_LANE)
-                                        : stranger())
+                                        : outsider())
                         .write(flood);
             }
             meanwhile.run();

@@ -37,9 +37,9 @@ class ProviderOrderTest {
 
     @Test
     void theFastSignatureProviderIsStillFound() {
-        Optional<String> usual = Ed25519.correttoProvider().map(SignatureProvider::name);
+        Optional<String> preferred = Ed25519.correttoProvider().map(SignatureProvider::name);
         putBouncyCastleFirst();
-        assertEquals(usual, Ed25519.correttoProvider().map(SignatureProvider::name));
+        assertEquals(preferred, Ed25519.correttoProvider().map(SignatureProvider::name));
     }
 
     @Test

@@ -170,7 +170,7 @@ class IdempotencyServiceTest {
         run(RETENTION.multipliedBy(3)); // An outcome holds its batch and its time, which are shorter at first.
         counted("a");
         int added = fill(ALICE);
-        run(RETENTION.plus(Limits.ENVELOPE_LIFE_MICROS, ChronoUnit.MICROS));
+        run(RETENTION.plus(Limits.ENVELOPE_LIFETIME_MICROS, ChronoUnit.MICROS));
         assertRefused(IdempotencyStatus.NO_ROOM_FOR_IDS, send(ALICE, count("b", "")));
         assertEquals("1", counted("a"));
 

@@ -87,8 +87,8 @@ class CusumTest {
         return Math.pow(2, units / 16.0);
     }
 
-    private static String percent(String format, double chance) {
-        return String.format(Locale.ROOT, format, 100 * chance);
+    private static String percent(String format, double probability) {
+        return String.format(Locale.ROOT, format, 100 * probability);
     }
 
     /**
@@ -96,21 +96,21 @@ class CusumTest {
      * alarm.
      */
     private static double alarmWithin(Cusum test, double badRate, int observations) {
-        double[] chances = new double[test.alarmScore()];
-        chances[0] = 1;
+        double[] probabilities = new double[test.alarmScore()];
+        probabilities[0] = 1;
         double alarm = 0;
         for (int observed = 0; observed < observations; observed++) {
-            double[] next = new double[chances.length];
-            for (int score = 0; score < chances.length; score++) {
-                next[test.next(score, false)] += chances[score] * (1 - badRate);
+            double[] next = new double[probabilities.length];
+            for (int score = 0; score < probabilities.length; score++) {
+                next[test.next(score, false)] += probabilities[score] * (1 - badRate);
                 int raised = test.next(score, true);
                 if (test.isAlarm(raised)) {
-                    alarm += chances[score] * badRate;
+                    alarm += probabilities[score] * badRate;
                 } else {
-                    next[raised] += chances[score] * badRate;
+                    next[raised] += probabilities[score] * badRate;
                 }
             }
-            chances = next;
+            probabilities = next;
         }
         return alarm;
     }

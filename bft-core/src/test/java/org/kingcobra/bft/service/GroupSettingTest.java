@@ -60,7 +60,7 @@ class GroupSettingTest {
         assertTrue(second.approve(second.proposals().get(0)).isDone());
         Client restored = group.restoredCopy().client("c");
         assertEquals(9, restored.call(new Show()));
-        assertEquals(List.of(new ChangeSetting.InForce("shop", "shop.max", "9")), ChangeSetting.inForce(restored));
+        assertEquals(List.of(new ChangeSetting.InForce("shop", "shop.max", "9")), ChangeSetting.active(restored));
     }
 
     @Test
@@ -89,7 +89,7 @@ class GroupSettingTest {
             }
         }
         assertEquals(old.stateRoots().get("shop"), next.stateRoots().get("shop"));
-        assertEquals(ChangeSetting.inForce(old.client("a")), ChangeSetting.inForce(next.client("a")));
+        assertEquals(ChangeSetting.active(old.client("a")), ChangeSetting.active(next.client("a")));
         next.switchTo(release.tag(), 2);
         change(next, "a", "shop.fee", "3");
         assertTrue(next.govern(new ChangeSetting("shop.fee", "3").requestTo("shop"))

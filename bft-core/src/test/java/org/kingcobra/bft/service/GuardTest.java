@@ -28,9 +28,9 @@ class GuardTest {
             guarded.query(Total.class, query -> count.get());
             return count;
         }));
-        Client stranger = harness.client("stranger");
+        Client outsider = harness.client("stranger");
         assertEquals(1, harness.client("owner").call(new Count()));
-        assertTrue(stranger.submit(new Count()).join().is(Refusal.NOT_THE_OWNER));
-        assertEquals(1, stranger.call(new Total()));
+        assertTrue(outsider.submit(new Count()).join().is(Refusal.NOT_THE_OWNER));
+        assertEquals(1, outsider.call(new Total()));
     }
 }

@@ -33,15 +33,15 @@ class KotlinSpellingsTest {
     @Test
     void aPrimitiveClassStandsForItsBoxInTimersEventsAndListeners() {
         ServiceHarness harness = ServiceHarness.with(Services.mount("holds", service -> {
-            ServiceCell<Long> lapsed = service.cell("lapsed", long.class, 0L);
+            ServiceCell<Long> expired = service.cell("lapsed", long.class, 0L);
             service.event(long.class);
             service.timer(long.class, (id, call) -> call.publish(id));
-            service.on(long.class, (id, call) -> lapsed.set(id));
+            service.on(long.class, (id, call) -> expired.set(id));
             service.command(Hold.class, (hold, call) -> {
                 call.after(Duration.ZERO, hold.id());
-                return lapsed.get();
+                return expired.get();
             });
-            return lapsed;
+            return expired;
         }));
         harness.client("ann").call(new Hold(5));
         harness.advance(Duration.ofSeconds(1));

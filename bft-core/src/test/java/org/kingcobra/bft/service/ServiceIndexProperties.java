@@ -85,9 +85,9 @@ class ServiceIndexProperties {
 
     @Provide
     Arbitrary<List<Step>> steps() {
-        Arbitrary<Boolean> seldom = Arbitraries.integers().between(0, 4).map(drawn -> drawn == 3);
+        Arbitrary<Boolean> seldom = Arbitraries.integers().between(0, 4).map(generated -> generated == 3);
         return Combinators.combine(
-                        Arbitraries.integers().between(-5, 2).map(drawn -> Verb.values()[Math.max(0, drawn)]),
+                        Arbitraries.integers().between(-5, 2).map(generated -> Verb.values()[Math.max(0, generated)]),
                         Arbitraries.of(TEXTS),
                         Combinators.combine(Arbitraries.of(TEXTS), Arbitraries.of(NUMBERS))
                                 .as(Player::new),

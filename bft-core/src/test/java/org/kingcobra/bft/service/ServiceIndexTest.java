@@ -259,7 +259,7 @@ class ServiceIndexTest {
     }
 
     @Test
-    void newCodeHasTheStateOfTheOldUntilItsVersionIsInForce() {
+    void newCodeHasTheStateOfTheOldUntilItsVersionIsActive() {
         Mount newer = release((service, invoices) -> {
             byAmount(service.since(2), invoices).unique(Refusal.TAKEN);
             service.since(2).migrate(invoices, ServiceIndexTest::inCents);

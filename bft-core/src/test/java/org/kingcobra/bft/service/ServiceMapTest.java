@@ -41,7 +41,7 @@ class ServiceMapTest {
 
     record Touch(String name) implements Command<Done> {}
 
-    record Lapsed(String name, ClientId owner) {}
+    record LeaseExpired(String name, ClientId owner) {}
 
     static final class Store {
         final ServiceMap<Line, Cart> lines;
@@ -51,13 +51,13 @@ class ServiceMapTest {
             service.capacity(capacityBytes);
             lines = service.map("lines", Line.class, Cart.class);
             numbers = service.map("numbers", Long.class, Long.class);
-            service.event(Lapsed.class);
+            service.event(LeaseExpired.class);
             LeasedMap<String, Long> names = service.leasedMap(
                     "names",
                     String.class,
                     Long.class,
                     new Leases.Terms(3, 2, 100_000_000, 50_000_000),
-                    (removed, call) -> call.publish(new Lapsed(removed.key(), removed.owner())));
+                    (removed, call) -> call.publish(new LeaseExpired(removed.key(), removed.owner())));
             service.action(Put.class, (put, call) -> {
                 List<String> items = new ArrayList<>(List.of("x".repeat(put.size())));
                 lines.put(put.line(), new Cart(items));
@@ -162,13 +162,13 @@ class ServiceMapTest {
     }
 
     @Test
-    void aLeaseIsBoundedAndLapsesUnlessItIsUsed() {
+    void aLeaseIsBoundedAndExpiresUnlessItIsUsed() {
         ServiceHarness harness = store(1 << 20);
         harness.advance(Duration.ofSeconds(1));
         Client alice = harness.client("alice");
         Client bob = harness.client("bob");
-        List<Lapsed> lapsed = new ArrayList<>();
-        bob.on(Lapsed.class, lapsed::add);
+        List<LeaseExpired> expired = new ArrayList<>();
+        bob.on(LeaseExpired.class, expired::add);
         alice.call(new Claim("one"));
         alice.call(new Claim("two"));
         assertTrue(alice.submit(new Claim("three")).join().is(Refusal.TOO_MANY));
@@ -179,8 +179,8 @@ class ServiceMapTest {
         alice.call(new Touch("one"));
         bob.call(new Touch("three"));
         bob.call(new Claim("four"));
-        assertEquals(List.of(new Lapsed("two", alice.id())), lapsed);
+        assertEquals(List.of(new LeaseExpired("two", alice.id())), expired);
         harness.advance(Duration.ofSeconds(100));
-        assertEquals(4, lapsed.size());
+        assertEquals(4, expired.size());
     }
 }

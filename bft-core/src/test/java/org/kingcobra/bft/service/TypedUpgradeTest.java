@@ -116,7 +116,7 @@ class TypedUpgradeTest {
     }
 
     @Test
-    void newCodeBehavesAsTheOldUntilItsVersionIsInForce() {
+    void newCodeBehavesAsTheOldUntilItsVersionIsActive() {
         ServiceHarness older = inFirstVersion(OLD);
         ServiceHarness newer = older.restoredCopy(NEW);
         List<String> statuses = new ArrayList<>();
@@ -187,7 +187,7 @@ class TypedUpgradeTest {
     }
 
     @Test
-    void aCallBetweenServicesLeavesOutFieldsThatAreNotInForce() {
+    void aCallBetweenServicesLeavesOutFieldsThatAreNotActive() {
         Mount mount = Services.mount("relay", service -> {
             service.command(Log.class, (log, call) -> log.key() + log.reason());
             service.command(Relay.class, (relay, call) -> call.call(new Log("key", " with a reason")));

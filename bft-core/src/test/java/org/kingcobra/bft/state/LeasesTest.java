@@ -33,7 +33,7 @@ class LeasesTest {
         return leases.open(key, owner, now, client -> stakes.getOrDefault(client, 0L));
     }
 
-    private void fillByStrangers(long now) {
+    private void fillByOtherClients(long now) {
         for (int i = 0; i < 4; i++) {
             assertEquals(
                     Admission.ADMITTED,
@@ -55,7 +55,7 @@ class LeasesTest {
 
     @Test
     void keysWithoutStakeYieldToAnOwnerWithStake() {
-        fillByStrangers(50);
+        fillByOtherClients(50);
         stakes.put(ALICE, 5L);
 
         Outcome<String> outcome = open("alice", ALICE, 50);
@@ -68,7 +68,7 @@ class LeasesTest {
 
     @Test
     void aLeaseInUseDoesNotYieldToAKeyWithoutStake() {
-        fillByStrangers(0);
+        fillByOtherClients(0);
 
         assertEquals(Admission.FULL, open("early", ALICE, 99).admission());
 
@@ -94,13 +94,13 @@ class LeasesTest {
     }
 
     @Test
-    void unusedLeasesLapseLongestUnusedFirst() {
-        fillByStrangers(1);
+    void unusedLeasesExpireLongestUnusedFirst() {
+        fillByOtherClients(1);
         leases.use("stranger 0", 500);
 
-        assertEquals(List.of(), leases.lapsed(1_000, 10));
-        assertEquals(List.of("stranger 1", "stranger 2"), leases.lapsed(1_001, 2));
-        assertEquals(List.of("stranger 1", "stranger 2", "stranger 3"), leases.lapsed(1_499, 10));
+        assertEquals(List.of(), leases.expired(1_000, 10));
+        assertEquals(List.of("stranger 1", "stranger 2"), leases.expired(1_001, 2));
+        assertEquals(List.of("stranger 1", "stranger 2", "stranger 3"), leases.expired(1_499, 10));
     }
 
     @Test
@@ -146,20 +146,20 @@ class LeasesTest {
     }
 
     @Test
-    void aLeaseFromBeforeTheFirstAgreedTimeDoesNotLapseAtOnce() {
-        fillByStrangers(0);
+    void aLeaseFromBeforeTheFirstAgreedTimeDoesNotExpireAtOnce() {
+        fillByOtherClients(0);
 
-        assertEquals(List.of(), leases.lapsed(5_000, 10));
-        assertEquals(List.of(), leases.lapsed(5_999, 10));
-        assertEquals(4, leases.lapsed(6_000, 10).size());
+        assertEquals(List.of(), leases.expired(5_000, 10));
+        assertEquals(List.of(), leases.expired(5_999, 10));
+        assertEquals(4, leases.expired(6_000, 10).size());
     }
 
     @Test
     void aLeaseFromBeforeTheFirstAgreedTimeIsNoLongerDueAfterAnyTime() {
         open("alice", ALICE, 0);
 
-        assertEquals(List.of(), leases.lapsed(1, 10));
-        assertEquals(1_001, leases.nextLapseMicros());
+        assertEquals(List.of(), leases.expired(1, 10));
+        assertEquals(1_001, leases.nextExpiryMicros());
     }
 
     @Test

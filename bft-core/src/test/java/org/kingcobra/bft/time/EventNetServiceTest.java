@@ -152,7 +152,7 @@ class EventNetServiceTest {
     }
 
     @Test
-    void netsAreLimitedAndUnusedOnesYieldButNeverLapse() {
+    void netsAreLimitedAndUnusedOnesYieldButNeverExpire() {
         replica.advanceTo(DAY_MICROS);
         IntStream.range(0, 64)
                 .forEach(i -> call(i < 8 ? ALICE : ServiceHarness.identity("owner " + i / 8), create("n" + i)));

@@ -3,9 +3,9 @@ package org.kingcobra.fusion.service;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
 
 import java.math.BigDecimal;
@@ -80,7 +80,7 @@ class BoundedStateTest {
         FusionRig rig = FusionRig.of(SENSORS, 0);
         assertLevel(rig, 65, round -> {
             assertAccepted(rig.submit(1, round, 1, 2));
-            assertTrue(rig.show(STRANGER, rig.told(1, STRANGER, new Reading(round, 3, 4)))
+            assertTrue(rig.show(OUTSIDER, rig.told(1, OUTSIDER, new Reading(round, 3, 4)))
                     .isDone());
             FusionRig.assertClosed(rig.close((long) round));
         });

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
 import static org.kingcobra.fusion.service.FusionRig.configOf;
 import static org.kingcobra.fusion.service.FusionRig.rules;
@@ -80,7 +80,7 @@ class ChannelsTest {
     @Test
     void aChannelIsCreatedOnceAndNobodyTakesItOver() {
         create(ROOM, rules(4, 1));
-        Reply again = rig.execute(STRANGER, new CreateChannel(ROOM, rules(4, 1)));
+        Reply again = rig.execute(OUTSIDER, new CreateChannel(ROOM, rules(4, 1)));
         assertTrue(again.is(FusionStatus.CHANNEL_EXISTS));
         assertEquals(OWNER.id(), rig.service().config(ROOM).orElseThrow().owner());
     }
@@ -91,7 +91,7 @@ class ChannelsTest {
             assertTrue(create("channel-" + i, rules(1, 0)).isDone());
         }
         assertTrue(create("one-more", rules(1, 0)).is(FusionStatus.TOO_MANY_CHANNELS));
-        assertTrue(rig.execute(STRANGER, new CreateChannel("one-more", rules(1, 0)))
+        assertTrue(rig.execute(OUTSIDER, new CreateChannel("one-more", rules(1, 0)))
                 .isDone());
         assertTrue(rig.execute(OWNER, new DeleteChannel("channel-0")).isDone());
         assertTrue(create("channel-0", rules(1, 0)).isDone());
@@ -138,7 +138,7 @@ class ChannelsTest {
         }
         rig.submitAll(first + 5, new long[] {1, 2}, new long[] {1, 2});
         assertEquals(1, rig.evidence(3).size());
-        assertTrue(rig.execute(STRANGER, new DeleteChannel(ROOM)).is(FusionStatus.NOT_THE_OWNER));
+        assertTrue(rig.execute(OUTSIDER, new DeleteChannel(ROOM)).is(FusionStatus.NOT_THE_OWNER));
         assertTrue(rig.execute(OWNER, new DeleteChannel("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
         assertTrue(rig.execute(OWNER, new DeleteChannel(ROOM)).isDone());
         assertEquals(before, contents());
@@ -161,13 +161,13 @@ class ChannelsTest {
     void aChannelThatIsDeletedAndCreatedAgainHasOtherRules() {
         FusionConfig old = configOf(create(ROOM, rules(1, 0)));
         rig.useConfig(old);
-        SignedReading told = rig.told(1, STRANGER, new Reading(0, 1, 2));
+        SignedReading told = rig.told(1, OUTSIDER, new Reading(0, 1, 2));
         rig.execute(OWNER, new DeleteChannel(ROOM));
         FusionConfig anew = configOf(create(ROOM, rules(1, 0)));
         assertEquals(false, old.digest().equals(anew.digest()));
         rig.useConfig(anew);
         assertAccepted(rig.submit(1, 0, 7, 8));
-        assertTrue(rig.show(STRANGER, told).is(FusionStatus.SIGNED_UNDER_OTHER_RULES));
+        assertTrue(rig.show(OUTSIDER, told).is(FusionStatus.SIGNED_UNDER_OTHER_RULES));
     }
 
     @ParameterizedTest
@@ -251,7 +251,7 @@ class ChannelsTest {
     @Test
     void onlyTheOwnerReconfigures() {
         create(ROOM, rules(4, 1));
-        Reply reply = rig.execute(STRANGER, new ReconfigureChannel(ROOM, rules(3, 1)));
+        Reply reply = rig.execute(OUTSIDER, new ReconfigureChannel(ROOM, rules(3, 1)));
         assertTrue(reply.is(FusionStatus.NOT_THE_OWNER));
         assertEquals(1, rig.service().config(ROOM).orElseThrow().epoch());
     }
@@ -278,9 +278,9 @@ class ChannelsTest {
     @Test
     void aChannelIsFoundByName() {
         create(ROOM, rules(4, 1));
-        Reply found = rig.execute(STRANGER, new GetChannel(ROOM));
+        Reply found = rig.execute(OUTSIDER, new GetChannel(ROOM));
         assertEquals(rig.service().config(ROOM), Optional.of(configOf(found)));
-        assertTrue(rig.execute(STRANGER, new GetChannel("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
+        assertTrue(rig.execute(OUTSIDER, new GetChannel("nowhere")).is(FusionStatus.UNKNOWN_CHANNEL));
     }
 
     @Test

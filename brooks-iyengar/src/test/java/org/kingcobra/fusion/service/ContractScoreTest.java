@@ -62,23 +62,23 @@ class ContractScoreTest {
      * in an alarm.
      */
     private static double roundsUntilFalseAlarm(double missRate) {
-        double[] chances = new double[TEST.alarmScore()];
-        chances[0] = 1;
+        double[] probabilities = new double[TEST.alarmScore()];
+        probabilities[0] = 1;
         double rounds = 0;
         double alarm = 0;
         for (int round = 0; round < 2_000; round++) {
-            double[] next = new double[chances.length];
-            for (int score = 0; score < chances.length; score++) {
-                rounds += chances[score];
-                next[TEST.next(score, false)] += chances[score] * (1 - missRate);
+            double[] next = new double[probabilities.length];
+            for (int score = 0; score < probabilities.length; score++) {
+                rounds += probabilities[score];
+                next[TEST.next(score, false)] += probabilities[score] * (1 - missRate);
                 if (TEST.isAlarm(TEST.next(score, true))) {
-                    alarm += chances[score] * missRate;
+                    alarm += probabilities[score] * missRate;
                 } else {
-                    next[TEST.next(score, true)] += chances[score] * missRate;
+                    next[TEST.next(score, true)] += probabilities[score] * missRate;
                 }
             }
             next[0] = 0;
-            chances = next;
+            probabilities = next;
         }
         return rounds / alarm;
     }

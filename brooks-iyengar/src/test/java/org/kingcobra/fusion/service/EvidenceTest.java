@@ -3,9 +3,9 @@ package org.kingcobra.fusion.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.assertBeyondTheLimits;
 import static org.kingcobra.fusion.service.FusionRig.interval;
 import static org.kingcobra.fusion.service.FusionRig.rules;
@@ -108,7 +108,7 @@ class EvidenceTest {
     @Test
     void anAlarmDoesNotShieldASensorFromProof() {
         rounds(0, 5, OFF);
-        assertTrue(rig.show(STRANGER, rig.told(4, STRANGER, new Reading(4, 10, 20)))
+        assertTrue(rig.show(OUTSIDER, rig.told(4, OUTSIDER, new Reading(4, 10, 20)))
                 .isDone());
         assertEquals(AccusationKind.EQUIVOCATION, rig.accused.get(1).kind());
         assertEquals(OWNER.id(), rig.accused.get(1).owner());
@@ -117,7 +117,7 @@ class EvidenceTest {
     @Test
     void anybodyReadsTheScoreAndStateOfEachSensor() {
         rounds(0, 5, OFF);
-        Client reader = rig.client(STRANGER);
+        Client reader = rig.client(OUTSIDER);
         assertEquals(List.of(ROOM), reader.call(new GetChannels()));
         ChannelSensors sensors = reader.call(new GetSensors(ROOM));
         assertEquals(new ChannelSensors(rig.config(), 5, sensors.records()), sensors);
@@ -290,18 +290,18 @@ class EvidenceTest {
     void theEvidenceAgainstASensorIsAskedForProofsFirst() {
         rounds(0, 4, OFF);
         rig.submit(4, 4, 10, 20);
-        rig.show(STRANGER, rig.told(4, STRANGER, new Reading(4, 11, 21)));
+        rig.show(OUTSIDER, rig.told(4, OUTSIDER, new Reading(4, 11, 21)));
         SensorFile file =
-                rig.client(STRANGER).call(new GetEvidence(ROOM, sensor(4).id()));
+                rig.client(OUTSIDER).call(new GetEvidence(ROOM, sensor(4).id()));
         assertEquals(rig.record(4), file.record());
         assertEquals(rig.evidence(4), file.evidence());
         assertEquals(
                 List.of(AccusationKind.EQUIVOCATION, AccusationKind.BROKEN_CONTRACT),
                 file.evidence().stream().map(SensorEvidence::kind).toList());
-        assertTrue(rig.execute(OWNER, new GetEvidence(ROOM, STRANGER.id())).is(FusionStatus.UNKNOWN_SENSOR));
-        assertTrue(rig.execute(STRANGER, new GetEvidence("nowhere", sensor(1).id()))
+        assertTrue(rig.execute(OWNER, new GetEvidence(ROOM, OUTSIDER.id())).is(FusionStatus.UNKNOWN_SENSOR));
+        assertTrue(rig.execute(OUTSIDER, new GetEvidence("nowhere", sensor(1).id()))
                 .is(FusionStatus.UNKNOWN_CHANNEL));
         ByteString shortKey = new NamedRequest("fusion.GetEvidence", ByteString.fromHex("0a04726f6f6d120101")).encode();
-        assertTrue(rig.execute(STRANGER, shortKey).is(CoreStatus.MALFORMED_COMMAND));
+        assertTrue(rig.execute(OUTSIDER, shortKey).is(CoreStatus.MALFORMED_COMMAND));
     }
 }

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
@@ -130,9 +130,9 @@ class FusionClientTest {
         Client one = started();
         Client other = started();
         Answer<SignedReading> first = sign(one, OWNER, config, new Reading(0, 3, 9));
-        Answer<SignedReading> second = sign(other, STRANGER, config, new Reading(0, 4, 10));
+        Answer<SignedReading> second = sign(other, OUTSIDER, config, new Reading(0, 4, 10));
         assertAgrees(OWNER, new Reading(0, 3, 9), first);
-        assertAgrees(STRANGER, new Reading(0, 3, 9), second);
+        assertAgrees(OUTSIDER, new Reading(0, 3, 9), second);
     }
 
     /** The first reading completes its round, so the second receiver asks after the end. */
@@ -142,7 +142,7 @@ class FusionClientTest {
         FusionConfig config =
                 owner.submit(new CreateChannel(ROOM, rules)).join().value().orElseThrow();
         assertAgrees(OWNER, new Reading(0, 3, 9), sign(started(), OWNER, config, new Reading(0, 3, 9)));
-        assertAgrees(STRANGER, new Reading(0, 3, 9), sign(started(), STRANGER, config, new Reading(0, 4, 10)));
+        assertAgrees(OUTSIDER, new Reading(0, 3, 9), sign(started(), OUTSIDER, config, new Reading(0, 4, 10)));
         rig.harness.advance(Duration.ofMinutes(1));
         assertSignsNothing(FusionStatus.ROUND_CLOSED, config, new Reading(1, 3, 9));
     }
@@ -169,7 +169,7 @@ class FusionClientTest {
                 .orElseThrow();
         assertSignsNothing(FusionStatus.SIGNED_UNDER_OTHER_RULES, old, new Reading(2, 3, 9));
         assertSignsNothing(FusionStatus.ROUND_CLOSED, config, new Reading(1, 3, 9));
-        assertThrows(IllegalArgumentException.class, () -> sign(owner, STRANGER, config, new Reading(2, 3, 9)));
+        assertThrows(IllegalArgumentException.class, () -> sign(owner, OUTSIDER, config, new Reading(2, 3, 9)));
     }
 
     private static Interval bounds(List<RoundAnswer> answers) {

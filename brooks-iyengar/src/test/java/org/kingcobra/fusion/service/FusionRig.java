@@ -36,7 +36,7 @@ import org.kingcobra.fusion.service.FusionRequests.SubmitReadings;
 final class FusionRig {
     static final String ROOM = "room";
     static final Identity OWNER = ServiceHarness.identity("owner");
-    static final Identity STRANGER = ServiceHarness.identity("stranger");
+    static final Identity OUTSIDER = ServiceHarness.identity("stranger");
 
     /** Tenths, as in the five processors' readings. */
     static final ReadingLimits LIMITS = new ReadingLimits(-1_000, 1_000, 0, 400);

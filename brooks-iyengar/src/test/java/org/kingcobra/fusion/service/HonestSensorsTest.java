@@ -49,13 +49,13 @@ class HonestSensorsTest {
     enum Offset {
         CONSTANT {
             @Override
-            int below(int sensor, long round, Random chance) {
+            int below(int sensor, long round, Random random) {
                 return sensor % 2 == 0 ? 0 : WIDTH;
             }
         },
         ALTERNATING {
             @Override
-            int below(int sensor, long round, Random chance) {
+            int below(int sensor, long round, Random random) {
                 return (sensor + round) % 2 == 0 ? 0 : WIDTH;
             }
         },
@@ -65,19 +65,19 @@ class HonestSensorsTest {
          */
         ADVERSARIAL {
             @Override
-            int below(int sensor, long round, Random chance) {
+            int below(int sensor, long round, Random random) {
                 return sensor == round / 1_000 % (SENSORS - FAULTY) ? 0 : WIDTH;
             }
         },
         ANY {
             @Override
-            int below(int sensor, long round, Random chance) {
-                return chance.nextInt(WIDTH + 1);
+            int below(int sensor, long round, Random random) {
+                return random.nextInt(WIDTH + 1);
             }
         };
 
         /** By how much the lower end is below the truth, from 0 to the whole width. */
-        abstract int below(int sensor, long round, Random chance);
+        abstract int below(int sensor, long round, Random random);
     }
 
     /**
@@ -100,7 +100,7 @@ class HonestSensorsTest {
 
     private void fuseRounds(Offset offset, int roundCount) {
         FusionRig rig = FusionRig.of(rules(SENSORS, FAULTY));
-        Random chance = new Random(offset.name().hashCode());
+        Random random = new Random(offset.name().hashCode());
         int together = FusionLimits.openRoundsMax(SENSORS);
         for (long first = 0; first < roundCount; first += together) {
             List<List<Reading>> readings = new ArrayList<>();
@@ -108,7 +108,7 @@ class HonestSensorsTest {
                 readings.add(new ArrayList<>());
             }
             for (long round = first; round < first + together; round++) {
-                measure(round, offset, chance, readings);
+                measure(round, offset, random, readings);
             }
             for (int sensor = 0; sensor < SENSORS; sensor++) {
                 assertAccepted(rig.submit(sensor + 1, readings.get(sensor).toArray(Reading[]::new)));
@@ -124,14 +124,14 @@ class HonestSensorsTest {
         }
     }
 
-    private static void measure(long round, Offset offset, Random chance, List<List<Reading>> readings) {
-        long truth = chance.nextInt(1_000) - 500L;
-        int falseReading = chance.nextInt(2 * WIDTH) - WIDTH;
+    private static void measure(long round, Offset offset, Random random, List<List<Reading>> readings) {
+        long truth = random.nextInt(1_000) - 500L;
+        int falseReading = random.nextInt(2 * WIDTH) - WIDTH;
         for (int sensor = 0; sensor < SENSORS; sensor++) {
             long lo = sensor < SENSORS - FAULTY
-                    ? truth - offset.below(sensor, round, chance)
+                    ? truth - offset.below(sensor, round, random)
                     : truth + (falseReading < 0 ? falseReading - WIDTH : falseReading + 1);
-            if (chance.nextInt(16) > 0) {
+            if (random.nextInt(16) > 0) {
                 readings.get(sensor).add(new Reading(round, lo, lo + WIDTH));
             }
         }

@@ -1,9 +1,9 @@
 package org.kingcobra.fusion.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.rules;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 
@@ -54,7 +54,7 @@ class HonestSignerProperties {
     void noReceiverEverHoldsAProofAgainstAnHonestSensor(@ForAll("steps") List<Step> steps) {
         FusionRig rig = FusionRig.empty();
         Client owner = rig.client(OWNER);
-        Client receiver = rig.client(STRANGER);
+        Client receiver = rig.client(OUTSIDER);
         FusionConfig config = owner.submit(new CreateChannel(ROOM, rules(1, 0)))
                 .join()
                 .value()
@@ -67,7 +67,7 @@ class HonestSignerProperties {
             switch (step.act) {
                 case SIGN ->
                     new FusionClient(started)
-                            .sign(sensor(1), ServiceHarness.groupId(), STRANGER.id(), known, step.reading)
+                            .sign(sensor(1), ServiceHarness.groupId(), OUTSIDER.id(), known, step.reading)
                             .join()
                             .value()
                             .ifPresent(told::add);

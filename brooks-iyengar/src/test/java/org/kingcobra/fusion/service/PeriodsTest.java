@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.sensor;
 import static org.kingcobra.fusion.service.FusionStatus.ACCEPTED;
 import static org.kingcobra.fusion.service.FusionStatus.DUPLICATE;
@@ -108,14 +108,14 @@ class PeriodsTest {
         sendThree();
         pass(6);
         assertEquals(List.of(second(0), second(86_400)), times());
-        Client reader = rig.client(STRANGER);
+        Client reader = rig.client(OUTSIDER);
         assertEquals(
                 Lists.reverse(times()),
                 Lists.transform(reader.call(new GetLatest(ROOM, 9, Optional.empty())), ClosedRound::time));
         assertEquals(
                 1,
                 rig.harness
-                        .client(STRANGER)
+                        .client(OUTSIDER)
                         .call(new GetLatest(ROOM, 9, Optional.of(START + 86_400)))
                         .size());
         send(BRIDGE, value(1, "20"));
@@ -226,13 +226,13 @@ class PeriodsTest {
                 retained(AlarmRaised.class));
         assertEquals(List.of(rig.config().sensor(1).id()), Lists.transform(rig.accused, SensorAccused::sensor));
         assertNotEquals(BRIDGE.id(), rig.accused.get(0).sensor());
-        assertEquals(1, rig.client(STRANGER).call(new GetSummaries()).get(0).alarmed());
+        assertEquals(1, rig.client(OUTSIDER).call(new GetSummaries()).get(0).alarmed());
     }
 
     private <E> List<E> retained(Class<E> type) throws InterruptedException {
         List<E> events = new ArrayList<>();
         try (EventFollower<E> follower =
-                EventFollower.of(rig.harness.client(STRANGER), FusionService.NAME, ROOM, type)) {
+                EventFollower.of(rig.harness.client(OUTSIDER), FusionService.NAME, ROOM, type)) {
             EventPage<E> page;
             do {
                 page = follower.next();
@@ -264,7 +264,7 @@ class PeriodsTest {
         assertEquals(511, rig.accused.size());
         assertEquals(
                 rounds - 1,
-                rig.client(STRANGER)
+                rig.client(OUTSIDER)
                         .call(new GetLatest(ROOM, 256, Optional.empty()))
                         .size());
         assertEquals(rounds, retained(ClosedRound.class).size());

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
 import static org.kingcobra.fusion.service.FusionRig.assertBeyondTheLimits;
 import static org.kingcobra.fusion.service.FusionRig.interval;
@@ -101,7 +101,7 @@ class ReadingsTest {
         assertRejectedWithoutTrace(
                 FusionStatus.UNKNOWN_SENSOR,
                 before,
-                rig.execute(STRANGER, new SubmitReadings(rig.config(), List.of(new Reading(0, 1, 2)))));
+                rig.execute(OUTSIDER, new SubmitReadings(rig.config(), List.of(new Reading(0, 1, 2)))));
         assertRejectedWithoutTrace(
                 FusionStatus.UNKNOWN_SENSOR,
                 before,
@@ -207,8 +207,8 @@ class ReadingsTest {
         FusionConfig nowhere = FusionConfig.first("nowhere", OWNER.id(), rules(3, 1));
         FusionConfig otherRules = FusionConfig.first(FusionRig.ROOM, OWNER.id(), rules(3, 1));
         List<Reading> bad = List.of(new Reading(-1, 2, 1));
-        assertTrue(rig.execute(STRANGER, new SubmitReadings(nowhere, bad)).is(FusionStatus.UNKNOWN_CHANNEL));
-        assertTrue(rig.execute(STRANGER, new SubmitReadings(otherRules, bad)).is(FusionStatus.UNKNOWN_SENSOR));
+        assertTrue(rig.execute(OUTSIDER, new SubmitReadings(nowhere, bad)).is(FusionStatus.UNKNOWN_CHANNEL));
+        assertTrue(rig.execute(OUTSIDER, new SubmitReadings(otherRules, bad)).is(FusionStatus.UNKNOWN_SENSOR));
         assertTrue(
                 rig.execute(sensor(1), new SubmitReadings(otherRules, bad)).is(FusionStatus.SIGNED_UNDER_OTHER_RULES));
         assertTrue(rig.execute(sensor(1), new SubmitReadings(rig.config(), bad)).is(FusionStatus.ROUND_CLOSED));

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
 import static org.kingcobra.fusion.service.FusionRig.ROOM;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.assertAccepted;
 import static org.kingcobra.fusion.service.FusionRig.assertClosed;
 import static org.kingcobra.fusion.service.FusionRig.interval;
@@ -101,7 +101,7 @@ class RoundsTest {
     @Test
     void onlyTheOwnerCloses() {
         FusionRig rig = FusionRig.of(5, 1);
-        assertTrue(rig.execute(STRANGER, new CloseRounds(ROOM, List.of(0L))).is(FusionStatus.NOT_THE_OWNER));
+        assertTrue(rig.execute(OUTSIDER, new CloseRounds(ROOM, List.of(0L))).is(FusionStatus.NOT_THE_OWNER));
         assertTrue(rig.execute(sensor(1), new CloseRounds(ROOM, List.of(0L))).is(FusionStatus.NOT_THE_OWNER));
         assertTrue(rig.execute(OWNER, new CloseRounds("nowhere", List.of(0L))).is(FusionStatus.UNKNOWN_CHANNEL));
     }
@@ -174,20 +174,20 @@ class RoundsTest {
         FusionRig rig = FusionRig.of(1, 0);
         rig.submit(1, 0, 1, 5);
         rig.close(0L);
-        Client stranger = rig.client(STRANGER);
+        Client outsider = rig.client(OUTSIDER);
         assertEquals(
                 rig.service().round(ROOM, 0),
-                stranger.submit(new GetRound(ROOM, 0)).join().value());
-        assertTrue(stranger.submit(new GetRound(ROOM, 1)).join().is(FusionStatus.ROUND_STILL_OPEN));
+                outsider.submit(new GetRound(ROOM, 0)).join().value());
+        assertTrue(outsider.submit(new GetRound(ROOM, 1)).join().is(FusionStatus.ROUND_STILL_OPEN));
 
-        Reply brief = rig.execute(STRANGER, new GetRounds(ROOM, List.of(0L, 1L)));
+        Reply brief = rig.execute(OUTSIDER, new GetRounds(ROOM, List.of(0L, 1L)));
         assertEquals(
                 new RoundAnswer(FusionStatus.ROUND_STILL_OPEN, Optional.empty()),
                 roundsOf(brief).get(1));
         Fused summary = (Fused) roundsOf(brief).get(0).round().orElseThrow().result();
         assertEquals(List.of(), summary.regions());
         assertEquals(rig.fused(0).bounds(), summary.bounds());
-        assertTrue(rig.execute(STRANGER, new GetRounds("nowhere", List.of(0L))).is(FusionStatus.UNKNOWN_CHANNEL));
+        assertTrue(rig.execute(OUTSIDER, new GetRounds("nowhere", List.of(0L))).is(FusionStatus.UNKNOWN_CHANNEL));
     }
 
     @Test
@@ -207,7 +207,7 @@ class RoundsTest {
         assertTrue(rig.service().round(ROOM, 1).isPresent());
         assertTrue(rig.service().round(ROOM, rounds - 1).isPresent());
         assertTrue(rig.submit(1, 0, 1, 2).is(FusionStatus.ROUND_CLOSED));
-        Reply asked = rig.execute(STRANGER, new GetRounds(ROOM, List.of(0L)));
+        Reply asked = rig.execute(OUTSIDER, new GetRounds(ROOM, List.of(0L)));
         assertEquals(FusionStatus.ROUND_FORGOTTEN, roundsOf(asked).get(0).status());
     }
 

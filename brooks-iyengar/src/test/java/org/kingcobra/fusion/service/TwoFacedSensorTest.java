@@ -3,8 +3,8 @@ package org.kingcobra.fusion.service;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.fusion.service.FusionRig.OUTSIDER;
 import static org.kingcobra.fusion.service.FusionRig.OWNER;
-import static org.kingcobra.fusion.service.FusionRig.STRANGER;
 import static org.kingcobra.fusion.service.FusionRig.assertBeyondTheLimits;
 import static org.kingcobra.fusion.service.FusionRig.interval;
 
@@ -77,22 +77,22 @@ class TwoFacedSensorTest {
     @Test
     void aReceiverProvesThatItsReadingDiffersFromTheOrderedOne() {
         FusionRig rig = FusionRig.of(5, 1);
-        SignedReading told = rig.told(5, STRANGER, new Reading(0, FALSE_READINGS[2][0], FALSE_READINGS[2][1]));
-        assertTrue(rig.show(STRANGER, told).is(FusionStatus.NOTHING_TO_COMPARE));
+        SignedReading told = rig.told(5, OUTSIDER, new Reading(0, FALSE_READINGS[2][0], FALSE_READINGS[2][1]));
+        assertTrue(rig.show(OUTSIDER, told).is(FusionStatus.NOTHING_TO_COMPARE));
         rig.submitAll(0, HONEST);
         rig.submit(5, 0, FALSE_READINGS[0][0], FALSE_READINGS[0][1]);
-        assertTrue(rig.show(STRANGER, told).isDone());
+        assertTrue(rig.show(OUTSIDER, told).isDone());
         assertProven(rig, told);
     }
 
     @Test
     void theProofHoldsAsLongAsTheRoundsResultIsKept() {
         FusionRig rig = FusionRig.of(5, 1);
-        SignedReading told = rig.told(5, STRANGER, new Reading(0, FALSE_READINGS[2][0], FALSE_READINGS[2][1]));
+        SignedReading told = rig.told(5, OUTSIDER, new Reading(0, FALSE_READINGS[2][0], FALSE_READINGS[2][1]));
         rig.submitAll(0, HONEST);
         rig.submit(5, 0, FALSE_READINGS[0][0], FALSE_READINGS[0][1]);
         rig.close(0L);
-        assertTrue(rig.restored().show(STRANGER, told).isDone());
+        assertTrue(rig.restored().show(OUTSIDER, told).isDone());
         assertProven(rig, told);
     }
 
@@ -105,7 +105,7 @@ class TwoFacedSensorTest {
         EquivocationProof proof = EquivocationProof.decode(accused.evidence()).orElseThrow();
         assertEquals(new EquivocationProof(told, FALSE_READINGS[0][0], FALSE_READINGS[0][1]), proof);
         assertTrue(proof.isAgainst(told.sensor(), ServiceHarness.groupId(), Ed25519.fastest()));
-        assertFalse(proof.isAgainst(STRANGER.id(), ServiceHarness.groupId(), Ed25519.fastest()));
+        assertFalse(proof.isAgainst(OUTSIDER.id(), ServiceHarness.groupId(), Ed25519.fastest()));
         assertFalse(proof.isAgainst(told.sensor(), Digest.ZERO, Ed25519.fastest()));
     }
 
@@ -113,13 +113,13 @@ class TwoFacedSensorTest {
     @Test
     void aReadingThatTheOrderRefusedContradictsNobody() {
         FusionRig rig = FusionRig.of(5, 1);
-        SignedReading told = rig.told(1, STRANGER, new Reading(0, 27, 67));
+        SignedReading told = rig.told(1, OUTSIDER, new Reading(0, 27, 67));
         rig.submit(1, 0, 27, 67);
         assertTrue(rig.submit(1, 0, 28, 68).is(FusionStatus.FIRST_READING_STANDS));
-        assertTrue(rig.show(STRANGER, told).is(FusionStatus.READINGS_AGREE));
-        SignedReading ofLimits = rig.told(2, STRANGER, new Reading(0, 1, 2));
+        assertTrue(rig.show(OUTSIDER, told).is(FusionStatus.READINGS_AGREE));
+        SignedReading ofLimits = rig.told(2, OUTSIDER, new Reading(0, 1, 2));
         assertBeyondTheLimits(rig.submit(2, 0, 1, 2_000));
-        assertTrue(rig.show(STRANGER, ofLimits).is(FusionStatus.NOTHING_TO_COMPARE));
+        assertTrue(rig.show(OUTSIDER, ofLimits).is(FusionStatus.NOTHING_TO_COMPARE));
         assertEquals(List.of(), rig.accused);
     }
 
@@ -127,18 +127,18 @@ class TwoFacedSensorTest {
     void nobodyCanForgeASecondReadingOfAnHonestSensor() {
         FusionRig rig = FusionRig.of(5, 1);
         rig.submit(1, 0, 27, 67);
-        SignedReading told = rig.told(1, STRANGER, new Reading(0, 27, 67));
+        SignedReading told = rig.told(1, OUTSIDER, new Reading(0, 27, 67));
         assertRefused(rig, FusionStatus.SIGNED_TO_SOMEBODY_ELSE, OWNER, told);
-        assertRefused(rig, FusionStatus.SIGNATURE_DOES_NOT_VERIFY, STRANGER, with(told, new Reading(0, 28, 68)));
-        assertRefused(rig, FusionStatus.NOTHING_TO_COMPARE, STRANGER, with(told, new Reading(1, 28, 68)));
+        assertRefused(rig, FusionStatus.SIGNATURE_DOES_NOT_VERIFY, OUTSIDER, with(told, new Reading(0, 28, 68)));
+        assertRefused(rig, FusionStatus.NOTHING_TO_COMPARE, OUTSIDER, with(told, new Reading(1, 28, 68)));
         // signed for another group, where the same channel measured something else
         SignedReading elsewhere =
-                SignedReading.of(FusionRig.sensor(1), Digest.ZERO, STRANGER.id(), rig.config(), new Reading(0, 1, 2));
-        assertRefused(rig, FusionStatus.SIGNATURE_DOES_NOT_VERIFY, STRANGER, elsewhere);
+                SignedReading.of(FusionRig.sensor(1), Digest.ZERO, OUTSIDER.id(), rig.config(), new Reading(0, 1, 2));
+        assertRefused(rig, FusionStatus.SIGNATURE_DOES_NOT_VERIFY, OUTSIDER, elsewhere);
         // an honest sensor may read again under new rules
         rig.reconfigure(FusionRig.rules(5, 2));
         rig.submit(1, 0, 30, 70);
-        assertRefused(rig, FusionStatus.SIGNED_UNDER_OTHER_RULES, STRANGER, told);
+        assertRefused(rig, FusionStatus.SIGNED_UNDER_OTHER_RULES, OUTSIDER, told);
         assertEquals(List.of(), rig.accused);
     }
 

@@ -55,7 +55,10 @@ class SimulationTest {
     @Property(tries = 20)
     void everybodyReadsTheSameGuestbook(@ForAll("scenarios") Scenario scenario) { // FaultPlans.among(4).scenarios()
         StateMachineWorkload guestbook = new StateMachineWorkload(
-                "guestbook", Size.USUAL, Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("hello"));
+                "guestbook",
+                Size.DEFAULT,
+                Guestbook::new,
+                (client, number, random) -> ByteString.copyFromUtf8("hello"));
         SimReport report = Simulation.run(scenario.withWorkload("guestbook"), guestbook);
         assertTrue(report.isClean(), report::toString);
     }

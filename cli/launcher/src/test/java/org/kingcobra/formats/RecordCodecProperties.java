@@ -57,13 +57,13 @@ import org.kingcobra.bft.testing.ServiceHarness;
 @PropertyDefaults(tries = 2_000, shrinking = ShrinkingMode.OFF)
 class RecordCodecProperties {
     @Provide
-    Arbitrary<DrawnType> types() {
-        return Arbitraries.of(DrawnType.all());
+    Arbitrary<GeneratedType> types() {
+        return Arbitraries.of(GeneratedType.all());
     }
 
     @Property
     void protobufJavaReadsEachValueWithThePrintedSchemaAndWritesTheSameBytes(
-            @ForAll("types") DrawnType type, @ForAll Random random) throws Exception {
+            @ForAll("types") GeneratedType type, @ForAll Random random) throws Exception {
         Object value = type.value(random);
         ByteString bytes = type.codec().encode(value);
         Message expected = message(value, type.message());
@@ -161,7 +161,7 @@ class RecordCodecProperties {
 
     @Property
     void hostileBytesAreRefusedUnlessTheyAreTheOneEncodingOfAValue(
-            @ForAll("types") DrawnType type, @ForAll Random random) {
+            @ForAll("types") GeneratedType type, @ForAll Random random) {
         ByteString valid = type.codec().encode(type.value(random));
         for (int i = 0; i < 10; i++) {
             ByteString bytes = damaged(valid, random);
@@ -181,7 +181,8 @@ class RecordCodecProperties {
     }
 
     @Property
-    void aRequestIsRefusedUnlessItIsTheOneEncodingWithZerosAdded(@ForAll("types") DrawnType type, @ForAll Random random)
+    void aRequestIsRefusedUnlessItIsTheOneEncodingWithZerosAdded(
+            @ForAll("types") GeneratedType type, @ForAll Random random)
             throws InvalidProtocolBufferException, MalformedStateException {
         ByteString valid = type.codec().encode(type.value(random));
         for (int i = 0; i < 10; i++) {
@@ -271,7 +272,7 @@ class RecordCodecProperties {
     }
 
     @Property
-    void twoReleasesAcceptTheSameBytesAtTheOldVersion(@ForAll("types") DrawnType type, @ForAll Random random) {
+    void twoReleasesAcceptTheSameBytesAtTheOldVersion(@ForAll("types") GeneratedType type, @ForAll Random random) {
         ByteString older = type.olderCodec().encode(new ValueDrawer(random).draw(type.older()));
         ByteString newer = type.codec().encode(type.value(random));
 
@@ -291,8 +292,8 @@ class RecordCodecProperties {
     }
 
     @Property
-    void theOldReleaseReadsAllThatTheNewOneWritesAtTheOldVersion(@ForAll("types") DrawnType type, @ForAll Random random)
-            throws MalformedStateException {
+    void theOldReleaseReadsAllThatTheNewOneWritesAtTheOldVersion(
+            @ForAll("types") GeneratedType type, @ForAll Random random) throws MalformedStateException {
         Object value = type.value(random);
         ByteString bytes;
         try {
@@ -311,8 +312,8 @@ class RecordCodecProperties {
 
     @Example
     void twoReleasesDescribeTheOldVersionAlikeInAnyOrderOfDeclarations() {
-        List<Class<?>> older = Lists.transform(DrawnType.all(), DrawnType::older);
-        List<Class<?>> newer = Lists.reverse(Lists.transform(DrawnType.all(), DrawnType::newer));
+        List<Class<?>> older = Lists.transform(GeneratedType.all(), GeneratedType::older);
+        List<Class<?>> newer = Lists.reverse(Lists.transform(GeneratedType.all(), GeneratedType::newer));
         Mount mount = Services.mount("drawn", service -> {
             newer.forEach(service::event);
             return this;
@@ -322,15 +323,15 @@ class RecordCodecProperties {
         group.switchTo(mount.tag(), 1);
 
         assertTrue(
-                DrawnType.schemaOf(older, 1).equals(Describe.ask(group.client("alice"))),
-                () -> DrawnType.all().get(0).toString());
+                GeneratedType.schemaOf(older, 1).equals(Describe.ask(group.client("alice"))),
+                () -> GeneratedType.all().get(0).toString());
         assertTrue(
-                DrawnType.schemaOf(newer, 2).equals(newest),
-                () -> DrawnType.all().get(0).toString());
+                GeneratedType.schemaOf(newer, 2).equals(newest),
+                () -> GeneratedType.all().get(0).toString());
     }
 
     @Property
-    void keysSortInTheirNaturalOrderAndAPrefixSelectsItsKeys(@ForAll("types") DrawnType type, @ForAll Random random)
+    void keysSortInTheirNaturalOrderAndAPrefixSelectsItsKeys(@ForAll("types") GeneratedType type, @ForAll Random random)
             throws MalformedStateException {
         if (type.codec().parts().stream()
                 .anyMatch(part -> part instanceof Shape.Converted number

@@ -183,7 +183,7 @@ class InventoryUpgradeIT {
                 group.restart(replica, second);
                 await(() -> !group.services(replica).get(0).awaitedVoters().contains(replica));
             }
-            await(() -> group.services(0).get(0).versionInForce() == 2);
+            await(() -> group.services(0).get(0).activeVersion() == 2);
 
             assertEquals(1L, client.call(cancel));
             long bought = buyer.finish();

@@ -190,7 +190,7 @@ class ArchitectureTest {
         String foldersOfUsers = "KeyFiles Backups ClientFolder FolderLock GroupOptions GroupConfig ReplicaOptions "
                 + "Replicas\\$Networking ForkAudit FolderAudit KeyFolder PublicNote PartyCard Consent Consortium Succession";
         String simulatedParties =
-                "ConsortiumWorkload ConsortiumLife PartyGroup PartyMachine HistoryChecks BackupChecks Recoveries ErasureChecks";
+                "ConsortiumWorkload ConsortiumRun PartyGroup PartyMachine HistoryChecks BackupChecks Recoveries ErasureChecks";
         DescribedPredicate<JavaClass> pure =
                 PURE.and(not(called(String.join(" ", REAL_FILES, foldersOfUsers, simulatedParties))));
         forbid(pure, resideInAnyPackage("java.nio.file..", "java.nio.channels..", "java.net.."));

@@ -56,7 +56,7 @@ public final class ConsoleReader {
 
     private List<Verdict> convictions = List.of();
     private List<Lifted> lifts = List.of();
-    private final Map<ClientId, MemberRecord> strangers = new TreeMap<>();
+    private final Map<ClientId, MemberRecord> nonMembers = new TreeMap<>();
     private List<Merit.Score<ClientId>> merit = List.of();
     private Instant meritDue = Instant.MIN;
 
@@ -97,7 +97,7 @@ public final class ConsoleReader {
     private CourtState readCourt(List<MemberRecord> members, Instant now) {
         readConvictions();
         List<Lifted> newestLifts = client.call(new ListLifts());
-        newestLifts.stream().filter(lift -> !lifts.contains(lift)).forEach(lift -> strangers.remove(lift.key()));
+        newestLifts.stream().filter(lift -> !lifts.contains(lift)).forEach(lift -> nonMembers.remove(lift.key()));
         lifts = newestLifts;
         if (!now.isBefore(meritDue)) {
             merit = readMerit(now);
@@ -105,7 +105,7 @@ public final class ConsoleReader {
         }
         return new CourtState(
                 members,
-                readStrangers(members, now),
+                readNonMembers(members, now),
                 court.openCases(OPEN_CASES_MAX),
                 convictions,
                 court.decisions(DECISIONS_MAX),
@@ -128,26 +128,26 @@ public final class ConsoleReader {
                     .forEach(fresh::add);
             pageEnd += CourtLimits.LISTED_CASES;
         }
-        fresh.forEach(verdict -> strangers.remove(verdict.accused()));
+        fresh.forEach(verdict -> nonMembers.remove(verdict.accused()));
         convictions = Stream.concat(fresh.stream(), convictions.stream())
                 .limit(CONVICTIONS_MAX)
                 .toList();
     }
 
     /** No list holds convicted keys that are not members. Each is looked up again after a verdict, a lift or its time. */
-    private List<MemberRecord> readStrangers(List<MemberRecord> members, Instant now) {
+    private List<MemberRecord> readNonMembers(List<MemberRecord> members, Instant now) {
         Set<ClientId> accused =
                 convictions.stream().map(Verdict::accused).collect(Collectors.toCollection(TreeSet::new));
         members.forEach(member -> accused.remove(member.key()));
-        strangers.keySet().retainAll(accused);
-        strangers
+        nonMembers.keySet().retainAll(accused);
+        nonMembers
                 .values()
                 .removeIf(record -> record.integrity()
                         .sentence()
                         .filter(sentence -> !sentence.until().isAfter(now))
                         .isPresent());
-        accused.forEach(key -> strangers.computeIfAbsent(key, absent -> client.call(new LookUpMember(key))));
-        return strangers.values().stream()
+        accused.forEach(key -> nonMembers.computeIfAbsent(key, absent -> client.call(new LookUpMember(key))));
+        return nonMembers.values().stream()
                 .filter(record -> record.integrity().sentence().isPresent())
                 .toList();
     }

@@ -51,7 +51,7 @@ public record ConsoleSnapshot(
     /**
      * The court's records.
      *
-     * @param strangers the records of keys that are under a sentence without being members
+     * @param nonMembers the records of keys that are under a sentence without being members
      * @param openCases the oldest {@value ConsoleReader#OPEN_CASES_MAX}
      * @param convictions the newest {@value ConsoleReader#CONVICTIONS_MAX} verdicts by proof or alarm, newest first
      * @param decisions the verdicts of the newest {@value ConsoleReader#DECISIONS_MAX} cases, newest first
@@ -60,7 +60,7 @@ public record ConsoleSnapshot(
      */
     public record CourtState(
             List<MemberRecord> members,
-            List<MemberRecord> strangers,
+            List<MemberRecord> nonMembers,
             List<CourtCase> openCases,
             List<Verdict> convictions,
             List<Verdict> decisions,
@@ -69,7 +69,7 @@ public record ConsoleSnapshot(
             List<Merit.Score<ClientId>> merit) {
         /** The members and the sentenced non-members. */
         Stream<MemberRecord> records() {
-            return Stream.concat(members.stream(), strangers.stream());
+            return Stream.concat(members.stream(), nonMembers.stream());
         }
     }
 

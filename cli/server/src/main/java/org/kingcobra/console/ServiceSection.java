@@ -47,7 +47,7 @@ final class ServiceSection {
     Optional<Section> section() {
         Multiset<Running> reported = reports.stream()
                 .flatMap(report -> report.services().stream()
-                        .map(each -> new Running(each.name(), each.versionInForce(), each.sinceSequence()))
+                        .map(each -> new Running(each.name(), each.activeVersion(), each.sinceSequence()))
                         .distinct())
                 .collect(ImmutableMultiset.toImmutableMultiset());
         List<List<Html>> rows = reported.elementSet().stream()

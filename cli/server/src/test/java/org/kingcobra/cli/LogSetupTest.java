@@ -28,7 +28,8 @@ class LogSetupTest {
     }
 
     @Test
-    void aStrangerCannotForgeALineInAnOperatorsPattern(@TempDir Path folder) throws IOException, UsageException {
+    void anUntrustedClientCannotForgeALineInAnOperatorsPattern(@TempDir Path folder)
+            throws IOException, UsageException {
         Path log = folder.resolve("replica.log");
         Path file = Files.writeString(folder.resolve("log.xml"), """
                 <configuration>

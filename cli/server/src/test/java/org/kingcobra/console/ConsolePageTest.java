@@ -113,11 +113,11 @@ class ConsolePageTest {
     @Test
     void theSentenceOfAKeyThatIsNoMemberEndsOnThePage() {
         town.prove("stranger", "forgery", "it signed two deeds");
-        assertEquals(1, reader.read(NOW).court().orElseThrow().strangers().size());
+        assertEquals(1, reader.read(NOW).court().orElseThrow().nonMembers().size());
         harness.advance(Duration.ofDays(31));
         assertEquals(
                 List.of(),
-                reader.read(NOW.plus(Duration.ofDays(31))).court().orElseThrow().strangers());
+                reader.read(NOW.plus(Duration.ofDays(31))).court().orElseThrow().nonMembers());
     }
 
     @Test

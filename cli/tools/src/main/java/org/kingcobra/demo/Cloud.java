@@ -118,7 +118,7 @@ public final class Cloud implements AutoCloseable {
                 .map(name -> ParticipantKeys.identity(population, name).id())
                 .toList();
         int corruptPermille = (1_000 * population.with(Conduct.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
-        PanelAssumptions usual = PanelAssumptions.USUAL;
+        PanelAssumptions defaults = PanelAssumptions.DEFAULT;
         return List.of(
                 Ledger.mount(LedgerConfiguration.usual(authority, SUPPLY_CAP)),
                 FusionService.MOUNT,
@@ -126,7 +126,8 @@ public final class Cloud implements AutoCloseable {
                 Court.mount(CourtRules.usual(authority, roll)
                         .withBond(MoneyAct.BOND)
                         .withAssumptions(new PanelAssumptions(
-                                Math.max(usual.corruptPermille(), corruptPermille), usual.honestErrorPermille()))));
+                                Math.max(defaults.corruptPermille(), corruptPermille),
+                                defaults.honestErrorPermille()))));
     }
 
     private static String replica(int id) {

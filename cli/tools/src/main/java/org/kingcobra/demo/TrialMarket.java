@@ -321,7 +321,7 @@ final class TrialMarket {
     void dispute(Deal deal) {
         Trade trade = deal.buyer.client.call(new LookUpTrade(deal.request));
         if (deal.delivery == Delivery.POOR && player(trade.seller()).isAttacker && !deal.buyer.isAttacker) {
-            profitMax -= trade.price() + trade.price() * OrderTerms.USUAL_WARRANTY_PERCENT / 100;
+            profitMax -= trade.price() + trade.price() * OrderTerms.DEFAULT_WARRANTY_PERCENT / 100;
         }
         if (roll.stream().anyMatch(key -> player(key).isAttacker)) {
             profitMax += group.service(Court.class).disputeFee();

@@ -20,9 +20,9 @@ public record LinkPolicy(
     public LinkPolicy {
         checkDelay(delayLeastMicros);
         checkDelay(delayMeanMicros);
-        checkChance(lossPpm);
-        checkChance(duplicationPpm);
-        checkChance(corruptionPpm);
+        checkProbability(lossPpm);
+        checkProbability(duplicationPpm);
+        checkProbability(corruptionPpm);
     }
 
     /** The policy that has the worse value of the two in each field. */
@@ -43,7 +43,7 @@ public record LinkPolicy(
                 micros);
     }
 
-    private static void checkChance(int ppm) {
+    private static void checkProbability(int ppm) {
         checkArgument(ppm >= 0 && ppm <= MILLION, "expected 0 to %s parts of a million, got %s", MILLION, ppm);
     }
 }

@@ -81,11 +81,11 @@ public final class FaultPlans {
     }
 
     /** Leaves out behaviours of replicas beyond f. */
-    private FaultPlan withinBudget(List<Fault> drawn) {
+    private FaultPlan withinBudget(List<Fault> generated) {
         int f = new GroupSize(replicas).f();
         TreeSet<Integer> byzantine = new TreeSet<>();
         List<Fault> kept = new ArrayList<>();
-        for (Fault fault : drawn) {
+        for (Fault fault : generated) {
             int faulty = faulty(fault);
             boolean fits = faulty < 0 || byzantine.contains(faulty) || byzantine.size() < f;
             if (fits) {
@@ -205,8 +205,8 @@ public final class FaultPlans {
 
         private static Arbitrary<LinkPolicy> policies() {
             Arbitrary<Long> delays = Arbitraries.longs().between(0, DELAY_MAX_MICROS);
-            Arbitrary<Integer> chances = Arbitraries.integers().between(0, LOSS_MAX_PPM);
-            return Combinators.combine(delays, delays, chances, chances, chances)
+            Arbitrary<Integer> probabilities = Arbitraries.integers().between(0, LOSS_MAX_PPM);
+            return Combinators.combine(delays, delays, probabilities, probabilities, probabilities)
                     .as(LinkPolicy::new);
         }
     }

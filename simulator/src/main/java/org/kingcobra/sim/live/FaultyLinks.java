@@ -83,12 +83,12 @@ final class FaultyLinks implements AutoCloseable {
         random = RandomStream.named(seed, "faulty replicas");
         plan = new CollusionPlan(RandomStream.named(seed, "plot"));
 
-        OrderSettings usual = OrderSettings.DEFAULT;
-        settings = usual.withBatchesUpTo(engine.batchEnvelopesMax(), engine.envelopeBytesMax())
+        OrderSettings defaults = OrderSettings.DEFAULT;
+        settings = defaults.withBatchesUpTo(engine.batchEnvelopesMax(), engine.envelopeBytesMax())
                 .withTimersMicros(
                         TimeUnit.MICROSECONDS.convert(engine.leaderTimeout()),
-                        usual.statusMicros(),
-                        usual.idleStatusMicros())
+                        defaults.statusMicros(),
+                        defaults.idleStatusMicros())
                 .withTermMicros(TimeUnit.MICROSECONDS.convert(engine.leaderTerm()));
     }
 
@@ -207,7 +207,7 @@ final class FaultyLinks implements AutoCloseable {
     private final class FaultyEndpoint implements Environment {
         private final int replicaId;
         private final ByzantineReplica faulty;
-        private final RandomStream chance;
+        private final RandomStream replicaRandom;
         private @Nullable Tapped links;
         private @Nullable Consumer<SignedReply> client;
         private @Nullable Consumer<Notice> hintedClient;
@@ -215,7 +215,7 @@ final class FaultyLinks implements AutoCloseable {
 
         FaultyEndpoint(int replicaId) {
             this.replicaId = replicaId;
-            this.chance = RandomStream.named(random.nextLong(), "replica " + replicaId);
+            this.replicaRandom = RandomStream.named(random.nextLong(), "replica " + replicaId);
             this.faulty = new ByzantineReplica(this);
         }
 
@@ -303,8 +303,8 @@ final class FaultyLinks implements AutoCloseable {
                 throw new IllegalStateException("expected a replica's own state to restore", e);
             }
             CoreDraws draws = new CoreDraws(
-                    chance,
-                    new Pieces(chance),
+                    replicaRandom,
+                    new Pieces(replicaRandom),
                     this::membership,
                     () -> Identities.generate().id());
             RequestedOperation command = new RequestedOperation(
@@ -315,7 +315,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public RandomStream random() {
-            return chance;
+            return replicaRandom;
         }
 
         @Override

@@ -73,10 +73,10 @@ public final class RandomStream {
      * @throws ArithmeticException if the mean is so large that the computation overflows
      */
     public long exponential(long mean) {
-        long drawn = nextLong();
+        long generated = nextLong();
         // The position of the first one bit is the number of halvings.
-        int halvings = Long.numberOfLeadingZeros(drawn | 1);
-        long within = (drawn << halvings << 1) >>> 44; // These 20 bits give the position within the halving.
+        int halvings = Long.numberOfLeadingZeros(generated | 1);
+        long within = (generated << halvings << 1) >>> 44; // These 20 bits give the position within the halving.
         long doubledLog2 = ((long) halvings << 20) + (1 << 20) - within;
         return Math.multiplyExact(Math.multiplyExact(mean, doubledLog2) >> 16, LN_2_IN_16_BITS) >> 20;
     }

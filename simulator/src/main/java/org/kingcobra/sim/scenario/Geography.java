@@ -148,8 +148,8 @@ public final class Geography {
     }
 
     private static String drawHosts(RandomStream random, int replicas) {
-        int drawn = random.below(replicas + 1);
-        return drawn < replicas ? "r" + drawn : "c";
+        int generated = random.below(replicas + 1);
+        return generated < replicas ? "r" + generated : "c";
     }
 
     /** Whether this is {@link #NONE}. */

@@ -125,7 +125,7 @@ public final class Sequences {
     public Optional<Failure> reproduce(Scenario scenario) {
         List<SequenceStep> steps = new ArrayList<>();
         Optional<String> symptom =
-                Simulation.run(scenario, new ServiceWorkload(test, Size.USUAL, steps::add)).violations().stream()
+                Simulation.run(scenario, new ServiceWorkload(test, Size.DEFAULT, steps::add)).violations().stream()
                         .findFirst()
                         .map(SequenceShrinker::symptomOf);
         for (boolean restarts : List.of(false, true)) {

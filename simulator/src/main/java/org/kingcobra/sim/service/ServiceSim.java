@@ -64,7 +64,7 @@ import org.kingcobra.sim.workload.Workload;
  */
 @API(status = API.Status.STABLE)
 public final class ServiceSim<S> {
-    private static final List<String> USUAL_PARTIES = List.of("a", "b", "c", "d");
+    private static final List<String> DEFAULT_PARTIES = List.of("a", "b", "c", "d");
 
     private final Class<S> type;
     private final Mount mount;
@@ -77,7 +77,7 @@ public final class ServiceSim<S> {
     private final List<Class<? extends Throwable>> expected = new ArrayList<>();
     private final Map<Class<?>, List<?>> listedValues = new LinkedHashMap<>();
     private Optional<Mount> earlier = Optional.empty();
-    private List<String> parties = USUAL_PARTIES;
+    private List<String> parties = DEFAULT_PARTIES;
     private long idleMicros;
     private boolean isChecked;
     private @Nullable RecordText text;
@@ -345,7 +345,7 @@ public final class ServiceSim<S> {
      */
     @API(status = API.Status.EXPERIMENTAL)
     public Workload workload() {
-        return new ServiceWorkload(this, Size.USUAL, step -> {});
+        return new ServiceWorkload(this, Size.DEFAULT, step -> {});
     }
 
     Mount mount() {
@@ -402,7 +402,7 @@ public final class ServiceSim<S> {
 
     /** The default party names are among the default strings, so they add none. */
     List<String> furtherTexts() {
-        return parties.equals(USUAL_PARTIES) ? List.of() : parties;
+        return parties.equals(DEFAULT_PARTIES) ? List.of() : parties;
     }
 
     boolean checksAtEnd() {

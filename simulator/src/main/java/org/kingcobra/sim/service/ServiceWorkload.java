@@ -42,10 +42,10 @@ import org.kingcobra.sim.workload.Workload;
 /**
  * The clients of a {@link ServiceSim}.
  *
- * @param drawn the clients that draw requests; the operator follows them, and then the keys of the authority
+ * @param generated the clients that draw requests; the operator follows them, and then the keys of the authority
  * @param steps gets all that the oracle executes after the set-up, as the steps of a sequence
  */
-record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> steps) implements Workload {
+record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep> steps) implements Workload {
     static final Identity OPERATOR = Identities.wellKnown("operator");
 
     /** A run takes some seconds of virtual time. Clocks run faster in some, so that timers of minutes or days fire too. */
@@ -106,11 +106,11 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
     public Size size() {
         int senders = 1 + Math.max(1, test.partyNames().size());
         checkArgument(
-                drawn.clients() + senders <= Size.CLIENTS_MAX,
+                generated.clients() + senders <= Size.CLIENTS_MAX,
                 "expected at most %s clients beside the operator and the parties, got %s",
                 Size.CLIENTS_MAX - senders,
-                drawn.clients());
-        return new Size(drawn.clients() + senders, drawn.operations(), drawn.together());
+                generated.clients());
+        return new Size(generated.clients() + senders, generated.operations(), generated.together());
     }
 
     @Override
@@ -125,10 +125,11 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
 
     @Override
     public Optional<Identity> identity(int client) {
-        if (client > drawn.clients()) {
-            return Optional.of(AUTHORITY_KEYS.get(client - drawn.clients() - 1).get());
+        if (client > generated.clients()) {
+            return Optional.of(
+                    AUTHORITY_KEYS.get(client - generated.clients() - 1).get());
         }
-        return Optional.of(client == drawn.clients() ? OPERATOR : client(client));
+        return Optional.of(client == generated.clients() ? OPERATOR : client(client));
     }
 
     @Override
@@ -179,11 +180,11 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
 
         Run(Setting setting) {
             List<ClientId> all = setting.clients();
-            List<ClientId> clients = all.subList(0, drawn.clients());
+            List<ClientId> clients = all.subList(0, generated.clients());
             long seed =
                     setting.genesis().groupId().bytes().asReadOnlyByteBuffer().getLong();
             clockSpeed = RandomStream.named(seed, "clock speed").pick(CLOCK_SPEEDS);
-            parties = new Parties(setting.genesis(), all.subList(drawn.clients() + 1, all.size()), clients);
+            parties = new Parties(setting.genesis(), all.subList(generated.clients() + 1, all.size()), clients);
             oracle = new ServiceOracle(test, setting, clients, parties);
             oracle.recordTo(steps);
             context = new GeneratorContext(test, oracle.view(), parties.names(), seed);
@@ -218,8 +219,8 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
 
         @Override
         public Actor actor(int client, RandomStream random) {
-            if (client >= drawn.clients()) {
-                return client == drawn.clients() ? operator : parties.key(client - drawn.clients() - 1);
+            if (client >= generated.clients()) {
+                return client == generated.clients() ? operator : parties.key(client - generated.clients() - 1);
             }
             Draw draw = new Draw(random, client, context);
             draws.put(draw.client(), draw);
@@ -249,7 +250,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
         private final Parties parties;
         private final ArrayDeque<RequestedOperation> unanswered = new ArrayDeque<>();
         private @Nullable Object upcoming;
-        private int drawnAtLastPause;
+        private int generatedAtLastPause;
 
         DrawingClient(Draw draw, Parties parties) {
             this.parties = parties;
@@ -274,10 +275,10 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
          * Each query ends an envelope. With the default pause after each, most requests would come after the faults.
          */
         @Override
-        public long thinkMicros(long usualMicros) {
-            int sent = Math.max(1, draw.number() - drawnAtLastPause);
-            drawnAtLastPause = draw.number();
-            return 2 * usualMicros * sent / (drawn.together() + 1);
+        public long thinkMicros(long defaultMicros) {
+            int sent = Math.max(1, draw.number() - generatedAtLastPause);
+            generatedAtLastPause = draw.number();
+            return 2 * defaultMicros * sent / (generated.together() + 1);
         }
 
         @Override
@@ -288,7 +289,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
         @Override
         public List<RequestedOperation> next() {
             List<RequestedOperation> envelope = new ArrayList<>();
-            int count = 1 + draw.below(drawn.together());
+            int count = 1 + draw.below(generated.together());
             while (envelope.size() < count && !isDone() && !isQueryNext()) {
                 envelope.add(take());
             }
@@ -306,7 +307,7 @@ record ServiceWorkload(ServiceSim<?> test, Size drawn, Consumer<SequenceStep> st
 
         @Override
         public boolean isDone() {
-            return draw.number() >= drawn.operations();
+            return draw.number() >= generated.operations();
         }
     }
 }

@@ -85,7 +85,7 @@ final class Transcript {
 
     private Set<String> entries(BatchExecutor executor) {
         Set<String> entries = new LinkedHashSet<>();
-        executor.servicesInForce()
+        executor.activeServices()
                 .forEach((name, service) ->
                         Services.entries(service).forEach(entry -> entries.add(text.entry(name, entry))));
         return entries;

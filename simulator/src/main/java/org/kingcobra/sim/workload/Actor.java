@@ -48,8 +48,8 @@ public interface Actor {
      * The mean pause before the actor's next step. The default one spreads envelopes of average size over the phase of
      * faults.
      */
-    default long thinkMicros(long usualMicros) {
-        return usualMicros;
+    default long thinkMicros(long defaultMicros) {
+        return defaultMicros;
     }
 
     /** Receives the action by which the actor reports that another actor has given it work. It may have been done before. */

@@ -14,7 +14,7 @@ public record Size(int clients, int operations, int together) {
     public static final int OPERATIONS_MAX = 1_000_000;
 
     /** About a hundred operations. */
-    public static final Size USUAL = new Size(4, 25, 8);
+    public static final Size DEFAULT = new Size(4, 25, 8);
 
     /**
      * Checks the values.

@@ -53,7 +53,7 @@ class ServiceSimTest {
 
     record Locker(long id, ClientId tenant) {}
 
-    record Lapsed(long locker) {}
+    record LeaseExpired(long locker) {}
 
     enum Refusal {
         NOT_THE_MINT,
@@ -88,7 +88,7 @@ class ServiceSimTest {
                 rented.put(locker.id(), locker);
                 income.update(old -> old + 1);
                 call.call(new Pay(1));
-                call.after(rent.time(), new Lapsed(locker.id()));
+                call.after(rent.time(), new LeaseExpired(locker.id()));
                 return locker;
             });
             service.command(
@@ -98,10 +98,10 @@ class ServiceSimTest {
                             .orElseThrow()
                             .id());
             service.query(Rented.class, query -> (long) rented.size());
-            service.event(Lapsed.class);
-            service.timer(Lapsed.class, (lapsed, call) -> {
-                if (rented.remove(lapsed.locker()).isPresent()) {
-                    call.publish(lapsed);
+            service.event(LeaseExpired.class);
+            service.timer(LeaseExpired.class, (expired, call) -> {
+                if (rented.remove(expired.locker()).isPresent()) {
+                    call.publish(expired);
                 }
             });
         }
@@ -207,7 +207,7 @@ class ServiceSimTest {
 
     @Test
     void anExceptionInAListenerFailsWithClassMessageAndStackUnlessItIsExpected() {
-        Consumer<Definition> listening = service -> service.on(Lapsed.class, (lapsed, call) -> {
+        Consumer<Definition> listening = service -> service.on(LeaseExpired.class, (expired, call) -> {
             throw new ArithmeticException("no refund");
         });
         Sim sim = small();
@@ -240,33 +240,33 @@ class ServiceSimTest {
 
     @Test
     void aGeneratorKnowsItsClientAndItsEarlierAnswers() {
-        Set<String> drawn = new TreeSet<>();
+        Set<String> generated = new TreeSet<>();
         Sim sim = new Sim().noFaults().clients(2, 40);
         lockers(sim, random -> {
             Optional<Locker> own = random.earlier(Locker.class);
             own.ifPresent(locker -> assertEquals(random.client(), locker.tenant()));
-            own.ifPresent(locker -> drawn.add("locker of " + random.clientNumber()));
-            random.earlier(Long.class).ifPresent(answer -> drawn.add("read of " + random.clientNumber()));
+            own.ifPresent(locker -> generated.add("locker of " + random.clientNumber()));
+            random.earlier(Long.class).ifPresent(answer -> generated.add("read of " + random.clientNumber()));
             return random.number() % 3 == 0 ? FOR_A_YEAR : new Rented();
         });
 
         run(sim);
 
-        assertEquals(Set.of("locker of 0", "locker of 1", "read of 0", "read of 1"), drawn);
+        assertEquals(Set.of("locker of 0", "locker of 1", "read of 0", "read of 1"), generated);
     }
 
     @Test
     void aGeneratorDrawsSmallValuesOfAnyType() {
-        Set<Everything> drawn = new HashSet<>();
+        Set<Everything> generated = new HashSet<>();
         Sim sim = small();
         lockers(sim, random -> {
-            drawn.add(RecordCodec.of(Everything.class).copy(random.any(Everything.class), RecordCodec.NEWEST));
+            generated.add(RecordCodec.of(Everything.class).copy(random.any(Everything.class), RecordCodec.NEWEST));
             return FOR_A_YEAR;
         });
 
         run(sim);
 
-        assertEquals(10, drawn.size());
+        assertEquals(10, generated.size());
     }
 
     @Test

@@ -184,7 +184,7 @@ class SimRunsTest {
     }
 
     @Test
-    void theStringOfAFailureReplaysItAndPassesWithAServiceThatIsMended() {
+    void theStringOfAFailureReplaysItAndPassesWithAServiceThatIsFixed() {
         List<String> lines = failure(ClockReader::new).lines().toList();
         String replay = lines.stream()
                 .filter(line -> line.startsWith("replay: "))
@@ -197,8 +197,8 @@ class SimRunsTest {
                 AssertionError.class,
                 () -> new SimRuns(broken, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run());
         assertTrue(String.valueOf(again.getMessage()).startsWith("the schedule that was replayed violates "));
-        Sim mended = new Sim().stateMachine(Counting::new, SimRunsTest::add);
-        new SimRuns(mended, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run();
+        Sim fixed = new Sim().stateMachine(Counting::new, SimRunsTest::add);
+        new SimRuns(fixed, Optional.empty(), new Settings(1, replay), page, SHRINKING_RUNS).run();
     }
 
     @SimTest(schedules = 1)

@@ -32,9 +32,9 @@ class RandomStreamTest {
         RandomStream stream = RandomStream.named(1, "delays");
         long sum = 0;
         for (int i = 0; i < 100_000; i++) {
-            long drawn = stream.exponential(1_000);
-            assertTrue(drawn >= 0 && drawn <= 64_000, "drawn " + drawn);
-            sum += drawn;
+            long generated = stream.exponential(1_000);
+            assertTrue(generated >= 0 && generated <= 64_000, "drawn " + generated);
+            sum += generated;
         }
         assertTrue(Math.abs(sum / 100_000 - 1_000) <= 50, "mean " + sum / 100_000);
     }
@@ -47,7 +47,7 @@ class RandomStreamTest {
     }
 
     @Test
-    void everyNumberBelowTheBoundIsDrawn() {
+    void everyNumberBelowTheBoundIsGenerated() {
         RandomStream stream = RandomStream.named(1, "dice");
         int[] counts = new int[6];
         for (int i = 0; i < 6_000; i++) {

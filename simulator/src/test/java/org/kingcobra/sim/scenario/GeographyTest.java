@@ -48,7 +48,7 @@ class GeographyTest {
     }
 
     @Test
-    void aDrawnGeographyIsInTheReplayString() {
+    void aRandomGeographyIsInTheReplayString() {
         Set<Long> roundTrips = new TreeSet<>();
         for (int seed = 0; seed < 100; seed++) {
             Geography geography = Geography.of(Geography.RANDOM, seed, 7);

@@ -26,7 +26,7 @@ public final class MoneyWorkload implements Workload {
     private final Size size;
 
     public MoneyWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private MoneyWorkload(Size size) {

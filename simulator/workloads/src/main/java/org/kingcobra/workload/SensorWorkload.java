@@ -35,7 +35,7 @@ public final class SensorWorkload implements Workload {
     private final Size size;
 
     public SensorWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private SensorWorkload(Size size) {

@@ -14,7 +14,7 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.workload.consortium.ConsortiumWorkload;
 
 class ConsortiumWorkloadTest {
-    private static Scenario life(long seed) {
+    private static Scenario scenarioOf(long seed) {
         return Simulation.generate(seed, 4, ConsortiumWorkload.NAME);
     }
 
@@ -30,7 +30,7 @@ class ConsortiumWorkloadTest {
                 CoreStatus.KEY_TOO_LONG,
                 CoreStatus.CLIENT_NOT_PERMITTED);
         for (long seed = 0; seed < 3 || (seed < 20 && !missing.isEmpty()); seed++) {
-            SimReport report = Simulation.run(life(seed));
+            SimReport report = Simulation.run(scenarioOf(seed));
             assertEquals(List.of(), report.violations(), report.scenario()::toString);
             missing.removeIf(status -> report.marks().refusals().contains(status.name()));
         }
@@ -39,8 +39,8 @@ class ConsortiumWorkloadTest {
 
     @Test
     @Tag("full")
-    void aShortLifeReplaysExactlyAlthoughItUsesRealFiles() {
-        Scenario scenario = life(100).with(life(100).load().withOperations(1));
+    void aShortRunReplaysExactlyAlthoughItUsesRealFiles() {
+        Scenario scenario = scenarioOf(100).with(scenarioOf(100).load().withOperations(1));
         SimReport first = Simulation.run(scenario);
 
         assertEquals(List.of(), first.violations(), scenario::toString);

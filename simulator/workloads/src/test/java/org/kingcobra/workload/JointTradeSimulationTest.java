@@ -111,7 +111,7 @@ class JointTradeSimulationTest {
     }
 
     private static Sim trade(Sim sim) {
-        return sim.workload(new Trading(Size.USUAL)).clients(3, 40);
+        return sim.workload(new Trading(Size.DEFAULT)).clients(3, 40);
     }
 
     @AfterAll

@@ -20,8 +20,8 @@ class MoneyWorkloadsTest {
     @ValueSource(strings = {"ledger", "commerce"})
     @Tag("full")
     void aShortRunViolatesNothingAndReplaysExactly(String workload) {
-        Scenario drawn = Simulation.generate(1, 4, workload);
-        Scenario scenario = drawn.with(drawn.load().withOperations(150));
+        Scenario generated = Simulation.generate(1, 4, workload);
+        Scenario scenario = generated.with(generated.load().withOperations(150));
 
         SimReport report = Simulation.run(scenario);
 

@@ -430,7 +430,7 @@ class HttpGatewayIT {
     }
 
     @Test
-    void aTokenIsNeededWhereOneIsSetAndIdleStrangersGiveWay() throws Exception {
+    void aTokenIsNeededWhereOneIsSetAndIdleUntrustedClientsGiveWay() throws Exception {
         serve(Optional.of(TOKEN), 1, entry -> true);
         assertEquals("401 WRONG_TOKEN", outcome(add(3)));
         assertEquals("401 WRONG_TOKEN", outcome(add(3).header("Authorization", "Bearer " + TOKEN + "x")));

@@ -194,7 +194,7 @@ class RelayIT {
     }
 
     @Test
-    void strangersForgeriesAndReplaysAreRefusedAndTheRelayGoesOn() {
+    void unpermittedClientsForgeriesAndReplaysAreRefusedAndTheRelayGoesOn() {
         Notes.Put put = new Notes.Put("replayed", "text");
         ByteString spent = signed(bank, command(put));
         ByteString forged = spent.substring(0, spent.size() - 64).concat(bank.sign(Digest.of(spent)));
@@ -257,7 +257,7 @@ class RelayIT {
     }
 
     @Test
-    void aStrangerThatWithholdsItsBodyHoldsNoCall() throws IOException {
+    void anUntrustedClientThatWithholdsItsBodyHoldsNoCall() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (HttpListener listener = new HttpListener(
                         new RelayApi(carrier, List.of(), ended -> {}),
@@ -265,11 +265,11 @@ class RelayIT {
                         Optional.empty(),
                         new HttpListener.Limits(3, 1, 1, Duration.ofMinutes(5)),
                         warning -> {});
-                Socket stranger = new Socket(loopback, listener.port())) {
-            stranger.getOutputStream()
+                Socket outsider = new Socket(loopback, listener.port())) {
+            outsider.getOutputStream()
                     .write("POST /relay HTTP/1.1\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n"
                             .getBytes(StandardCharsets.UTF_8));
-            assertEquals("HTTP/1.1 100", new String(stranger.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+            assertEquals("HTTP/1.1 100", new String(outsider.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
 
             assertResponse(200, "operation", get("http://127.0.0.1:" + listener.port() + "/relay"));
         }

@@ -19,7 +19,7 @@ enum Hazard {
             com/google/common/util/concurrent/RateLimiter
             kotlin/(time/(Clock.System|TimeSource.Monotonic)|system/TimingKt)
             """),
-    CHANCE("is random: use call.nextId(), or new Random(seed) with a seed that a command carries", """
+    RANDOMNESS("is random: use call.nextId(), or new Random(seed) with a seed that a command carries", """
             java/lang/(Strict)?Math.random
             java/util/(Splittable)?Random.<init>[(][)]
             java/util/(UUID.randomUUID|concurrent/ThreadLocalRandom|Collections.shuffle[(]Ljava/util/List;[)])
@@ -152,7 +152,7 @@ enum Hazard {
 
     /** A library mostly has the other hazards in its assertions, error messages and caches. */
     boolean isErrorInLibraries() {
-        return this == CLOCK || this == CHANCE || this == FILES;
+        return this == CLOCK || this == RANDOMNESS || this == FILES;
     }
 
     /** Inside {@code hashCode} and {@code toString}, {@link ObjectMethodCalls} judges these. */

@@ -60,7 +60,7 @@ public record Envelope(
 
     /** The refusal of its commands, unless they may run at this agreed time. */
     public Optional<Reply> refusalAt(long nowMicros) {
-        if (nowMicros <= deadlineMicros && deadlineMicros - nowMicros <= Limits.ENVELOPE_LIFE_MICROS) {
+        if (nowMicros <= deadlineMicros && deadlineMicros - nowMicros <= Limits.ENVELOPE_LIFETIME_MICROS) {
             return Optional.empty();
         }
         return Optional.of(Reply.refused(

@@ -57,7 +57,7 @@ public final class EnvelopeSigner {
                 .setFloor(floor)
                 .setInstance(instance);
         if (operations.stream().anyMatch(CoreCommands::hasDeadline)) {
-            body.setDeadlineMicros(LongMath.saturatedAdd(agreedMicros, Limits.ENVELOPE_LIFE_MICROS));
+            body.setDeadlineMicros(LongMath.saturatedAdd(agreedMicros, Limits.ENVELOPE_LIFETIME_MICROS));
         }
         routing.ifPresent(route -> body.setLeader(route.leader()).setRepliers(route.repliers()));
         for (RequestedOperation operation : operations) {

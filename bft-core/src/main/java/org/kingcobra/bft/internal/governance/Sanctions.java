@@ -41,7 +41,7 @@ public final class Sanctions {
     private final Attendance attendance;
 
     /** The active list: public keys, one after the other, in the order of their convictions. */
-    private final ReplicatedCell<ByteString> inForce;
+    private final ReplicatedCell<ByteString> active;
 
     /** The latest list of each voter, if it differs from the active one. */
     private final ReplicatedMap<ClientId, ByteString> confirmations;
@@ -52,7 +52,7 @@ public final class Sanctions {
     public Sanctions(StateSpace space, Configurations configurations, Attendance attendance) {
         this.attendance = attendance;
         this.configurations = configurations;
-        this.inForce = space.cell("sanctioned", Codec.BYTES, ByteString.EMPTY);
+        this.active = space.cell("sanctioned", Codec.BYTES, ByteString.EMPTY);
         this.confirmations = space.map("sanction-confirmations", Codec.CLIENT, Codec.BYTES);
         this.resumedIn = space.cell("replacements-resumed", Codec.LONG, 0L);
     }
@@ -62,7 +62,7 @@ public final class Sanctions {
     }
 
     public List<ClientId> sanctioned() {
-        ByteString keys = inForce.get();
+        ByteString keys = active.get();
         return IntStream.range(0, keys.size() / ClientId.BYTES)
                 .mapToObj(i -> new ClientId(keys.substring(i * ClientId.BYTES, (i + 1) * ClientId.BYTES)))
                 .toList();
@@ -78,7 +78,7 @@ public final class Sanctions {
 
     /** Whether the group counts this voter for another list. */
     public boolean lacksConfirmation(ClientId voter, ByteString keys) {
-        return !confirmations.getOrDefault(voter, inForce.get()).equals(keys) && isVoter(voter);
+        return !confirmations.getOrDefault(voter, active.get()).equals(keys) && isVoter(voter);
     }
 
     /** On a voter's list: replace its earlier one. On the Q-th equal list: activate it. */
@@ -103,9 +103,9 @@ public final class Sanctions {
                 .filter(keys ->
                         Collections.frequency(lists, keys) >= newest().size().quorum())
                 .findFirst()
-                .ifPresent(inForce::set);
+                .ifPresent(active::set);
         for (ClientId key : List.copyOf(confirmations.view().keySet())) {
-            if (!isVoter(key) || confirmations.get(key).orElseThrow().equals(inForce.get())) {
+            if (!isVoter(key) || confirmations.get(key).orElseThrow().equals(active.get())) {
                 confirmations.remove(key);
             }
         }
@@ -119,7 +119,7 @@ public final class Sanctions {
         if (!sanctioned().contains(key)) {
             return false;
         }
-        inForce.set(
+        active.set(
                 encode(sanctioned().stream().filter(other -> !other.equals(key)).toList()));
         List.copyOf(confirmations.view().keySet()).forEach(confirmations::remove);
         return true;
@@ -127,7 +127,7 @@ public final class Sanctions {
 
     /** The voters that must not lead: the first f of the list. So at least 2f+1 remain. */
     public List<Integer> skipped() {
-        return inForce.get().isEmpty()
+        return active.get().isEmpty()
                 ? List.of()
                 : sanctioned().stream()
                         .filter(this::isVoter)

@@ -43,30 +43,30 @@ public final class ServiceVersions {
      * @param service a range of one version, with the collections that all its announcers declared
      * @param since the first sequence under that version
      */
-    public record InForce(ServiceRange service, long since) {
+    public record ActiveService(ServiceRange service, long since) {
         public int version() {
             return service.newest();
         }
     }
 
     /** The active services, by tag. They are not recorded until a quorum has announced the group's first services. */
-    public record Table(boolean isRecorded, ImmutableSortedMap<Integer, InForce> byTag) {
+    public record Table(boolean isRecorded, ImmutableSortedMap<Integer, ActiveService> byTag) {
         public static final Table NONE = new Table(false, ImmutableSortedMap.of());
         static final Codec<Table> CODEC = Codec.message(ServicesInForceState.parser(), Table::encode, Table::decode);
 
         public Table with(ServiceRange service, long since) {
-            TreeMap<Integer, InForce> changed = new TreeMap<>(byTag);
-            changed.put(service.tag(), new InForce(service, since));
+            TreeMap<Integer, ActiveService> changed = new TreeMap<>(byTag);
+            changed.put(service.tag(), new ActiveService(service, since));
             return new Table(true, ImmutableSortedMap.copyOfSorted(changed));
         }
 
-        Optional<InForce> find(int tag) {
+        Optional<ActiveService> find(int tag) {
             return Optional.ofNullable(byTag.get(tag));
         }
 
         /** 0 for a service that is not active. */
         int version(int tag) {
-            return find(tag).map(InForce::version).orElse(0);
+            return find(tag).map(ActiveService::version).orElse(0);
         }
 
         private ServicesInForceState encode() {
@@ -322,8 +322,8 @@ public final class ServiceVersions {
     }
 
     /** The status of one of this replica's services after a sequence, under the table that is active here. */
-    public ServiceStatus status(ServiceRange own, int oldest, Table inForce, long sequence) {
-        int version = inForce.version(own.tag());
+    public ServiceStatus status(ServiceRange own, int oldest, Table active, long sequence) {
+        int version = active.version(own.tag());
         ServiceRange wanted = wanted(own, own.newest());
         Function<Configuration, Stream<Integer>> lacking = each -> each.voters().stream()
                 .filter(replicaId ->
@@ -334,7 +334,7 @@ public final class ServiceVersions {
                 oldest,
                 own.newest(),
                 version,
-                inForce.find(own.tag()).map(InForce::since).orElse(0L),
+                active.find(own.tag()).map(ActiveService::since).orElse(0L),
                 version == own.newest()
                         ? List.of()
                         : deciding(sequence).stream()

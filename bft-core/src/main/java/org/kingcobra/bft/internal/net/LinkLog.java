@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** Logs what happens to connections. Each replica has a quota of lines, and all other peers share one. */
 final class LinkLog {
     private static final Logger LOG = LoggerFactory.getLogger(Transport.class);
-    private static final int STRANGERS = -1;
+    private static final int OUTSIDERS = -1;
     private static final int LINES_PER_MINUTE = 12;
 
     private final String name;
@@ -45,7 +45,7 @@ final class LinkLog {
 
     /** An incoming connection that served no link has ended. A client that leaves is not logged. */
     void dropped(Connection connection, String reason) {
-        if (!reason.equals(Connection.CLOSED_BY_PEER) && mayWrite(STRANGERS)) {
+        if (!reason.equals(Connection.CLOSED_BY_PEER) && mayWrite(OUTSIDERS)) {
             LOG.warn(
                     "{} closed a connection from {}: {}",
                     name,
@@ -64,7 +64,7 @@ final class LinkLog {
             LOG.warn(
                     "{} suppresses further log lines about {} for up to a minute",
                     name,
-                    source == STRANGERS ? "incoming connections" : "replica " + source);
+                    source == OUTSIDERS ? "incoming connections" : "replica " + source);
         }
         return count <= LINES_PER_MINUTE;
     }

@@ -38,7 +38,7 @@ public final class Admitting {
      * The rate for clients that the group does not serve. A few of their envelopes are ordered, so that they get a
      * final refusal. The votes of suspended parties share this rate.
      */
-    static final int STRANGERS_PER_SECOND = 4;
+    static final int THROTTLED_PER_SECOND = 4;
 
     /**
      * The most overtaken requests that are answered again in ten leader timeouts. After a restart, clients need these
@@ -53,7 +53,7 @@ public final class Admitting {
     private final LeaderTimeout timeout;
     private final TimeFreshness freshness;
     private final Offering offering;
-    private final PeerRateLimit strangers = new PeerRateLimit(STRANGERS_PER_SECOND, 1_000_000);
+    private final PeerRateLimit throttledClients = new PeerRateLimit(THROTTLED_PER_SECOND, 1_000_000);
 
     /** Envelopes to all replicas that were executed and answered here before they arrived, oldest first. */
     private final Set<Digest> overtaken = new LinkedHashSet<>();
@@ -87,7 +87,7 @@ public final class Admitting {
         Validation.Applicant applicant = state.validation.admits(envelope, digest);
         if (applicant.account().isEmpty()) {
             return Admission.refused(applicant.refusal());
-        } else if (applicant.isThrottled() && !strangers.take(state.me, 1, state.nowMicros)) {
+        } else if (applicant.isThrottled() && !throttledClients.take(state.me, 1, state.nowMicros)) {
             return Admission.busy("this client is not permitted, or its party is suspended");
         }
         Request request = request(envelope, digest, applicant);

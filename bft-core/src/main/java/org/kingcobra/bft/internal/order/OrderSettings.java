@@ -53,8 +53,8 @@ public record OrderSettings(
             500_000,
             100_000,
             1_000_000,
-            Shortcuts.USUAL,
-            usualPingTimeoutMicros(500_000),
+            Shortcuts.DEFAULT,
+            defaultPingTimeoutMicros(500_000),
             16 << 20,
             LEADER_TIMEOUTS_PER_TERM * 500_000);
 
@@ -67,7 +67,7 @@ public record OrderSettings(
      * @param growsBatches whether a leader holds back a batch that is smaller than all its undecided ones together
      */
     public record Shortcuts(long lastVoteWaitMicros, int inlineBytesMax, boolean growsBatches) {
-        public static final Shortcuts USUAL = new Shortcuts(1_000, 16 << 10, true);
+        public static final Shortcuts DEFAULT = new Shortcuts(1_000, 16 << 10, true);
 
         public Shortcuts {
             checkArgument(lastVoteWaitMicros >= 0, "expected a wait of at least 0 us, got %s", lastVoteWaitMicros);
@@ -103,12 +103,12 @@ public record OrderSettings(
     }
 
     /** A silent leader is left after about a tenth of the leader timeout. */
-    public static long usualPingTimeoutMicros(long leaderTimeoutMicros) {
+    public static long defaultPingTimeoutMicros(long leaderTimeoutMicros) {
         return Math.max(1, leaderTimeoutMicros / PING_TIMEOUTS_PER_LEADER_TIMEOUT);
     }
 
     /** The term that {@link #withTimersMicros} sets. */
-    public static long usualTermMicros(long leaderTimeoutMicros) {
+    public static long defaultTermMicros(long leaderTimeoutMicros) {
         return LEADER_TIMEOUTS_PER_TERM * leaderTimeoutMicros;
     }
 
@@ -140,8 +140,8 @@ public record OrderSettings(
             draft.leaderTimeoutMicros = leaderTimeout;
             draft.statusMicros = status;
             draft.idleStatusMicros = idleStatus;
-            draft.pingTimeoutMicros = usualPingTimeoutMicros(leaderTimeout);
-            draft.termMicros = usualTermMicros(leaderTimeout);
+            draft.pingTimeoutMicros = defaultPingTimeoutMicros(leaderTimeout);
+            draft.termMicros = defaultTermMicros(leaderTimeout);
         });
     }
 

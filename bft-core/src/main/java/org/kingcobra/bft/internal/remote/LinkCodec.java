@@ -200,7 +200,7 @@ public final class LinkCodec {
                 .setName(service.name())
                 .setOldestVersion(service.oldestVersion())
                 .setNewestVersion(service.newestVersion())
-                .setVersionInForce(service.versionInForce())
+                .setVersionInForce(service.activeVersion())
                 .setSince(service.sinceSequence())
                 .addAllAwaitedVoters(service.awaitedVoters())
                 .build();

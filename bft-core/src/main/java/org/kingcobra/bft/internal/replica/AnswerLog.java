@@ -120,8 +120,8 @@ final class AnswerLog {
 
     private static String nextVersions(List<ServiceStatus> services) {
         List<String> upgraded = services.stream()
-                .filter(service -> service.versionInForce() > 1)
-                .map(service -> "service.since(" + (service.versionInForce() + 1) + ") in " + service.name())
+                .filter(service -> service.activeVersion() > 1)
+                .map(service -> "service.since(" + (service.activeVersion() + 1) + ") in " + service.name())
                 .toList();
         return upgraded.isEmpty()
                 ? "service.since(2)"

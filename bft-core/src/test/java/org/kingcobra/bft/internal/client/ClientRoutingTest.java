@@ -256,7 +256,7 @@ class ClientRoutingTest {
     }
 
     @Test
-    void aDrawnAuditShowsOnlyAfterTheNamedReplicasHaveAnswered() {
+    void aRandomAuditShowsOnlyAfterTheNamedReplicasHaveAnswered() {
         drawsAudit = true;
 
         Sent sent = call();

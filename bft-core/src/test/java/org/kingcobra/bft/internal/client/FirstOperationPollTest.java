@@ -40,7 +40,7 @@ class FirstOperationPollTest {
     }
 
     @Test
-    void strangersAndOtherMembershipsMakeNoQuorum() {
+    void nonMembersAndOtherMembershipsMakeNoQuorum() {
         poll.add(2, new ReadMark(0, 9, 9), 1);
         poll.add(3, new ReadMark(0, 9, 9), 1);
         poll.add(4, new ReadMark(0, 9, 9), 1);

@@ -74,13 +74,13 @@ abstract class FaultyReplicaContract extends ContractSupport {
     @Test
     void aReplicaThatSignsNonsenseIsNamedAndNobodyElse() {
         int faulty = replicas() - 1;
-        ByteString stranger = Identities.generate().id().key();
+        ByteString outsider = Identities.generate().id().key();
         OperationResult again =
                 OperationResult.newBuilder().setStatus(CoreStatus.AHEAD.code()).build();
         Map<String, FaultyAnswers> falsehoods = Map.of(
                 "no answer", FalseAnswers.inEveryReply(faulty, leaf -> ByteString.copyFromUtf8("no answer")),
                 "an empty answer", FalseAnswers.inEveryReply(faulty, leaf -> ByteString.EMPTY),
-                "an answer to a stranger", FalseAnswers.about(faulty, reply -> reply.setClient(stranger)),
+                "an answer to a stranger", FalseAnswers.about(faulty, reply -> reply.setClient(outsider)),
                 "an answer to another question",
                         FalseAnswers.about(faulty, reply -> reply.setFirstOperation(Long.MAX_VALUE)),
                 "an answer too many", FalseAnswers.about(faulty, reply -> reply.addResults(again)),

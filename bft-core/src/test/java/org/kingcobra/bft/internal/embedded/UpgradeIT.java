@@ -187,7 +187,7 @@ class UpgradeIT {
                     stop.get());
             assertFalse(group.status(0).running());
             group.restart(0, NEW);
-            await(() -> group.services(0).get(0).versionInForce() == 2);
+            await(() -> group.services(0).get(0).activeVersion() == 2);
             assertEquals(List.of(), client.faults());
         }
     }

@@ -41,7 +41,7 @@ class ApprovalsTest {
     private static final Identity ANN = ServiceHarness.identity("ann");
     private static final Identity BEN = ServiceHarness.identity("ben");
     private static final Identity CAT = ServiceHarness.identity("cat");
-    private static final ClientId STRANGER = ServiceHarness.identity("stranger").id();
+    private static final ClientId OUTSIDER = ServiceHarness.identity("stranger").id();
     private static final Authority TWO_OF_THREE = new Authority(List.of(ANN.id(), BEN.id(), CAT.id()), 2);
     private static final Command CLOSE = AuthorityCommands.serve(ClientPolicy.LISTED);
     private static final Command OPEN = AuthorityCommands.serve(ClientPolicy.OPEN);
@@ -57,11 +57,11 @@ class ApprovalsTest {
     void aCommandTakesEffectWhenTwoDifferentKeysHaveSentIt() throws MalformedStateException {
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
         expect(APPROVAL_RECORDED, group.order(ANN, CLOSE));
-        expect(APPROVAL_RECORDED, group.order(BEN, AuthorityCommands.permit(STRANGER)));
-        assertTrue(group.executor.permits(STRANGER));
+        expect(APPROVAL_RECORDED, group.order(BEN, AuthorityCommands.permit(OUTSIDER)));
+        assertTrue(group.executor.permits(OUTSIDER));
         group.transferState();
         expect(DONE, group.order(CAT, CLOSE));
-        assertFalse(group.executor.permits(STRANGER));
+        assertFalse(group.executor.permits(OUTSIDER));
         assertTrue(group.executor.permits(BEN.id()));
     }
 
@@ -110,13 +110,13 @@ class ApprovalsTest {
 
     @Test
     void aSpareApprovalLetsNoSingleKeyUndoALaterCommand() {
-        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(STRANGER)));
-        expect(DONE, group.order(BEN, AuthorityCommands.permit(STRANGER)));
-        expect(APPROVAL_RECORDED, group.order(CAT, AuthorityCommands.permit(STRANGER)));
-        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.revoke(STRANGER)));
-        expect(DONE, group.order(BEN, AuthorityCommands.revoke(STRANGER)));
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(OUTSIDER)));
+        expect(DONE, group.order(BEN, AuthorityCommands.permit(OUTSIDER)));
+        expect(APPROVAL_RECORDED, group.order(CAT, AuthorityCommands.permit(OUTSIDER)));
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.revoke(OUTSIDER)));
+        expect(DONE, group.order(BEN, AuthorityCommands.revoke(OUTSIDER)));
 
-        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(STRANGER)));
+        expect(APPROVAL_RECORDED, group.order(ANN, AuthorityCommands.permit(OUTSIDER)));
     }
 
     @Test
@@ -174,7 +174,7 @@ class ApprovalsTest {
                 .newest();
         assertEquals(Optional.of(TWO_OF_THREE), proven.authority());
         for (Authority other : List.of(
-                new Authority(TWO_OF_THREE.keys(), 1), new Authority(List.of(ANN.id(), BEN.id(), STRANGER), 2))) {
+                new Authority(TWO_OF_THREE.keys(), 1), new Authority(List.of(ANN.id(), BEN.id(), OUTSIDER), 2))) {
             assertNotEquals(
                     root.statement(proven),
                     root.statement(new Configuration(1, root.newest().members(), Optional.of(other))));
@@ -183,7 +183,7 @@ class ApprovalsTest {
 
     @Test
     void aRepeatedKeyNeverCountsTwice() {
-        assertFalse(TWO_OF_THREE.isMetBy(List.of(ANN.id(), ANN.id(), STRANGER)));
+        assertFalse(TWO_OF_THREE.isMetBy(List.of(ANN.id(), ANN.id(), OUTSIDER)));
         assertThrows(IllegalArgumentException.class, () -> new Authority(List.of(ANN.id(), ANN.id()), 2));
         assertThrows(IllegalArgumentException.class, () -> new Authority(List.of(ANN.id()), 2));
         assertThrows(IllegalArgumentException.class, () -> new Authority(List.of(ANN.id()), 0));

@@ -186,7 +186,7 @@ class BatchValidationTest {
     }
 
     @Test
-    void aStrangerIsConvincedByAForgedEnvelopeAndNotByAnHonestOne() {
+    void aThirdPartyIsConvincedByAForgedEnvelopeAndNotByAnHonestOne() {
         Membership membership = new Membership(GENESIS.groupId(), 0, GENESIS.replicas(), Ed25519.fastest());
         assertTrue(BatchValidation.proves(evidence(membership, forged()), membership, CHECK));
         assertFalse(BatchValidation.proves(evidence(membership, envelope(ALICE, 1, 1)), membership, CHECK));

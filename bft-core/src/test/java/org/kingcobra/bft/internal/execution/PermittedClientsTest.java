@@ -53,7 +53,7 @@ class PermittedClientsTest {
     }
 
     @Test
-    void aReplicaTakesFourEnvelopesOfStrangersASecond() {
+    void aReplicaTakesFourEnvelopesOfUnpermittedClientsASecond() {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
         OrderingReplica replica = replica(1);
         for (int i = 0; i < 10; i++) {
@@ -66,7 +66,7 @@ class PermittedClientsTest {
     }
 
     @Test
-    void aPeerCannotForwardAStrangerPastThePolicy() {
+    void aPeerCannotForwardAnUnpermittedClientPastThePolicy() {
         group.order(AUTHORITY, AuthorityCommands.serve(ClientPolicy.LISTED)).orThrow();
         OrderingReplica leader = replica(0);
         leader.step(new Event.Received(3, new Message.Forward(depositForAlice(ALICE))), 0);

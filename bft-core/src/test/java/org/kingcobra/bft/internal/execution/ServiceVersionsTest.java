@@ -121,7 +121,7 @@ class ServiceVersionsTest {
         assertEquals(
                 List.of(2, 0),
                 group.executor.services().stream()
-                        .map(ServiceStatus::versionInForce)
+                        .map(ServiceStatus::activeVersion)
                         .toList());
     }
 
@@ -130,7 +130,7 @@ class ServiceVersionsTest {
         announce(3, OLD).orThrow();
         announce(List.of(0, 1, 2), NEW);
         send(Shop.TAG, "add").orThrow();
-        assertEquals(1, restored(OLD).services().get(0).versionInForce());
+        assertEquals(1, restored(OLD).services().get(0).activeVersion());
     }
 
     @Test
@@ -140,7 +140,7 @@ class ServiceVersionsTest {
         announce(3, OLD).orThrow();
         assertFalse(group.executor.hasServices());
         announce(2, NEW).orThrow();
-        assertEquals(2, shop().versionInForce());
+        assertEquals(2, shop().activeVersion());
     }
 
     /** In the second case each correct release is ahead in one service, so no announcement names the shared versions. */
@@ -158,7 +158,7 @@ class ServiceVersionsTest {
             assertEquals(
                     List.of(1, 1),
                     founded.executor.services().stream()
-                            .map(ServiceStatus::versionInForce)
+                            .map(ServiceStatus::activeVersion)
                             .toList());
         }
     }
@@ -181,7 +181,7 @@ class ServiceVersionsTest {
     void oneAnnouncerCannotGiveAVersionTheCollectionsOfTheNext() throws MalformedStateException {
         announce(List.of(0, 1), NEW);
         announce(3, NEW.withVersions(1, 1)).orThrow();
-        assertEquals(1, restored(OLD).services().get(0).versionInForce());
+        assertEquals(1, restored(OLD).services().get(0).activeVersion());
     }
 
     @Test
@@ -199,7 +199,7 @@ class ServiceVersionsTest {
     }
 
     @Test
-    void readsAndAgreedTimeSeeTheVersionInForce() {
+    void readsAndAgreedTimeSeeTheActiveVersion() {
         beginWithTheOldRelease();
         List.of(0, 1).forEach(replicaId -> group.order(KEYS.get(replicaId), CoreCommands.clockReading(5)));
         assertEquals(
@@ -257,7 +257,7 @@ class ServiceVersionsTest {
         announce(List.of(0, 1, 2), NEW);
         announce(0, OLD).orThrow();
         announce(3, NEW).orThrow();
-        assertEquals(List.of(1, List.of(0)), List.of(shop().versionInForce(), shop().awaitedVoters()));
+        assertEquals(List.of(1, List.of(0)), List.of(shop().activeVersion(), shop().awaitedVoters()));
     }
 
     @Test
@@ -277,7 +277,7 @@ class ServiceVersionsTest {
                                 CoreCommands.TAG, newExecutor(OLD).announcement()))))
                 .orThrow();
         expect(CoreStatus.UPGRADE_REFUSED, group.order(withheld));
-        assertEquals(1, shop().versionInForce());
+        assertEquals(1, shop().activeVersion());
     }
 
     @Test
@@ -285,7 +285,7 @@ class ServiceVersionsTest {
         announce(List.of(0, 1, 2, 3), NEW);
         announce(List.of(0, 1, 2, 3), OLD);
         expect(CoreStatus.UPGRADE_REFUSED, order(Shop.TAG, 1));
-        assertEquals(2, shop().versionInForce());
+        assertEquals(2, shop().activeVersion());
     }
 
     @Test
@@ -299,7 +299,7 @@ class ServiceVersionsTest {
         expect(CoreStatus.NOT_THE_AUTHORITY, group.order(KEYS.get(1), AuthorityCommands.upgrade(Shop.TAG, 2)));
         expect(CoreStatus.UPGRADE_REFUSED, order(Shop.TAG, 99));
         order(Shop.TAG, 2).orThrow();
-        assertEquals(2, shop().versionInForce());
+        assertEquals(2, shop().activeVersion());
         order(Shop.TAG, 2).orThrow();
     }
 
@@ -341,9 +341,9 @@ class ServiceVersionsTest {
         announce(List.of(1, 2, 3), NEW);
         group.change(AuthorityCommands.transferTo(new Authority(List.of(AUTHORITY.id(), CLIENT.id()), 2)));
         expect(CoreStatus.APPROVAL_RECORDED, order(Shop.TAG, 2));
-        assertEquals(1, shop().versionInForce());
+        assertEquals(1, shop().activeVersion());
         group.order(CLIENT, AuthorityCommands.upgrade(Shop.TAG, 2)).orThrow();
-        assertEquals(2, shop().versionInForce());
+        assertEquals(2, shop().activeVersion());
     }
 
     @Test
@@ -355,7 +355,7 @@ class ServiceVersionsTest {
         assertEquals(List.of(4), shop().awaitedVoters());
         assertTrue(group.executor.lacksAnnouncement(KEYS.get(3).id()));
         announce(4, NEW).orThrow();
-        assertEquals(2, shop().versionInForce());
+        assertEquals(2, shop().activeVersion());
     }
 
     @Test
@@ -365,7 +365,7 @@ class ServiceVersionsTest {
         announce(List.of(0, 1, 2), NEW);
         assertEquals(List.of(3), shop().awaitedVoters());
         group.change(AuthorityCommands.remove(3, true));
-        assertEquals(2, shop().versionInForce());
+        assertEquals(2, shop().activeVersion());
         assertEquals(group.executor.membership().configuredAt(), shop().sinceSequence());
     }
 

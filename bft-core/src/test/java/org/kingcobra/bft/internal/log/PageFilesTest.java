@@ -54,7 +54,7 @@ class PageFilesTest extends LogScene {
     }
 
     @Test
-    void aSnapshotOutlivesALostPageOfAMapWhichAnEqualOneMends() {
+    void aSnapshotOutlivesALostPageOfAMapWhichAnEqualOneRepairs() {
         live();
         Page shared = stored("a", 100);
         checkpoint(10, shared);

@@ -218,11 +218,11 @@ class TransportIT {
     @Test
     void aNameIsResolvedAgainAndMustLeadToTheReplicasKey() throws IOException {
         Side dialer = side();
-        Side stranger = side();
-        dialer.expect(side(), new Address("moved", stranger.address.port()));
+        Side outsider = side();
+        dialer.expect(side(), new Address("moved", outsider.address.port()));
         dialer.awaitProblem("cannot resolve moved");
         names.put("moved", InetAddress.getLoopbackAddress());
-        dialer.awaitProblem("wrong key: " + stranger.identity.id().abbreviated());
+        dialer.awaitProblem("wrong key: " + outsider.identity.id().abbreviated());
     }
 
     @Test

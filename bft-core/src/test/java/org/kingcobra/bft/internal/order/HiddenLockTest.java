@@ -53,7 +53,7 @@ class HiddenLockTest {
     }
 
     @Test
-    void aStrangerConvictsTheKeyOfAnAcceptAndALaterStopDataWithoutItsLock() {
+    void aThirdPartyConvictsTheKeyOfAnAcceptAndALaterStopDataWithoutItsLock() {
         Membership signers = MEMBERSHIP.inHistory(TWO.digest());
         ByteString body = MessageCodec.encode(emptyStopData());
         HiddenLock evidence = new HiddenLock(

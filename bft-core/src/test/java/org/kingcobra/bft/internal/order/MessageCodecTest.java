@@ -257,10 +257,10 @@ class MessageCodecTest {
         swapped.put(1, swapped.remove(0));
         assertFalse(new Certificate(SignedKind.ACCEPT, slot, ONE.digest(), swapped)
                 .isValid(TestReplica.MEMBERSHIP, SignedKind.ACCEPT));
-        TreeMap<Integer, ByteString> stranger = new TreeMap<>(DECISION.signatures());
-        stranger.put(4, stranger.get(0));
-        stranger.put(-1, stranger.get(0));
-        assertFalse(new Certificate(SignedKind.ACCEPT, slot, ONE.digest(), stranger)
+        TreeMap<Integer, ByteString> outsider = new TreeMap<>(DECISION.signatures());
+        outsider.put(4, outsider.get(0));
+        outsider.put(-1, outsider.get(0));
+        assertFalse(new Certificate(SignedKind.ACCEPT, slot, ONE.digest(), outsider)
                 .isValid(TestReplica.MEMBERSHIP, SignedKind.ACCEPT));
     }
 

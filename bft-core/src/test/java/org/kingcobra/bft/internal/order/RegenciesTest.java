@@ -208,12 +208,12 @@ class RegenciesTest {
                 .isSigned(MEMBERSHIP, new Slot(0, 3, 0)));
         Vote stop = vote(2, SignedKind.STOP, new Slot(0, 3, 0), data.vote().digest());
         assertFalse(new SignedStopData(stop, data.body()).isSigned(MEMBERSHIP, new Slot(0, 3, 0)));
-        Vote stranger = new Vote(
+        Vote outsider = new Vote(
                 data.vote().kind(),
                 data.vote().slot(),
                 data.vote().digest(),
                 1,
                 data.vote().signature());
-        assertFalse(new SignedStopData(stranger, data.body()).isSigned(MEMBERSHIP, new Slot(0, 3, 0)));
+        assertFalse(new SignedStopData(outsider, data.body()).isSigned(MEMBERSHIP, new Slot(0, 3, 0)));
     }
 }

@@ -70,7 +70,7 @@ class ShortcutsTest {
     }
 
     @Test
-    void aDecisionWithOneInvalidSignatureOfFourConvincesAStranger() {
+    void aDecisionWithOneInvalidSignatureOfFourConvincesAThirdParty() {
         follower.receive(0, propose(0, 1, ONE));
         votes(WRITE, 1, 0, 2, 3);
         follower.receive(0, unsigned(0, ACCEPT, ONE));

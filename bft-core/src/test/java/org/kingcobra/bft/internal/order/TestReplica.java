@@ -34,7 +34,7 @@ final class TestReplica {
             .withPendingEnvelopesMax(5)
             .withTimersMicros(1_000, 100, 200)
             .with(new OrderSettings.Shortcuts(
-                    LAST_VOTE_WAIT_MICROS, OrderSettings.Shortcuts.USUAL.inlineBytesMax(), true));
+                    LAST_VOTE_WAIT_MICROS, OrderSettings.Shortcuts.DEFAULT.inlineBytesMax(), true));
     static final List<Identity> KEYS = IntStream.range(0, 4)
             .mapToObj(replicaId -> Identities.wellKnown("replica " + replicaId))
             .toList();

@@ -109,7 +109,7 @@ class BackupsIT {
             assertEquals(Optional.of(twoOfThree), next.config.chain().newest().authority());
             assertEquals(40, append(next.client(ALICE), "in the new group"));
             assertEquals("line 39", next.lines(3, 41).get(39));
-            try (Client stranger = Clients.connect(
+            try (Client outsider = Clients.connect(
                             next.config,
                             Identities.generate(),
                             ClientOptions.DEFAULT
@@ -121,7 +121,7 @@ class BackupsIT {
                             ClientOptions.DEFAULT
                                     .withRetryInterval(Duration.ofMillis(500))
                                     .withTimeout(Duration.ofSeconds(1)))) {
-                assertThrows(ClientException.class, stranger::awaitConnected);
+                assertThrows(ClientException.class, outsider::awaitConnected);
                 assertThrows(ClientException.class, ofOldGroup::awaitConnected);
             }
         }

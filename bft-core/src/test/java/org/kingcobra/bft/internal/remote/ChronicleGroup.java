@@ -48,16 +48,16 @@ public final class ChronicleGroup extends LoopbackGroup {
     }
 
     private static GroupConfig found(Path folder, int n) {
-        GroupConfig.Rules usual = GroupConfig.Rules.forHeap(2L << 30);
+        GroupConfig.Rules defaults = GroupConfig.Rules.forHeap(2L << 30);
         GroupConfig.Rules rules = new GroupConfig.Rules(
-                usual.window(),
+                defaults.window(),
                 32,
-                usual.clientsMax(),
-                usual.rememberedBytesMax(),
-                usual.pageBytes(),
-                usual.batchEnvelopesMax(),
-                usual.envelopeBytesMax(),
-                usual.storedMebibytesMax());
+                defaults.clientsMax(),
+                defaults.rememberedBytesMax(),
+                defaults.pageBytes(),
+                defaults.batchEnvelopesMax(),
+                defaults.envelopeBytesMax(),
+                defaults.storedMebibytesMax());
         SortedMap<Integer, Address> addresses = new TreeMap<>();
         IntStream.range(0, n).forEach(replicaId -> addresses.put(replicaId, FreeAddresses.next()));
         Genesis genesis = new Genesis(

@@ -122,17 +122,17 @@ class KeptHistoryIT {
                         .setEnd(HeadProto.newBuilder()
                                 .setSequence(status.sequence())
                                 .setChainHead(status.chainHead().bytes())));
-        try (ClientEndpoint stranger = ClientEndpoint.monitor(group.config, Identities.wellKnown("alice"));
+        try (ClientEndpoint outsider = ClientEndpoint.monitor(group.config, Identities.wellKnown("alice"));
                 ClientEndpoint authority = ClientEndpoint.monitor(group.config, ChronicleGroup.AUTHORITY)) {
             ChronicleGroup.await(
                     () -> !authority.askForBackup(0, request).get().getBatches().isEmpty());
             ChronicleGroup.await(
-                    () -> stranger.askForBackup(0, request).get().getRefusal().contains("neither"));
+                    () -> outsider.askForBackup(0, request).get().getRefusal().contains("neither"));
         }
     }
 
     @Test
-    void failedWritesAndDamagedFilesAreReportedAndMended() throws Exception {
+    void failedWritesAndDamagedFilesAreReportedAndRepaired() throws Exception {
         join(0, 1, 2, 3);
         Client client = group.client(Identities.wellKnown("alice"));
         append(client, 5, 1);

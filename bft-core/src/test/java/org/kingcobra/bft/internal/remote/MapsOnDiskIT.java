@@ -99,7 +99,7 @@ class MapsOnDiskIT {
     }
 
     @Test
-    void aFlippedByteIsMendedAndBecomesNoAnswer(@TempDir Path folder) throws Exception {
+    void aFlippedByteIsRepairedAndBecomesNoAnswer(@TempDir Path folder) throws Exception {
         try (ChronicleGroup group = new ChronicleGroup(folder, 4)) {
             Client client = filled(group);
             ReplicaMetrics metrics = group.server(3).metrics();

@@ -176,11 +176,11 @@ class FoundingTest {
                 new Evidence.Equivocation(vote, one.sign(2, KEYS.get(2), SignedKind.WRITE, slot, Batch.EMPTY.digest()));
         Evidence across = new Evidence.Equivocation(
                 vote, other.sign(2, KEYS.get(2), SignedKind.WRITE, slot, Batch.EMPTY.digest()));
-        OfflineVerifier stranger = new OfflineVerifier(GENESIS);
+        OfflineVerifier thirdParty = new OfflineVerifier(GENESIS);
 
-        assertEquals(Optional.of(KEYS.get(2).id()), stranger.convicted(MessageCodec.encode(within, one)));
+        assertEquals(Optional.of(KEYS.get(2).id()), thirdParty.convicted(MessageCodec.encode(within, one)));
         for (Membership claimed : List.of(group, one, other)) {
-            assertEquals(Optional.empty(), stranger.convicted(MessageCodec.encode(across, claimed)));
+            assertEquals(Optional.empty(), thirdParty.convicted(MessageCodec.encode(across, claimed)));
         }
     }
 }

@@ -25,7 +25,7 @@ class FaultLogTest {
     private final FaultLog faults = new FaultLog(ALICE, new FakeGroup(), fault -> {});
 
     @Test
-    void signedNonsenseConvincesStrangers() {
+    void signedNonsenseConvincesThirdParties() {
         SignedReply signed = Replies.signed(1, 7, NONSENSE);
         faults.judge(1, signed);
         ReplicaFault fault = faults.list().get(0);

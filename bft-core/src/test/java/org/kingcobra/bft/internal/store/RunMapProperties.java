@@ -125,10 +125,10 @@ class RunMapProperties {
         Copy restored = new Copy();
         TreeMap<SortKey, ByteString> model = new TreeMap<>();
         for (int batch = 0; batch < 60; batch++) {
-            long drawn = random.nextLong();
+            long generated = random.nextLong();
             assertEquals(
-                    command(restored, new TreeMap<>(model), new Random(drawn)),
-                    command(running, model, new Random(drawn)));
+                    command(restored, new TreeMap<>(model), new Random(generated)),
+                    command(running, model, new Random(generated)));
             assertEquals(running.endBatch(), restored.endBatch());
             assertEquals(running.map.pages(), restored.map.pages());
             assertEquals(List.copyOf(model.entrySet()), running.read(KeyBounds.ALL, /* isReversed= */ false));

@@ -43,7 +43,7 @@ class OvertakenReplicaTest extends FetchingReplica {
 
     /** Otherwise one donor could stall a replica with a long timeout until the others have discarded the snapshot. */
     @Test
-    void anOverdueRequestGoesToIdleDonorsAfterTheUsualTimeout() {
+    void anOverdueRequestGoesToIdleDonorsAfterTheDefaultTimeout() {
         allAnnounce(OLD);
         periodsInVain();
         namedByAll(OLD);

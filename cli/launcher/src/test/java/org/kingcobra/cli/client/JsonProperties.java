@@ -15,21 +15,21 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import org.kingcobra.bft.schema.ApiSchema;
 import org.kingcobra.bft.state.MalformedStateException;
-import org.kingcobra.formats.DrawnType;
+import org.kingcobra.formats.GeneratedType;
 import org.kingcobra.http.internal.JsonDecoder;
 import org.kingcobra.http.internal.JsonEncoder;
 
 /** The command line's JSON, for generated types and generated values. */
 class JsonProperties {
     @Provide
-    Arbitrary<DrawnType> types() {
-        return Arbitraries.of(DrawnType.all());
+    Arbitrary<GeneratedType> types() {
+        return Arbitraries.of(GeneratedType.all());
     }
 
     @Property(shrinking = ShrinkingMode.OFF)
-    void printedJsonIsReadBackAsTheCanonicalBytes(@ForAll("types") DrawnType type, @ForAll Random random)
+    void printedJsonIsReadBackAsTheCanonicalBytes(@ForAll("types") GeneratedType type, @ForAll Random random)
             throws MalformedStateException {
-        ApiSchema schema = DrawnType.schemaOf(List.of(type.newer()), 2);
+        ApiSchema schema = GeneratedType.schemaOf(List.of(type.newer()), 2);
         int root = schema.entries().get(0).type();
         Object value = type.value(random);
         String json = new JsonDecoder(schema).decode(root, type.codec().encode(value));
@@ -44,9 +44,9 @@ class JsonProperties {
     }
 
     @Property(tries = 200, shrinking = ShrinkingMode.OFF)
-    void theJsonOfTheOldVersionMeansTheSameInTheNewOne(@ForAll("types") DrawnType type, @ForAll Random random) {
-        ApiSchema older = DrawnType.schemaOf(List.of(type.older()), 1);
-        ApiSchema newer = DrawnType.schemaOf(List.of(type.newer()), 2);
+    void theJsonOfTheOldVersionMeansTheSameInTheNewOne(@ForAll("types") GeneratedType type, @ForAll Random random) {
+        ApiSchema older = GeneratedType.schemaOf(List.of(type.older()), 1);
+        ApiSchema newer = GeneratedType.schemaOf(List.of(type.newer()), 2);
         String json = new JsonDecoder(older).decode(0, type.olderBytes(random));
 
         assertEquals(

@@ -93,7 +93,7 @@ public final class ClientCommand implements Callable<Integer> {
             names = "--warranty",
             paramLabel = "PERCENT",
             description = "with sell: the warranty to lock for each reply, in percent of the price (default: 200)")
-    private int warrantyPercent = OrderTerms.USUAL_WARRANTY_PERCENT;
+    private int warrantyPercent = OrderTerms.DEFAULT_WARRANTY_PERCENT;
 
     @Parameters(
             arity = "1..*",

@@ -161,7 +161,7 @@ final class TypedVerbs {
 
     /** The {@code .proto} file of the active versions. */
     String protoFile() {
-        return ProtoFile.print(ask(), ProtoFile.USUAL_PACKAGE);
+        return ProtoFile.print(ask(), ProtoFile.DEFAULT_PACKAGE);
     }
 
     private ApiSchema ask() {

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
 /** The options for a new group's output folder and its replicas' addresses. */
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 final class NewGroupOptions {
-    private static final int USUAL_REPLICAS = 4;
-    private static final int USUAL_PORT = 7_400;
+    private static final int DEFAULT_REPLICAS = 4;
+    private static final int DEFAULT_PORT = 7_400;
 
     @Option(
             names = "--dir",
@@ -75,9 +75,9 @@ final class NewGroupOptions {
                 "expected 0 to %s standbys, got %s",
                 GroupSize.MAX_REPLICAS - 1,
                 standbys);
-        int first = port.orElse(USUAL_PORT);
+        int first = port.orElse(DEFAULT_PORT);
         if (hosts.isEmpty()) {
-            return IntStream.range(0, new GroupSize(replicas.orElse(USUAL_REPLICAS)).n() + standbys)
+            return IntStream.range(0, new GroupSize(replicas.orElse(DEFAULT_REPLICAS)).n() + standbys)
                     .mapToObj(id -> new Address("localhost", first + id))
                     .toList();
         }

@@ -39,7 +39,7 @@ public final class SchemaCommand implements Callable<Integer> {
             names = "--package",
             paramLabel = "NAME",
             description = "the package name in the .proto file (default: ${DEFAULT-VALUE})")
-    private String packageName = ProtoFile.USUAL_PACKAGE;
+    private String packageName = ProtoFile.DEFAULT_PACKAGE;
 
     @Override
     public Integer call() throws UsageException {

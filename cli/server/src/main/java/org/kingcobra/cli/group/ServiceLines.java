@@ -41,16 +41,16 @@ final class ServiceLines {
         List<String> settled = new ArrayList<>();
         List<String> lines = new ArrayList<>();
         byName.forEach((name, reports) -> {
-            int version = mostReported(reports, ServiceStatus::versionInForce);
+            int version = mostReported(reports, ServiceStatus::activeVersion);
             boolean isSettled = reports.size() == answering.size()
                     && reports.values().stream()
                             .allMatch(each -> each.oldestVersion() == version
                                     && each.newestVersion() == version
-                                    && each.versionInForce() == version);
+                                    && each.activeVersion() == version);
             if (isSettled) {
                 settled.add(name + " " + version);
             } else {
-                lines.add("service " + name + ": " + inForce(reports, version) + "; " + runnable(reports, answering)
+                lines.add("service " + name + ": " + active(reports, version) + "; " + runnable(reports, answering)
                         + awaited(reports, version));
             }
         });
@@ -66,12 +66,12 @@ final class ServiceLines {
         return Collections.max(parts, Comparator.comparingInt(each -> Collections.frequency(parts, each)));
     }
 
-    private static String inForce(Map<Integer, ServiceStatus> reports, int version) {
+    private static String active(Map<Integer, ServiceStatus> reports, int version) {
         return version == 0
                 ? "not active yet"
                 : "version " + version + " active since batch "
                         + mostReported(
-                                Maps.filterValues(reports, each -> each.versionInForce() == version),
+                                Maps.filterValues(reports, each -> each.activeVersion() == version),
                                 ServiceStatus::sinceSequence);
     }
 

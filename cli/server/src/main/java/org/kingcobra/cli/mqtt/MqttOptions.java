@@ -148,11 +148,11 @@ public final class MqttOptions {
                 parts.matches(), "invalid --mqtt: expected mqtt://HOST[:PORT] or mqtts://HOST[:PORT], without a login");
         boolean hasTls = !parts.group(1).isEmpty();
         checkArgument(hasTls || !needsTls(), "--mqtt-ca and --mqtt-cert need TLS: use mqtts://");
-        int usualPort = hasTls ? MqttClient.DEFAULT_SERVER_PORT_SSL : MqttClient.DEFAULT_SERVER_PORT;
+        int defaultPort = hasTls ? MqttClient.DEFAULT_SERVER_PORT_SSL : MqttClient.DEFAULT_SERVER_PORT;
         Mqtt3ClientBuilder broker = MqttClient.builder()
                 .useMqttVersion3()
                 .serverHost(parts.group(2))
-                .serverPort(parts.group(3) == null ? usualPort : Integer.parseInt(parts.group(3)));
+                .serverPort(parts.group(3) == null ? defaultPort : Integer.parseInt(parts.group(3)));
         return hasTls
                 ? broker.sslConfig()
                         .trustManagerFactory(authorities == null ? null : PemFiles.trust(authorities))

@@ -16,9 +16,9 @@ final class SilenceWatch {
     private final Consumer<String> log;
     private Duration silence = Duration.ZERO;
 
-    SilenceWatch(String topic, Duration usualPause, String advice, Consumer<String> log) {
+    SilenceWatch(String topic, Duration expectedPause, String advice, Consumer<String> log) {
         this.topic = topic;
-        this.silenceMax = usualPause.plus(MARGIN);
+        this.silenceMax = expectedPause.plus(MARGIN);
         this.advice = advice;
         this.log = log;
     }

@@ -224,7 +224,7 @@ class TextClientTest {
     }
 
     @Test
-    void aStrangersTextCannotForgeAReplyLine() {
+    void anUntrustedClientsTextCannotForgeAReplyLine() {
         assertEquals("\"a\\u000aREPLY:\\\"\"", SafeText.json(ByteString.copyFromUtf8("a\nREPLY:\"")));
     }
 }

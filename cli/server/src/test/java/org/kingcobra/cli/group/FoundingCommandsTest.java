@@ -241,7 +241,7 @@ class FoundingCommandsTest {
     void approversReadTheNameAndTheValueOfASetting() {
         Client client =
                 ServiceHarness.ofParties(PARTIES, 3, Services.mount(Shop::new)).client("a");
-        SettingLines settings = new SettingLines(ChangeSetting.inForce(client), Set.of("bond"));
+        SettingLines settings = new SettingLines(ChangeSetting.active(client), Set.of("bond"));
         assertEquals("shop.price=1", settings.list());
         assertTrue(assertThrows(IllegalArgumentException.class, () -> settings.request("bond=1"))
                 .toString()

@@ -30,7 +30,7 @@ class ServiceLinesTest {
     }
 
     @Test
-    void oneFaultyReportNeitherChangesTheVersionInForceNorAddsALine() {
+    void oneFaultyReportNeitherChangesTheActiveVersionNorAddsALine() {
         ServiceStatus claim = new ServiceStatus(2, "shop", 9, 9, 9, 7, List.of());
         List<String> lines = lines(Map.of(
                 0,

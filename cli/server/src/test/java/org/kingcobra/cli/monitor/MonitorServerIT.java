@@ -57,7 +57,7 @@ class MonitorServerIT {
     }
 
     @Test
-    void unusualRequestsGetTheUsualAnswers() throws IOException, UsageException {
+    void unusualRequestsGetTheStandardAnswers() throws IOException, UsageException {
         try (MonitorServer server = new MonitorServer(new InetSocketAddress(LOOPBACK, 0))) {
             assertTrue(answer(server, "HEAD /livez?verbose HTTP/1.1").matches("(?s)HTTP/1.1 200.*\r\n\r\n"));
             assertTrue(answer(server, "GET /%zz HTTP/1.1").startsWith("HTTP/1.1 404"));

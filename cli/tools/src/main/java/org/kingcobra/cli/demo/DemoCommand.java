@@ -41,10 +41,10 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class DemoCommand implements Callable<Integer> {
-    private static final int USUAL_MEMBERS = 257;
-    private static final double USUAL_CORRUPT = 0.25;
-    private static final int USUAL_ROUNDS = 75;
-    private static final double USUAL_DISPUTED = 0.5;
+    private static final int DEFAULT_MEMBERS = 257;
+    private static final double DEFAULT_CORRUPT = 0.25;
+    private static final int DEFAULT_ROUNDS = 75;
+    private static final double DEFAULT_DISPUTED = 0.5;
 
     /** A round is an hour, and a sentence ends after 30 days. */
     private static final int ROUNDS_MAX = 700;
@@ -62,28 +62,28 @@ public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--members",
             paramLabel = "N",
-            description = "the number of members, 16 to 2048 (default at scale: " + USUAL_MEMBERS + ")")
+            description = "the number of members, 16 to 2048 (default at scale: " + DEFAULT_MEMBERS + ")")
     private @Nullable Integer members;
 
     @Option(
             names = "--corrupt",
             paramLabel = "SHARE",
-            description = "the fraction of corrupt members in each role, 0 to 0.333 (default at scale: " + USUAL_CORRUPT
-                    + ")")
+            description = "the fraction of corrupt members in each role, 0 to 0.333 (default at scale: "
+                    + DEFAULT_CORRUPT + ")")
     private @Nullable Double corrupt;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             description = "the number of rounds; each seller gets one order per round (default at scale: "
-                    + USUAL_ROUNDS + ")")
+                    + DEFAULT_ROUNDS + ")")
     private @Nullable Integer rounds;
 
     @Option(
             names = "--disputed",
             paramLabel = "SHARE",
             description = "the fraction of defective deliveries that buyers dispute when attack strategies are"
-                    + " evaluated, 0 to 1 (default at scale: " + USUAL_DISPUTED + ")")
+                    + " evaluated, 0 to 1 (default at scale: " + DEFAULT_DISPUTED + ")")
     private @Nullable Double disputed;
 
     @Option(names = "--no-strategies", description = "at scale, skip the evaluation of attack strategies")
@@ -122,7 +122,7 @@ public final class DemoCommand implements Callable<Integer> {
         expect(
                 !isAtScale || readings == null,
                 "--readings works only in the short story: remove --members, --corrupt and --rounds");
-        double share = Objects.requireNonNullElse(disputed, USUAL_DISPUTED);
+        double share = Objects.requireNonNullElse(disputed, DEFAULT_DISPUTED);
         expect(share >= 0 && share <= 1, "invalid --disputed: expected 0 to 1, got " + share);
         expect(disputed == null || !skipsStrategies, "--disputed plays the strategies: remove it or --no-strategies");
         if (html != null) {
@@ -163,9 +163,9 @@ public final class DemoCommand implements Callable<Integer> {
     }
 
     private Population castAtScale() throws UsageException {
-        int size = Objects.requireNonNullElse(members, USUAL_MEMBERS);
-        double share = Objects.requireNonNullElse(corrupt, USUAL_CORRUPT);
-        int length = Objects.requireNonNullElse(rounds, USUAL_ROUNDS);
+        int size = Objects.requireNonNullElse(members, DEFAULT_MEMBERS);
+        double share = Objects.requireNonNullElse(corrupt, DEFAULT_CORRUPT);
+        int length = Objects.requireNonNullElse(rounds, DEFAULT_ROUNDS);
         expect(
                 size >= Population.MEMBERS_MIN && size <= Population.MEMBERS_MAX,
                 "invalid --members: expected " + Population.MEMBERS_MIN + " to " + Population.MEMBERS_MAX + ", got "

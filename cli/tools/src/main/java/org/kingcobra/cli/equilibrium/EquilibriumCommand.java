@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before the call
 public final class EquilibriumCommand implements Callable<Integer> {
     private static final int ROWS_SHOWN = 12;
-    private static final long DRAWN_UTILITIES_MAX = 4_000_000;
+    private static final long RANDOM_UTILITIES_MAX = 4_000_000;
 
     /** How the numbers of a random market are generated. */
     enum Distribution {
@@ -104,10 +104,10 @@ public final class EquilibriumCommand implements Callable<Integer> {
 
         NamedMarket draw() throws UsageException {
             int each = Math.min(size, wants);
-            if (each < 1 || (long) size * each > DRAWN_UTILITIES_MAX) {
+            if (each < 1 || (long) size * each > RANDOM_UTILITIES_MAX) {
                 throw new UsageException(
                         "invalid --random or --wants: expected positive numbers with a product of at most "
-                                + DRAWN_UTILITIES_MAX + ", got " + size + " and " + wants);
+                                + RANDOM_UTILITIES_MAX + ", got " + size + " and " + wants);
             }
             Random random = new Random(seed);
             FisherMarket.Builder market = FisherMarket.builder(size, size);

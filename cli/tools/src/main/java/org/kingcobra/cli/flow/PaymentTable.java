@@ -435,10 +435,10 @@ final class PaymentTable {
         int sign = amount.value().signum();
         if (columns.isStatement()) {
             // some banks write all debits, or all credits, with a minus; a reversal then has the rarer sign
-            int usual = tally.surplus(amount.side()) < 0 ? -1 : 1;
+            int commonSign = tally.surplus(amount.side()) < 0 ? -1 : 1;
             return switch (amount.side()) {
-                case DEBIT -> sign * usual;
-                case CREDIT -> -sign * usual;
+                case DEBIT -> sign * commonSign;
+                case CREDIT -> -sign * commonSign;
                 case UNSTATED -> options.outgoing.orElse(Sign.NEGATIVE) == Sign.NEGATIVE ? -sign : sign;
             };
         }

@@ -164,7 +164,7 @@ final class ColumnGuess {
         List<Integer> numbers = those(CellKind.NUMBERS);
         numbers.removeIf(column -> taken.contains(column) || isOneOf(COUNTERS, column));
         if (sensor.isEmpty()) {
-            List<Integer> columns = wanted.isEmpty() ? ofUsualUnit(numbers) : wanted;
+            List<Integer> columns = wanted.isEmpty() ? ofCommonUnit(numbers) : wanted;
             if (columns.size() < 2) {
                 throw new UsageException("there is only one sensor, with values in " + table.names(columns)
                         + ": merge the files of several sensors");
@@ -192,7 +192,7 @@ final class ColumnGuess {
     }
 
     /** The columns in the unit that most of them have. The others measure something else. */
-    private List<Integer> ofUsualUnit(List<Integer> numbers) throws UsageException {
+    private List<Integer> ofCommonUnit(List<Integer> numbers) throws UsageException {
         Map<String, List<Integer>> byUnit = new LinkedHashMap<>();
         numbers.forEach(column -> byUnit.computeIfAbsent(table.unit(column), unused -> new ArrayList<>())
                 .add(column));
@@ -216,7 +216,7 @@ final class ColumnGuess {
         List<List<Integer>> groups =
                 byStem.values().stream().filter(group -> group.size() > 1).toList();
         List<Range<Double>> ranges =
-                groups.stream().flatMap(group -> usualRange(group).stream()).toList();
+                groups.stream().flatMap(group -> typicalRange(group).stream()).toList();
         for (Range<Double> low : ranges) {
             for (Range<Double> high : ranges) {
                 if (high.lowerEndpoint() - low.upperEndpoint() > Math.max(width(low), width(high))) {
@@ -232,7 +232,7 @@ final class ColumnGuess {
     /** A minority of distant columns may be faulty sensors. Without a majority, nothing shows one quantity. */
     private void checkMostAreNear(List<Integer> columns) throws UsageException {
         List<Range<Double>> ranges = columns.stream()
-                .flatMap(column -> usualRange(List.of(column)).stream())
+                .flatMap(column -> typicalRange(List.of(column)).stream())
                 .toList();
         boolean hasMajority = ranges.stream()
                 .anyMatch(one ->
@@ -256,7 +256,7 @@ final class ColumnGuess {
     }
 
     /** The first readings of these columns, without the lowest and the highest tenth; empty if there are none. */
-    private Optional<Range<Double>> usualRange(List<Integer> columns) {
+    private Optional<Range<Double>> typicalRange(List<Integer> columns) {
         double[] values = columns.stream()
                 .map(table::sample)
                 .flatMap(cells -> NumberText.of(cells).stream()

@@ -41,7 +41,7 @@ final class DryRun {
         if (file.times().isEmpty() || rules.isByInterval() || !byLabel.areSensorsApart()) {
             return Optional.empty();
         }
-        for (String span : ReadingOptions.USUAL_SPANS) {
+        for (String span : ReadingOptions.COMMON_SPANS) {
             long nanos = ReadingOptions.spanNanos(span).orElseThrow();
             boolean isLikely = 2 * nanos >= profile.gapNanos();
             boolean isTried = profile.readings() <= TRIED_MAX;

@@ -206,11 +206,11 @@ final class FileProfile implements ReadingsFile.Sink {
      * they have.
      */
     BigDecimal resolution() {
-        int usual = numbersByDecimals.stream()
+        int mostCommon = numbersByDecimals.stream()
                 .skip(numbersByDecimals.size() / 2)
                 .findFirst()
                 .orElse(0);
-        return BigDecimal.valueOf(1, usual);
+        return BigDecimal.valueOf(1, mostCommon);
     }
 
     /** Whether a second header shows that two files were concatenated. */

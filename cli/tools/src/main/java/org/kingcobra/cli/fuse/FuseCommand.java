@@ -167,8 +167,8 @@ public final class FuseCommand implements Callable<Integer> {
     /** The error for missing options, with values that fit the file. */
     private String missingOptions(ReadingsFile file, FileProfile profile) throws UsageException {
         int sensors = profile.sensors().size();
-        int usual = sensors > 3 ? (sensors - 1) / 3 : (sensors - 1) / 2;
-        FusionParameters parameters = parameters(profile, tau == null ? usual : tau);
+        int defaultTau = sensors > 3 ? (sensors - 1) / 3 : (sensors - 1) / 2;
+        FusionParameters parameters = parameters(profile, tau == null ? defaultTau : tau);
         DryRun trial = new DryRun(file, profile, parameters, options.rules(), roster);
         List<String> missing = new ArrayList<>();
         List<String> fitting = new ArrayList<>();

@@ -25,7 +25,7 @@ public final class ReadingOptions {
     private static final long SPAN_NANOS_MAX = TimeUnit.DAYS.toNanos(366);
 
     /** The interval lengths that the advice may propose. */
-    static final List<String> USUAL_SPANS =
+    static final List<String> COMMON_SPANS =
             List.of("1s", "5s", "10s", "30s", "1m", "5m", "10m", "15m", "30m", "1h", "3h", "6h", "12h", "1d");
 
     @Option(

@@ -57,11 +57,11 @@ final class RatingsTable {
         TIME(3, "time|timestamp|date|datetime");
 
         private final int position;
-        private final String usualNames;
+        private final String commonNames;
 
-        Role(int position, String usualNames) {
+        Role(int position, String commonNames) {
             this.position = position;
-            this.usualNames = usualNames;
+            this.commonNames = commonNames;
         }
     }
 
@@ -103,7 +103,7 @@ final class RatingsTable {
         }
         return IntStream.range(0, table.header().size())
                 .filter(column -> table.hasNames()
-                        ? table.header().get(column).toLowerCase(Locale.ROOT).matches(role.usualNames)
+                        ? table.header().get(column).toLowerCase(Locale.ROOT).matches(role.commonNames)
                         : column == role.position)
                 .boxed()
                 .findFirst();

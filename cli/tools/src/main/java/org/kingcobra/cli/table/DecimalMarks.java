@@ -45,18 +45,18 @@ public final class DecimalMarks {
     /**
      * A number that may mean two things, if the others do not settle it.
      *
-     * @param arePointsUsual whether the file is of a kind in which a lone point is always the decimal mark
+     * @param isPointAlwaysDecimal whether the file is of a kind in which a lone point is always the decimal mark
      */
-    Optional<String> doubtful(boolean arePointsUsual) {
+    Optional<String> doubtful(boolean isPointAlwaysDecimal) {
         if ((points > 0) != (commas > 0)) {
             return Optional.empty();
         }
-        return openComma.or(() -> arePointsUsual && commas == 0 ? Optional.empty() : openPoint);
+        return openComma.or(() -> isPointAlwaysDecimal && commas == 0 ? Optional.empty() : openPoint);
     }
 
     /** The mark, a point or a comma. */
-    char decide(boolean arePointsUsual) throws UsageException {
-        Optional<String> doubtful = doubtful(arePointsUsual);
+    char decide(boolean isPointAlwaysDecimal) throws UsageException {
+        Optional<String> doubtful = doubtful(isPointAlwaysDecimal);
         if (doubtful.isPresent()) {
             throw new UsageException("the decimal mark is ambiguous: " + SafeText.of(doubtful.get())
                     + " may have decimals or thousands, and the other numbers do not settle it; give "

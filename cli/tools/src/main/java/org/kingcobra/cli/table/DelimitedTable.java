@@ -166,9 +166,9 @@ final class DelimitedTable implements TableFormat {
         }
         boolean isPadded = IntStream.range(width, fields.width())
                 .allMatch(column -> fields.cells().get(column).isEmpty());
-        boolean isUsual = sample.isEmpty() || sample.get(0).cells().size() == fields.width();
+        boolean hasExpectedWidth = sample.isEmpty() || sample.get(0).cells().size() == fields.width();
         return isPadded
-                && (isUsual
+                && (hasExpectedWidth
                         || layout.separator() != ','
                         || !CUT_NUMBER.matcher(String.join(",", fields.cells())).find());
     }

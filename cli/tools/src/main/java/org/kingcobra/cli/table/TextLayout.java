@@ -80,7 +80,7 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
 
     private static TextLayout atLine(List<String> lines, char separator, int line) throws IOException, UsageException {
         if (line == 0) {
-            return new TextLayout(separator, TableHeader.numbered(usualWidth(records(lines, separator))), 0);
+            return new TextLayout(separator, TableHeader.numbered(commonWidth(records(lines, separator))), 0);
         }
         List<String> names = line < 0 || line > lines.size() ? List.of() : names(lines.get(line - 1), separator);
         if (names.isEmpty()) {
@@ -131,26 +131,26 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
     }
 
     private static long linesAlike(List<Fields> records) {
-        int width = usualWidth(records);
+        int width = commonWidth(records);
         return records.stream()
                 .filter(fields -> width > 1 && fields.width() == width)
                 .count();
     }
 
     /** The width that holds most cells, so that a short table outweighs a long preamble. A lone line counts as one cell. */
-    private static int usualWidth(List<Fields> records) {
+    private static int commonWidth(List<Fields> records) {
         Map<Integer, Long> widths = new LinkedHashMap<>();
         records.forEach(fields -> widths.merge(fields.width(), 1L, Long::sum));
-        int usual = 1;
+        int mostCommon = 1;
         long most = 0;
         for (Map.Entry<Integer, Long> width : widths.entrySet()) {
             long cells = width.getValue() > 1 ? width.getValue() * width.getKey() : 1;
             if (cells > most) {
-                usual = width.getKey();
+                mostCommon = width.getKey();
                 most = cells;
             }
         }
-        return usual;
+        return mostCommon;
     }
 
     /** Finds the header: it has text where the rows below have numbers and times. */
@@ -166,7 +166,7 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
             this.lines = lines;
             this.separator = separator;
             this.records = records;
-            width = widthBelowSummary(records).orElse(usualWidth(records));
+            width = widthBelowSummary(records).orElse(commonWidth(records));
             whole = records.stream().filter(fields -> fields.width() == width).toList();
             List<Fields> body = whole.subList(whole.size() / 2, whole.size());
             valueColumns = IntStream.range(0, width)
@@ -186,7 +186,7 @@ record TextLayout(char separator, TableHeader header, long headerLine, long line
             while (first > 0 && records.get(first - 1).width() == width) {
                 first--;
             }
-            boolean isTable = width > usualWidth(records)
+            boolean isTable = width > commonWidth(records)
                     && isNames(records.get(first).cells())
                     && !isNames(records.get(last).cells());
             return isTable ? Optional.of(width) : Optional.empty();

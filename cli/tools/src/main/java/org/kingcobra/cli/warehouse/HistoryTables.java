@@ -203,7 +203,7 @@ final class HistoryTables implements HistoryCommand.Tables {
     @Override
     public String finish(BatchExecutor state) throws IOException {
         for (Mount mount : mounts) {
-            Service service = state.servicesInForce().get(mount.name());
+            Service service = state.activeServices().get(mount.name());
             if (service != null) {
                 Map<String, Consumer<StateEntry>> writers = new HashMap<>();
                 Services.declarations(mount).stream()

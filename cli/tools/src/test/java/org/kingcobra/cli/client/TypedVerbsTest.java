@@ -147,7 +147,7 @@ class TypedVerbsTest {
     }
 
     @Test
-    void theDescriptionFollowsTheVersionInForce() {
+    void theDescriptionFollowsTheActiveVersion() {
         group.switchTo(zoo.tag(), 1);
         assertDialogue("""
                 describe zoo.Close => INVALID the group has no request or event .*

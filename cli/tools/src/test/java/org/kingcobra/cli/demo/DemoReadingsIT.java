@@ -25,7 +25,7 @@ class DemoReadingsIT {
     private Path folder;
 
     @Test
-    void aFilesReadingsArePlayedAndOnlyTheDrawnSensorIsCaught() throws IOException {
+    void aFilesReadingsArePlayedAndOnlyTheChosenSensorIsCaught() throws IOException {
         List<String> lines = lines();
         lines.remove("r3,s5,19.7"); // it measured nothing then, and so cannot be the one that is selected
         Path file = write(lines);

@@ -232,16 +232,16 @@ class HistoryCommandIT {
     @BeforeAll
     void livePast(@TempDir Path temporary) throws Exception {
         folder = temporary;
-        GroupConfig.Rules usual = GroupConfig.Rules.forHeap(256L << 20);
+        GroupConfig.Rules defaults = GroupConfig.Rules.forHeap(256L << 20);
         GroupConfig.Rules rules = new GroupConfig.Rules(
-                usual.window(),
+                defaults.window(),
                 16,
-                usual.clientsMax(),
-                usual.rememberedBytesMax(),
-                usual.pageBytes(),
-                usual.batchEnvelopesMax(),
-                usual.envelopeBytesMax(),
-                usual.storedMebibytesMax());
+                defaults.clientsMax(),
+                defaults.rememberedBytesMax(),
+                defaults.pageBytes(),
+                defaults.batchEnvelopesMax(),
+                defaults.envelopeBytesMax(),
+                defaults.storedMebibytesMax());
         config = cards("old").found(rules, SETTINGS, folder);
         start("old", BOOKS.withVersions(1, 1));
         List<GroupAuthority> parties = PARTIES.stream()

@@ -59,7 +59,7 @@ class MeritCommandTest {
     }
 
     @Test
-    void aTableWithoutNamesIsReadInTheUsualOrderAndFadesUntilTheGivenTime() throws IOException {
+    void aTableWithoutNamesIsReadInTheDefaultOrderAndFadesUntilTheGivenTime() throws IOException {
         Path file = file("1,2,8,1289241911.72836\n1,3,4,1289241941.53378\n");
         assertTrue(merit(file, "1", "--explain", "2").out().contains("Trust is 8.000"));
         assertTrue(

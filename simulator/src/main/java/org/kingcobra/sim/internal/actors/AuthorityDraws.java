@@ -24,7 +24,7 @@ import org.kingcobra.sim.random.RandomStream;
 
 /** Draws the commands of the authority, with every verb. Most fit the group, and the others have one flaw. */
 final class AuthorityDraws {
-    private static final int VOTERS_USUAL_MAX = 7;
+    private static final int VOTERS_TYPICAL_MAX = 7;
 
     private final RandomStream random;
     private final Pieces pieces;
@@ -120,7 +120,7 @@ final class AuthorityDraws {
             return ReconfigureProto.Kind.KIND_UNSPECIFIED;
         } else if (onceIn(3)) {
             return onceIn(3) ? ReconfigureProto.Kind.MOVE : ReconfigureProto.Kind.ADD_SUCCESSOR;
-        } else if (members > 2 + random.below(VOTERS_USUAL_MAX + 3)) {
+        } else if (members > 2 + random.below(VOTERS_TYPICAL_MAX + 3)) {
             return ReconfigureProto.Kind.REMOVE;
         }
         return onceIn(2) ? ReconfigureProto.Kind.ADD : ReconfigureProto.Kind.ADD_STANDBY;
@@ -150,7 +150,7 @@ final class AuthorityDraws {
         ServiceStatus service = random.pick(group.services());
         return UpgradeProto.newBuilder()
                 .setTag(service.tag() + (onceIn(12) ? 1 : 0))
-                .setVersion(service.versionInForce() + random.pick(List.of(-1, 0, 1, 1, 1, 2)))
+                .setVersion(service.activeVersion() + random.pick(List.of(-1, 0, 1, 1, 1, 2)))
                 .build();
     }
 

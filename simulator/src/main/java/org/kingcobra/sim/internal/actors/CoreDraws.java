@@ -142,12 +142,12 @@ public final class CoreDraws {
      */
     public AnnouncementProto announcement(BatchExecutor group, int ahead) {
         AnnouncementProto.Builder release = AnnouncementProto.newBuilder();
-        List<ServiceStatus> inForce = group.services();
+        List<ServiceStatus> active = group.services();
         List<ServiceProto> own =
                 CoreModel.parse(group.announcement()).getAnnounce().getServicesList();
         for (int i = 0; i < own.size(); i++) {
             ServiceProto code = own.get(i);
-            int current = inForce.get(i).versionInForce();
+            int current = active.get(i).activeVersion();
             int wanted = Math.max(0, current + ahead + (onceIn(4) ? random.below(3) - 1 : 0));
             int newest = Math.min(wanted, code.getNewestVersion());
             int oldest = Math.max(code.getOldestVersion(), onceIn(6) ? newest : Math.min(current, newest));

@@ -100,9 +100,9 @@ final class BehaviourContext {
         ReplicaSet some = ReplicaSet.NONE;
         for (int first = 0; first < replicas(); first += REPLICAS_PER_DRAW) {
             int count = Math.min(REPLICAS_PER_DRAW, replicas() - first);
-            int drawn = 1 + random.below((1 << count) - 1);
+            int generated = 1 + random.below((1 << count) - 1);
             for (int i = 0; i < count; i++) {
-                some = (drawn >> i & 1) == 1 ? some.with(first + i) : some;
+                some = (generated >> i & 1) == 1 ? some.with(first + i) : some;
             }
         }
         some = some.without(replicaId());

@@ -32,7 +32,7 @@ final class ForgedLinks implements Misbehaviour {
         ITSELF,
         ALL_VOTERS,
         /** Itself, and replica ids that the group does not have. */
-        STRANGERS
+        OUTSIDERS
     }
 
     private final BehaviourContext context;
@@ -83,7 +83,7 @@ final class ForgedLinks implements Misbehaviour {
         }
         if (signers == Signers.ALL_VOTERS) {
             newest.voters().forEach(voter -> signatures.put(voter, own));
-        } else if (signers == Signers.STRANGERS) {
+        } else if (signers == Signers.OUTSIDERS) {
             newest.voters().forEach(voter -> signatures.put(newest.members().lastKey() + 1 + voter, own));
         }
         return chain().trusting(List.of(new ChainLink(next, signatures))).linksAfter(0);

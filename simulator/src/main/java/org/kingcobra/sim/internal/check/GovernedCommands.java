@@ -19,8 +19,8 @@ public final class GovernedCommands {
             return Optional.empty();
         }
         AuthorityCommandProto approval = CoreModel.parse(operation.payload()).getAuthority();
-        boolean hasLapsed = approval.getProposal() != 0 && reply.is(CoreStatus.PROPOSAL_REFUSED);
-        return approval.hasRequest() && !hasLapsed && !reply.is(CoreStatus.APPROVAL_RECORDED)
+        boolean hasExpired = approval.getProposal() != 0 && reply.is(CoreStatus.PROPOSAL_REFUSED);
+        return approval.hasRequest() && !hasExpired && !reply.is(CoreStatus.APPROVAL_RECORDED)
                 ? Optional.of(new RequestedOperation(NamedRequest.TAG, approval.getRequest()))
                 : Optional.empty();
     }

@@ -372,7 +372,7 @@ final class CoreActors {
 
     private void sign(Identity sender, long instance, long first, long floor, List<RequestedOperation> operations) {
         nextNumbers.merge(new ClientInstance(sender.id(), instance), first + operations.size(), Math::max);
-        long errorMicros = onceIn(40) ? random.below(3) - 1 - random.below(2) * Limits.ENVELOPE_LIFE_MICROS : 0;
+        long errorMicros = onceIn(40) ? random.below(3) - 1 - random.below(2) * Limits.ENVELOPE_LIFETIME_MICROS : 0;
         ByteString bytes = new EnvelopeSigner(group.genesis.groupId(), sender, instance)
                 .at(executor.agreedTimeMicros() + errorMicros)
                 .sign(first, floor, operations);

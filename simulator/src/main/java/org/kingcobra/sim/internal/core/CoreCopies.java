@@ -110,6 +110,6 @@ final class CoreCopies {
     }
 
     private static List<Integer> versionsOf(BatchExecutor executor) {
-        return executor.services().stream().map(ServiceStatus::versionInForce).toList();
+        return executor.services().stream().map(ServiceStatus::activeVersion).toList();
     }
 }

@@ -160,11 +160,11 @@ final class ByzantineClient {
         boolean isOwnKey = random().below(2) == 0;
         for (int copy = 0; copy < COPIES / 2; copy++) {
 
-            Identity stranger =
+            Identity outsider =
                     isOwnKey ? role.identity() : group.identities().keys().identity("stranger");
             instance = random().nextLong();
-            long number = group.freshOperation(stranger.id()) + random().below(GAP_MAX);
-            sendToAll(signed(stranger, number, number, operations));
+            long number = group.freshOperation(outsider.id()) + random().below(GAP_MAX);
+            sendToAll(signed(outsider, number, number, operations));
         }
         sendToAll(random().pick(old));
     }
@@ -201,7 +201,7 @@ final class ByzantineClient {
                     new ClientInstance(who.id(), instance),
                     first,
                     floor,
-                    LongMath.saturatedAdd(group.agreedTimeMicros(), Limits.ENVELOPE_LIFE_MICROS),
+                    LongMath.saturatedAdd(group.agreedTimeMicros(), Limits.ENVELOPE_LIFETIME_MICROS),
                     operations);
             group.publish(new Signed(group.nowMicros(), role.node(), envelope, false));
         }

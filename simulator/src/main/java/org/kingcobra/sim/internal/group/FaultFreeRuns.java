@@ -57,20 +57,21 @@ public final class FaultFreeRuns {
     }
 
     /** The scenario without the faults of replicas and links, with the timeouts of production, and with eager clients. */
-    public static Scenario of(Scenario drawn) {
-        List<Fault> faults = new ArrayList<>(drawn.plan().faults());
+    public static Scenario of(Scenario generated) {
+        List<Fault> faults = new ArrayList<>(generated.plan().faults());
         faults.removeIf(fault -> !(fault instanceof Fault.ClientFault));
         faults.add(0, new Fault.Links(TimeSpan.ever(), LinkPolicy.RELIABLE));
         long timeout = LEADER_TIMEOUT_MICROS;
-        OrderSettings settings = drawn.settings()
+        OrderSettings settings = generated
+                .settings()
                 .withTimersMicros(timeout, timeout / 2, 5 * timeout)
-                .withTermMicros(Math.max(2 * timeout, drawn.settings().termMicros()));
-        ClientLoad load = drawn.load();
-        Deployment deployment = drawn.deployment();
+                .withTermMicros(Math.max(2 * timeout, generated.settings().termMicros()));
+        ClientLoad load = generated.load();
+        Deployment deployment = generated.deployment();
         return Scenario.builder()
-                .replicas(drawn.replicas())
-                .seed(drawn.seed())
-                .workload(drawn.workload())
+                .replicas(generated.replicas())
+                .seed(generated.seed())
+                .workload(generated.workload())
                 .settings(settings)
                 .load(new ClientLoad(
                         load.clients(),
@@ -78,7 +79,7 @@ public final class FaultFreeRuns {
                         load.operationsPerEnvelope(),
                         timeout / ENVELOPES_PER_TIMEOUT,
                         load.instances()))
-                .healAtMicros(drawn.healAtMicros())
+                .healAtMicros(generated.healAtMicros())
                 .plan(new FaultPlan(faults))
                 .deployment(Deployment.PLAIN
                         .with(deployment.durability())

@@ -62,7 +62,7 @@ final class SimGroup {
     private final Optional<GroupBoots> boots;
     private final List<SimReplica> replicas = new ArrayList<>();
     private final List<SimClock> clocks = new ArrayList<>();
-    private final List<RandomStream> chances = new ArrayList<>();
+    private final List<RandomStream> replicaRandoms = new ArrayList<>();
     private final List<EchoLog> echoes = new ArrayList<>();
     private final List<SimDisk> disks = new ArrayList<>();
     private final SimClients clients = new SimClients();
@@ -104,7 +104,7 @@ final class SimGroup {
         echoes.add(new EchoLog());
         disks.add(boots.isPresent() ? new SimDisk(queue, random("disk " + replicaId)) : newDisk("disk " + replicaId));
         replicas.add(new SimReplica(this, replicaId, disks.get(replicaId)));
-        chances.add(RandomStream.named(seed, "replica " + replicaId));
+        replicaRandoms.add(RandomStream.named(seed, "replica " + replicaId));
         network.attach((from, message) -> replicas.get(replicaId).offer(() -> receive(from, replicaId, message)));
     }
 
@@ -267,8 +267,8 @@ final class SimGroup {
     }
 
     /** A random number for a replica that starts. */
-    long chance(int replicaId) {
-        return chances.get(replicaId).nextLong();
+    long randomLong(int replicaId) {
+        return replicaRandoms.get(replicaId).nextLong();
     }
 
     Deployment deployment() {

@@ -178,9 +178,9 @@ final class SimReplica {
         costs = new CostModel(loop::charge);
         ReplicaConfig config = config();
         LogSettings log = new LogSettings(
-                logOwner(), group.chance(replicaId), RunContext.SEGMENT_BYTES, format.start(), RunContext.RING);
+                logOwner(), group.randomLong(replicaId), RunContext.SEGMENT_BYTES, format.start(), RunContext.RING);
         Digest nonce =
-                Digest.hasher().add(replicaId).add(group.chance(replicaId)).digest();
+                Digest.hasher().add(replicaId).add(group.randomLong(replicaId)).digest();
         Durability durability = group.deployment().durability();
         Optional<Boot> start = distrust.isPresent()
                 ? Boot.amnesiac(disk, log, durability, config, new Boot.Amnesia(nonce, distrust.get()))

@@ -127,7 +127,7 @@ final class SimUpgrade implements Observer, OperatorScript {
 
     private boolean isComplete(BatchExecutor executor) {
         return executor.services().stream()
-                        .filter(service -> service.versionInForce() == service.newestVersion())
+                        .filter(service -> service.activeVersion() == service.newestVersion())
                         .count()
                 == group.session().mounts().size();
     }
@@ -238,7 +238,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         BatchExecutor executor = group.replica(replicaId).executor().orElseThrow();
         for (ServiceStatus service : executor.switched()) {
             if (first.stream()
-                    .noneMatch(old -> old.tag() == service.tag() && old.newestVersion() >= service.versionInForce())) {
+                    .noneMatch(old -> old.tag() == service.tag() && old.newestVersion() >= service.activeVersion())) {
                 hasSwitched = true;
                 judge(replicaId, event.sequence(), executor.configuration(), service);
             }
@@ -259,7 +259,7 @@ final class SimUpgrade implements Observer, OperatorScript {
                     group.nowMicros(),
                     replicaId,
                     sequence,
-                    service.name() + " switches to version " + service.versionInForce() + " although " + able
+                    service.name() + " switches to version " + service.activeVersion() + " although " + able
                             + " voters can have announced it, and " + needed + " must"));
         }
     }

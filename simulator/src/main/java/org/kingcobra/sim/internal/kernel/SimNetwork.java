@@ -187,7 +187,7 @@ public final class SimNetwork<M> {
     /** Sends, past the tap of the sender. */
     public void transmit(int from, int to, M message) {
         wire.passes(from, to, message);
-        if (!reachability.reaches(from, to) || drawsChance(policy.lossPpm())) {
+        if (!reachability.reaches(from, to) || happensWithProbability(policy.lossPpm())) {
             lost++;
             return;
         }
@@ -197,7 +197,7 @@ public final class SimNetwork<M> {
             return;
         }
         deliver(from, to, message);
-        if (drawsChance(policy.duplicationPpm())) {
+        if (happensWithProbability(policy.duplicationPpm())) {
             duplicated++;
             deliver(from, to, message);
         }
@@ -210,7 +210,7 @@ public final class SimNetwork<M> {
     private void deliver(int from, int to, M message) {
         long delayMicros = policy.delayLeastMicros() + random.exponential(policy.delayMeanMicros());
         Trip trip = new Trip(from, to, departureMicros.applyAsLong(from), delayMicros);
-        if (drawsChance(policy.corruptionPpm())) {
+        if (happensWithProbability(policy.corruptionPpm())) {
             corrupted++;
             damaged.add(new Link(from, to));
             corruption.corrupt(message, random).ifPresent(changed -> {
@@ -231,7 +231,7 @@ public final class SimNetwork<M> {
         receivers.get(to).receive(from, message);
     }
 
-    private boolean drawsChance(int ppm) {
+    private boolean happensWithProbability(int ppm) {
         return ppm > 0 && random.below(LinkPolicy.MILLION) < ppm;
     }
 }

@@ -159,7 +159,7 @@ final class ModelAuthority {
         ClientId key = step.sender();
         AuthorityCommandProto command = sent.toBuilder().clearProposal().build();
         long number = members.newest().number();
-        require(holdsAuthority(key), CoreRefusal.APPROVAL_OF_A_STRANGER);
+        require(holdsAuthority(key), CoreRefusal.APPROVAL_WITHOUT_AUTHORITY);
         require(command.getConfiguration() == number, CoreRefusal.APPROVAL_FOR_ANOTHER_CONFIGURATION);
         if (editsOwn(key, command, step.sequence())) {
             return true;

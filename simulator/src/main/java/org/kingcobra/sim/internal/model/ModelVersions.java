@@ -65,7 +65,7 @@ final class ModelVersions {
     private final ModelMembers members;
     private final Map<ClientId, List<ServiceProto>> announcements = new TreeMap<>();
     private final Set<ClientId> announcers = new TreeSet<>();
-    private final Map<Integer, Version> inForce = new TreeMap<>();
+    private final Map<Integer, Version> active = new TreeMap<>();
     private final Map<Integer, Long> since = new TreeMap<>();
     /** The versions with which the present batch began. */
     private final Map<Integer, Version> running = new TreeMap<>();
@@ -138,14 +138,14 @@ final class ModelVersions {
     /** A later version of a service keeps its name, its configuration and its collections. */
     private Version successor(ServiceProto announced, int number) {
         Version wanted = Version.of(announced, number);
-        Version old = inForce.get(wanted.tag);
+        Version old = active.get(wanted.tag);
         return old == null
                 ? wanted
                 : new Version(old.tag, old.name, old.configuration, number, old.collections, wanted.schema);
     }
 
     Runnable order(UpgradeProto upgrade, long sequence) {
-        int current = numberOf(inForce.get(upgrade.getTag()));
+        int current = numberOf(active.get(upgrade.getTag()));
         require(upgrade.getVersion() >= Math.max(1, current), CoreRefusal.VERSION_GOES_BACK);
         if (upgrade.getVersion() == current) {
             return () -> {};
@@ -168,7 +168,7 @@ final class ModelVersions {
         long exact = runners.stream()
                 .filter(runner -> runner.getNewestVersion() == version.number)
                 .count();
-        inForce.put(version.tag, exact > ModelMembers.faultsOf(next) ? version.with(shared) : version);
+        active.put(version.tag, exact > ModelMembers.faultsOf(next) ? version.with(shared) : version);
         since.put(version.tag, sequence + 1);
     }
 
@@ -186,7 +186,7 @@ final class ModelVersions {
                         .forEach(service -> switchIfAllRun(service, sequence));
             }
         }
-        running.putAll(inForce);
+        running.putAll(active);
     }
 
     /** A quorum must announce the same tags. Each service begins in the newest version that a quorum of those can run. */
@@ -252,7 +252,7 @@ final class ModelVersions {
                 .min()
                 .orElseThrow();
         Version version = successor(service, number);
-        if (number > numberOf(inForce.get(version.tag))
+        if (number > numberOf(active.get(version.tag))
                 && deciding(sequence)
                         .allMatch(each ->
                                 runners(each, version).size() == each.voters().size())) {

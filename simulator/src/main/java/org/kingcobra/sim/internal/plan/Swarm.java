@@ -113,8 +113,9 @@ public record Swarm(
 
     /** Mostly that of production. Some runs have one that slow links exceed, and some leave all to the leader timeout. */
     public long pingTimeoutMicros(RandomStream random) {
-        long usual = settings.pingTimeoutMicros();
-        return random.pick(List.of(settings.leaderTimeoutMicros(), usual / 4, usual, usual, usual));
+        long defaultMicros = settings.pingTimeoutMicros();
+        return random.pick(List.of(
+                settings.leaderTimeoutMicros(), defaultMicros / 4, defaultMicros, defaultMicros, defaultMicros));
     }
 
     /** Half of the runs have the shortest term, which is the leader timeout. */

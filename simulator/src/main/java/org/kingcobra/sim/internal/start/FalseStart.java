@@ -143,7 +143,7 @@ final class FalseStart {
         if (site.isByzantine(replicaId) && (known.isEmpty() || random.below(2) == 0)) {
             ByteString token =
                     BootToken.sign(nonce(), genesis, site.settings(replicaId).identity());
-            foundings.drawn(replicaId, token);
+            foundings.recordToken(replicaId, token);
             return token;
         }
         return known.isEmpty() ? falseToken(replicaId) : random.pick(known);

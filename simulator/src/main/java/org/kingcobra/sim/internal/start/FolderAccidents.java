@@ -56,7 +56,7 @@ public final class FolderAccidents implements BootSite {
         RECONFIGURED
     }
 
-    private static final List<Accident> DRAWN = Streams.concat(
+    private static final List<Accident> RANDOM_ACCIDENTS = Streams.concat(
                     List.of(Accident.values()).stream(),
                     List.of(
                             Accident.ONE_FOLDER_LOST,
@@ -137,7 +137,7 @@ public final class FolderAccidents implements BootSite {
         for (int count = 0; count < ACCIDENTS && accidents.breach.isEmpty(); count++) {
             last = last == Accident.ALL_VOLUMES_MISSING && random.below(3) > 0
                     ? Accident.VOLUMES_BACK
-                    : random.pick(DRAWN);
+                    : random.pick(RANDOM_ACCIDENTS);
             accidents.happen(last);
             accidents.startAll();
         }

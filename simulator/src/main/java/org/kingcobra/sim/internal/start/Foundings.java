@@ -55,7 +55,7 @@ final class Foundings {
     }
 
     /** A replica has signed this token for this group. Returns whether the token is new. */
-    boolean drawn(int replicaId, ByteString token) {
+    boolean recordToken(int replicaId, ByteString token) {
         return owners.put(token, replicaId) == null;
     }
 

@@ -91,7 +91,7 @@ final class StartCheck {
             boolean mayBeFirst = !found.isDamaged()
                     && found.loggedHistoryId().isEmpty()
                     && foundings.voters().isVoter(id);
-            expect(foundings.drawn(id, record.getToken()), "its new record has an old token");
+            expect(foundings.recordToken(id, record.getToken()), "its new record has an old token");
             expect(
                     record.getVerdict() == (mayBeFirst ? Verdict.PENDING : Verdict.LATER),
                     "its new record has the wrong verdict " + record.getVerdict());

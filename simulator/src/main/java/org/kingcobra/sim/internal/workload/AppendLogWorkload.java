@@ -24,7 +24,7 @@ public final class AppendLogWorkload extends SingleServiceWorkload {
     private static final int LINE_BYTES_MAX = 200;
 
     public AppendLogWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private AppendLogWorkload(Size size) {

@@ -20,7 +20,7 @@ public final class BulkWorkload extends SingleServiceWorkload {
     private static final int OPERATIONS_MAX = 4;
 
     public BulkWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private BulkWorkload(Size size) {

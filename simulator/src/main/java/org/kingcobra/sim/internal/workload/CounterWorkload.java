@@ -24,7 +24,7 @@ public final class CounterWorkload extends SingleServiceWorkload {
     private static final int ONE_IN_REFUSED = 8;
 
     public CounterWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private CounterWorkload(Size size) {

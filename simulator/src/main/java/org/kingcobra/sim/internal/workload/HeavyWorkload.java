@@ -35,7 +35,7 @@ public final class HeavyWorkload extends SingleServiceWorkload {
     private static final int HEADER_BYTES = 12;
 
     public HeavyWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private HeavyWorkload(Size size) {

@@ -38,7 +38,7 @@ public final class MapWorkload extends SingleServiceWorkload {
     private static final int KEYS = 200;
 
     public MapWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private MapWorkload(Size size) {

@@ -30,7 +30,7 @@ import org.kingcobra.sim.workload.Workload;
 public final class RegisterWorkload extends SingleServiceWorkload {
 
     public RegisterWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private RegisterWorkload(Size size) {

@@ -43,7 +43,7 @@ public final class UpgradeWorkload implements Workload {
     private final Size size;
 
     public UpgradeWorkload() {
-        this(Size.USUAL);
+        this(Size.DEFAULT);
     }
 
     private UpgradeWorkload(Size size) {
@@ -165,7 +165,7 @@ public final class UpgradeWorkload implements Workload {
             return List.of(event -> {
                 if (event instanceof Executed executed) {
                     for (ServiceStatus service : executed.executor().services()) {
-                        versionsOf(service.tag()).putIfAbsent(service.sinceSequence(), service.versionInForce());
+                        versionsOf(service.tag()).putIfAbsent(service.sinceSequence(), service.activeVersion());
                     }
                 }
             });

@@ -170,7 +170,7 @@ class BrokenServiceTest {
                 scenario,
                 new StateMachineWorkload(
                         "broken",
-                        Size.USUAL,
+                        Size.DEFAULT,
                         () -> factory.create(instances),
                         (client, number, random) -> ByteString.copyFromUtf8("add")),
                 watcher);

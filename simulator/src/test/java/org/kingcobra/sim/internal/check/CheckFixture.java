@@ -159,7 +159,7 @@ final class CheckFixture {
                 ClientInstance.sole(client.id()),
                 first,
                 first,
-                Limits.ENVELOPE_LIFE_MICROS,
+                Limits.ENVELOPE_LIFETIME_MICROS,
                 operations(count));
         checks.on(new Signed(nowMicros, 4, envelope, true));
         return bytes;

@@ -126,12 +126,12 @@ class ForkAuditTest {
         Path all = Files.createDirectory(folder.resolve("seed-" + seed));
         ForkAudit audit =
                 ForkAudit.of(folders(all, run), identities.membership().chain(), identities.keys());
-        OfflineVerifier stranger = new OfflineVerifier(identities.genesis(), identities.keys());
+        OfflineVerifier thirdParty = new OfflineVerifier(identities.genesis(), identities.keys());
         for (ForkAudit.FaultyVoter named : audit.faulty()) {
             assertTrue(run.faulty.contains(named.fault().replica()), () -> replay(seed, audit));
             assertEquals(
                     Optional.of(identities.replica(named.fault().replica()).id()),
-                    stranger.convicted(named.fault().evidence()),
+                    thirdParty.convicted(named.fault().evidence()),
                     () -> replay(seed, audit));
         }
         MoreFiles.deleteRecursively(all, RecursiveDeleteOption.ALLOW_INSECURE);

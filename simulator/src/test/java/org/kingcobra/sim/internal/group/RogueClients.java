@@ -80,7 +80,7 @@ public final class RogueClients {
                 ClientInstance.sole(signer.id()),
                 operation,
                 floor,
-                Limits.ENVELOPE_LIFE_MICROS,
+                Limits.ENVELOPE_LIFETIME_MICROS,
                 operations);
         group.publish(new Signed(group.nowMicros(), group.replicaCount(), envelope, false));
         return bytes;

@@ -22,7 +22,7 @@ class StartsTest {
     private static final int GROUPS_MAX = 400;
 
     @Test
-    void drawnAccidentsBreakNoRuleOfTheStart() {
+    void randomAccidentsBreakNoRuleOfTheStart() {
         Set<Mark> reached = EnumSet.noneOf(Mark.class);
         for (long seed = 0; seed < GROUPS_LEAST || (seed < GROUPS_MAX && reached.size() < 3); seed++) {
             assertEquals(

@@ -128,7 +128,7 @@ class TimelineTest {
     private static SimReport run(Scenario scenario, Supplier<StateMachine> machine, Timeline timeline) {
         return Simulation.run(
                 scenario,
-                new StateMachineWorkload("test", Size.USUAL, machine, (client, number, random) -> ByteString.EMPTY),
+                new StateMachineWorkload("test", Size.DEFAULT, machine, (client, number, random) -> ByteString.EMPTY),
                 timeline);
     }
 

@@ -29,7 +29,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
 
     /** Searches the schedules that {@code sim run} draws, which know nothing of the bug. */
     Outcome find(PlantedBug bug) throws UsageException {
-        return search(bug, drawn(bug, workload)::scenario);
+        return search(bug, generated(bug, workload)::scenario);
     }
 
     /**
@@ -37,16 +37,16 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
      * and random schedules of its workload. A change of timing seldom spoils the faults that a bug needs.
      */
     Outcome renew(PlantedBug bug, Scenario stored) throws UsageException {
-        Schedules drawn = drawn(bug, workload.or(() -> Optional.of(stored.workload())));
+        Schedules generated = generated(bug, workload.or(() -> Optional.of(stored.workload())));
         return search(bug, number -> {
             if (number == 0) {
                 return stored;
             }
-            return number % 2 == 1 ? stored.withSeed(Schedules.seed(seed, number)) : drawn.scenario(number / 2 - 1);
+            return number % 2 == 1 ? stored.withSeed(Schedules.seed(seed, number)) : generated.scenario(number / 2 - 1);
         });
     }
 
-    private Schedules drawn(PlantedBug bug, Optional<String> onlyWorkload) {
+    private Schedules generated(PlantedBug bug, Optional<String> onlyWorkload) {
         int spareReplicas = bug.needsReconfiguration() ? ScheduleOptions.SPARE_REPLICAS : 0;
         return new Schedules(seed, bug.replicas(), EnumSet.allOf(FaultKind.class), onlyWorkload, spareReplicas, 0, "");
     }

@@ -89,14 +89,17 @@ record Schedules(
     private Scenario scenarioOf(long own) {
         int all = replicas + spareReplicas + standbys;
         String name = workload.orElseGet(() -> Workloads.draw(RandomStream.named(own, "workload")));
-        Scenario drawn = geography.isEmpty()
+        Scenario generated = geography.isEmpty()
                 ? Simulation.generate(own, all, name)
                 : Simulation.generate(own, all, Workloads.named(name), Geography.of(geography, own, all));
-        List<Fault> wanted = drawn.plan().faults().stream()
+        List<Fault> wanted = generated.plan().faults().stream()
                 .filter(fault -> kinds.contains(fault.kind()))
                 .toList();
         return Simulation.reconfiguring(
-                drawn.with(new FaultPlan(wanted)).with(drawn.deployment().withStandbys(standbys)), spareReplicas);
+                generated
+                        .with(new FaultPlan(wanted))
+                        .with(generated.deployment().withStandbys(standbys)),
+                spareReplicas);
     }
 
     @SuppressWarnings("IllegalCatch") // any failure is reported with its schedule

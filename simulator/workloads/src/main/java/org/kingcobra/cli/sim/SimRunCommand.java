@@ -69,7 +69,7 @@ final class SimRunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws UsageException {
-        Schedules drawn = options.schedules();
+        Schedules generated = options.schedules();
         int threads = options.threads();
         if (hashes && schedules == null) {
             throw new UsageException("--hashes needs a fixed number of schedules: add --schedules");
@@ -87,7 +87,7 @@ final class SimRunCommand implements Callable<Integer> {
         long end = endNanos(start);
         ScheduleWorkers.run(threads, offset -> offset < count && System.nanoTime() - end < 0, offset -> {
             long number = first + offset;
-            SimReport report = runWatched(drawn, number);
+            SimReport report = runWatched(generated, number);
             statistics.add(number, report);
             if (hashes) {
                 synchronized (traces) {
@@ -105,18 +105,18 @@ final class SimRunCommand implements Callable<Integer> {
     }
 
     /** A bug may crash the run or loop for ever, and the summary then never comes. So each suspect schedule is named at once. */
-    private SimReport runWatched(Schedules drawn, long number) {
+    private SimReport runWatched(Schedules generated, long number) {
         PrintWriter err = spec.commandLine().getErr();
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         var unused = ended.completeOnTimeout(false, OVERDUE_SECONDS, TimeUnit.SECONDS)
                 .thenAccept(isInTime -> {
                     if (!isInTime) {
                         err.println("kingcobra: schedule " + number + " has run for " + OVERDUE_SECONDS
-                                + " s. If it never ends, replay " + drawn.scenario(number));
+                                + " s. If it never ends, replay " + generated.scenario(number));
                     }
                 });
         try {
-            SimReport report = drawn.run(number);
+            SimReport report = generated.run(number);
             if (!report.isClean()) {
                 err.println("kingcobra: schedule " + number + " violates "
                         + report.violations().get(0).invariant() + ": replay " + report.scenario());

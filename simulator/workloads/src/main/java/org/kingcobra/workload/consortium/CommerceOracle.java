@@ -366,7 +366,7 @@ final class CommerceOracle {
                     supply.providers().stream().sorted().toList());
         }
         Breach.unless(
-                Services.entries(requireNonNull(venue.state().servicesInForce().get(Court.NAME)))
+                Services.entries(requireNonNull(venue.state().activeServices().get(Court.NAME)))
                         .noneMatch(entry -> entry.collection().startsWith("warranties")
                                 && entry.value().equals(0L)),
                 BOUNDED_RESOURCES,
@@ -374,7 +374,7 @@ final class CommerceOracle {
         Breach.unless(
                 market.sales.values().stream().anyMatch(sale -> sale.stage() == ModelSales.SaleStage.DISPUTED)
                         || Services.entries(requireNonNull(
-                                        venue.state().servicesInForce().get(Court.NAME)))
+                                        venue.state().activeServices().get(Court.NAME)))
                                 .noneMatch(entry -> entry.collection().equals("fees")),
                 BOUNDED_RESOURCES,
                 "the court keeps the fees of a closed case");

@@ -233,7 +233,7 @@ final class ConsortiumOracle {
 
     /** Compares the drafts and timers that a tool lists from a state with the newest batch. */
     void checkListing(BatchExecutor state) {
-        Service service = requireNonNull(state.servicesInForce().get(Factoring.NAME));
+        Service service = requireNonNull(state.activeServices().get(Factoring.NAME));
         ModelBook drafts = model.book(Book.DRAFTS);
         List<StateEntry> expected = drafts.ids().stream()
                 .map(id -> new StateEntry(
@@ -446,11 +446,11 @@ final class ConsortiumOracle {
         }
 
         private void judgeState() {
-            version = reference.services().get(0).versionInForce();
+            version = reference.services().get(0).activeVersion();
             if (version > 0) {
                 checkCharge(Factoring.NAME, model.storage.totalBytes());
                 checkCharge(Factoring.NAME + "/events", model.events.retainedBytes());
-                long dueMicros = requireNonNull(reference.servicesInForce().get(Factoring.NAME))
+                long dueMicros = requireNonNull(reference.activeServices().get(Factoring.NAME))
                         .nextDueMicros();
                 Breach.unless(
                         dueMicros == model.nextDueMicros(version) && reference.nextDueMicros() <= dueMicros,

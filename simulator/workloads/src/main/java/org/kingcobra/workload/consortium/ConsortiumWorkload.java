@@ -22,7 +22,7 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * Runs a {@link ConsortiumLife}. Its group has real signatures, and seven parties if the scenario has at least seven
+ * Runs a {@link ConsortiumRun}. Its group has real signatures, and seven parties if the scenario has at least seven
  * replicas. Otherwise it has four, or seven in one run of six. Histories and backups are real files in a
  * temporary folder, because the shipped readers take paths.
  */
@@ -76,40 +76,40 @@ public final class ConsortiumWorkload implements StandaloneWorkload {
                         || RandomStream.named(scenario.seed(), "parties").below(6) == 0
                 ? 7
                 : 4;
-        try (ConsortiumLife life =
-                new ConsortiumLife(scenario.seed(), parties, scenario.load().operationsPerClient(), folder, marks)) {
-            List<Violation> violations = firstBreach(life).stream()
+        try (ConsortiumRun consortium =
+                new ConsortiumRun(scenario.seed(), parties, scenario.load().operationsPerClient(), folder, marks)) {
+            List<Violation> violations = firstBreach(consortium).stream()
                     .map(breach -> new Violation(
                             breach.invariant,
-                            life.nowMicros(),
+                            consortium.nowMicros(),
                             Violation.NOWHERE,
-                            life.oracle.reference().sequence(),
+                            consortium.oracle.reference().sequence(),
                             String.valueOf(breach.getMessage()),
-                            life.story))
+                            consortium.story))
                     .toList();
             return new SimReport(
                     scenario,
                     violations,
-                    life.oracle.reference().chainHead(),
+                    consortium.oracle.reference().chainHead(),
                     marks,
                     new TreeMap<>(),
                     new TreeMap<>(),
-                    life.nowMicros(),
-                    life.oracle.answers());
+                    consortium.nowMicros(),
+                    consortium.oracle.answers());
         }
     }
 
     @SuppressWarnings("IllegalCatch") // A bug in the library may throw anything.
-    private static Optional<Breach> firstBreach(ConsortiumLife life) throws InterruptedException {
+    private static Optional<Breach> firstBreach(ConsortiumRun consortium) throws InterruptedException {
         try {
-            life.live();
+            consortium.live();
             return Optional.empty();
         } catch (Breach breach) {
             return Optional.of(breach);
         } catch (IOException | MalformedStateException e) {
             return Optional.of(new Breach(TRUE_RECORDS, "a true history or backup cannot be written or read: " + e));
         } catch (RuntimeException | Invariants.BrokenInvariantError e) {
-            Stream.of(e.getStackTrace()).limit(8).forEach(frame -> life.story.add("  at " + frame));
+            Stream.of(e.getStackTrace()).limit(8).forEach(frame -> consortium.story.add("  at " + frame));
             return Optional.of(new Breach(NO_LIBRARY_BUG, "library bug: " + e));
         }
     }

@@ -303,7 +303,7 @@ final class FactoringModel {
             reminder.end(call.nowMicros());
             return Reply.DONE;
         });
-        desks.lapse(reading);
+        desks.expire(reading);
         delays.forgetOld(reading.nowMicros());
         for (ModelBook book : books.values()) {
             if (!book.backfill(reading.version())) {

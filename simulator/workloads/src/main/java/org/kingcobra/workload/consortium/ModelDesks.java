@@ -56,7 +56,7 @@ final class ModelDesks {
                     .filter(each -> each.usedMicros() <= call.nowMicros() - TERMS.graceMicros())
                     .min(Comparator.comparingLong(each -> -each.openedMicros()))
                     .orElseThrow(() -> new RefusedException(Reason.NO_FREE_DESK));
-            end(newestUnused, /* hasLapsed= */ false, call);
+            end(newestUnused, /* hasExpired= */ false, call);
         }
     }
 
@@ -67,9 +67,9 @@ final class ModelDesks {
         return old;
     }
 
-    private void end(Lease lease, boolean hasLapsed, ModelCall call) {
-        var removed =
-                new LeasedMap.Removed<>(lease.number(), vacate(lease.number()).orElseThrow(), lease.owner(), hasLapsed);
+    private void end(Lease lease, boolean hasExpired, ModelCall call) {
+        var removed = new LeasedMap.Removed<>(
+                lease.number(), vacate(lease.number()).orElseThrow(), lease.owner(), hasExpired);
         events.publish("", new Bulletin(removed + " by " + call.client()), call);
     }
 
@@ -80,7 +80,7 @@ final class ModelDesks {
                 .orElse(Long.MAX_VALUE);
     }
 
-    void lapse(ModelCall reading) {
+    void expire(ModelCall reading) {
         while (nextDueMicros() <= reading.nowMicros()) {
             Lease oldest = Collections.min(leases.values(), Comparator.comparingLong(Lease::usedMicros));
             if (nextDueMicros() + delays.correctionMicros(oldest.usedMicros()) > reading.nowMicros()) {
@@ -88,7 +88,7 @@ final class ModelDesks {
             } else if (oldest.number() == Factoring.FRONT_DESK) {
                 occupy(oldest.number(), oldest.desk(), reading);
             } else {
-                end(oldest, /* hasLapsed= */ true, reading.as(Requester.of(oldest.owner(), Optional.empty())));
+                end(oldest, /* hasExpired= */ true, reading.as(Requester.of(oldest.owner(), Optional.empty())));
             }
         }
     }

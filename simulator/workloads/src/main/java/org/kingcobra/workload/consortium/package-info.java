@@ -5,7 +5,7 @@
  * <p>{@link ConsortiumWorkload} is the entry point. The run uses virtual time, and can be replayed from its seed.
  *
  * <ul>
- *   <li>{@code ConsortiumLife} schedules the major events, and {@code DailyBusiness} generates the traffic between
+ *   <li>{@code ConsortiumRun} schedules the major events, and {@code DailyBusiness} generates the traffic between
  *       them. Start reading here.
  *   <li>{@code PartyGroup} runs the production replicas with the test service {@code Factoring}.
  *   <li>{@code ConsortiumOracle} compares each answer and event with the reference models {@code PartyModel} and

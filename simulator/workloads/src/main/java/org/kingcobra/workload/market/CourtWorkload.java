@@ -22,7 +22,7 @@ public final class CourtWorkload extends ActivityWorkload {
     private static final int ONE_IN_CHEATS = 3;
 
     public CourtWorkload() {
-        this(Size.USUAL, new ActivityCounts());
+        this(Size.DEFAULT, new ActivityCounts());
     }
 
     CourtWorkload(Size size, ActivityCounts tally) {

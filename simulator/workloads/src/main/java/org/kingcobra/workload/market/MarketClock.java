@@ -26,8 +26,8 @@ final class MarketClock {
 
     MarketClock(Setting setting) {
         this.setting = setting;
-        byte drawn = setting.genesis().groupId().bytes().byteAt(0);
-        this.rate = RATES.get(Math.floorMod(drawn, RATES.size()));
+        byte generated = setting.genesis().groupId().bytes().byteAt(0);
+        this.rate = RATES.get(Math.floorMod(generated, RATES.size()));
     }
 
     long epochMicros(long passedMicros) {

@@ -22,7 +22,7 @@ public final class MarketWorkload extends ActivityWorkload {
     private static final int CLIENTS_LEAST = 3;
 
     public MarketWorkload() {
-        this(Size.USUAL, new ActivityCounts());
+        this(Size.DEFAULT, new ActivityCounts());
     }
 
     MarketWorkload(Size size, ActivityCounts tally) {

@@ -31,12 +31,12 @@ final class QueueModel {
 
     /** A claimed item that was not acknowledged becomes ready again, at its old position. */
     void onTime(long nowMicros) {
-        List<Long> lapsed = leases.entrySet().stream()
+        List<Long> expired = leases.entrySet().stream()
                 .filter(lease -> lease.getValue().untilMicros() <= nowMicros)
                 .map(Map.Entry::getKey)
                 .toList();
-        lapsed.forEach(leases::remove);
-        ready.addAll(lapsed);
+        expired.forEach(leases::remove);
+        ready.addAll(expired);
     }
 
     void answered(ByteString payload, ClientId signer, Reply reply) {

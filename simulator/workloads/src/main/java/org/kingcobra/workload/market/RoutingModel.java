@@ -47,7 +47,7 @@ final class RoutingModel {
         }
         if (!tried.put(request.id(), request.provider())
                 || request.terms().price() > order.price()
-                || !hasSignedTerms(request.terms(), order.terms().orElse(OrderTerms.USUAL))
+                || !hasSignedTerms(request.terms(), order.terms().orElse(OrderTerms.DEFAULT))
                 || !order.provider().orElse(request.provider()).equals(request.provider())) {
             wrong.add(request.id() + " goes to " + request.provider() + " twice, or against its order");
         }
@@ -56,7 +56,7 @@ final class RoutingModel {
 
     private static boolean hasSignedTerms(ServiceRequest.RequestTerms terms, OrderTerms signed) {
         int percent = signed.warrantyPercent()
-                .orElse(terms.typeTerms().isDisputable() ? OrderTerms.USUAL_WARRANTY_PERCENT : 0);
+                .orElse(terms.typeTerms().isDisputable() ? OrderTerms.DEFAULT_WARRANTY_PERCENT : 0);
         return 100 * terms.warranty() >= percent * terms.price()
                 && signed.typeTerms().orElse(terms.typeTerms()).equals(terms.typeTerms());
     }

@@ -132,7 +132,7 @@ final class TradeActivity implements Activity {
     /** Some orders sign a warranty that not every seller gives, or terms that the type does not have. */
     private Optional<OrderTerms> terms() {
         return switch (random.below(16)) {
-            case 0 -> Optional.of(OrderTerms.USUAL.withWarrantyPercent(HIGH_WARRANTY_PERCENT));
+            case 0 -> Optional.of(OrderTerms.DEFAULT.withWarrantyPercent(HIGH_WARRANTY_PERCENT));
             case 1 -> Optional.of(OrderTerms.of(TypeTerms.NONE));
             default -> Optional.empty();
         };

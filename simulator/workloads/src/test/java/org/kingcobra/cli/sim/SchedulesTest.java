@@ -50,10 +50,10 @@ class SchedulesTest {
     @Test
     @Tag("full")
     void theRareKindsOfThePlainDrawViolateNothing() {
-        Multiset<String> drawn = HashMultiset.create();
+        Multiset<String> generated = HashMultiset.create();
         LongStream.range(0, 200)
                 .filter(number -> !List.of("usual", "core").contains(kindOf(PLAIN.scenario(number))))
-                .filter(number -> drawn.add(kindOf(PLAIN.scenario(number)), 1) < 2) // Two of each kind run.
+                .filter(number -> generated.add(kindOf(PLAIN.scenario(number)), 1) < 2) // Two of each kind run.
                 .mapToObj(PLAIN::run)
                 .forEach(report -> assertEquals(List.of(), report.violations(), report.scenario()::toString));
     }
@@ -63,7 +63,7 @@ class SchedulesTest {
         SimReport report = IntStream.rangeClosed(1, 10)
                 .mapToObj(seed -> Simulation.run(Simulation.generate(seed, 4, "core")))
                 .filter(each ->
-                        each.marks().refusals().containsAll(List.of("APPROVAL_OF_A_STRANGER", "NOT_THE_AUTHORITY")))
+                        each.marks().refusals().containsAll(List.of("APPROVAL_WITHOUT_AUTHORITY", "NOT_THE_AUTHORITY")))
                 .findFirst()
                 .orElseThrow();
         RunStatistics statistics = new RunStatistics();
@@ -74,7 +74,7 @@ class SchedulesTest {
                 .filter(line -> line.contains("never fired"))
                 .collect(Collectors.joining());
 
-        assertFalse(never.contains("APPROVAL_OF_A_STRANGER") || never.contains("NOT_THE_AUTHORITY"), never);
+        assertFalse(never.contains("APPROVAL_WITHOUT_AUTHORITY") || never.contains("NOT_THE_AUTHORITY"), never);
         assertTrue(never.contains("RESULT_TOO_LARGE") && never.contains("NOT_THE_MINT"), never);
     }
 }

@@ -45,7 +45,7 @@ class SimCommandsTest {
 
     @Test
     @Tag("nightly")
-    void drawnWorkloadsDoNotDependOnHowManyThreadsRunThem() {
+    void randomWorkloadsDoNotDependOnHowManyThreadsRunThem() {
         compareThreads("sim run --seed 9 --hashes");
     }
 
@@ -146,9 +146,10 @@ class SimCommandsTest {
 
     @Test
     void aViolationNamesItsInvariantAndTheNumberOfFaultyReplicas() {
-        Scenario drawn = Scenario.parse("v2:4:3:append-log:2.8.16.1048576.256.200000.50000.500000:4.25.10.20000:300000:"
-                + "beyond:byz,0,0-ever,SILENT+byz,1,0-ever,SILENT");
-        CommandRun run = CommandRun.of("sim", "replay", drawn.toString());
+        Scenario generated =
+                Scenario.parse("v2:4:3:append-log:2.8.16.1048576.256.200000.50000.500000:4.25.10.20000:300000:"
+                        + "beyond:byz,0,0-ever,SILENT+byz,1,0-ever,SILENT");
+        CommandRun run = CommandRun.of("sim", "replay", generated.toString());
         assertEquals(ExitCode.FOUND_WRONG, run.status(), run::err);
         assertTrue(run.lines().get(0).matches("violates [a-z-]+: .*"), run::out);
         assertTrue(run.out().contains("of which 1 may be faulty, and more are let be, "), run::out);
@@ -165,7 +166,7 @@ class SimCommandsTest {
     }
 
     @Test
-    void withoutShrinkingAPlantedBugKeepsTheFaultsThatWereDrawn() {
+    void withoutShrinkingAPlantedBugKeepsTheFaultsThatWereGenerated() {
         CommandRun run = CommandRun.of(
                 "sim",
                 "planted",
@@ -179,9 +180,10 @@ class SimCommandsTest {
         int tried = Integer.parseInt(
                 Splitter.on(' ').splitToList(run.lines().get(0)).get(2));
         Schedules schedules = new Schedules(1, 4, EnumSet.allOf(FaultKind.class), Optional.of("counter"), 0, 0, "");
-        int drawn = schedules.scenario(tried - 1).plan().faults().size();
+        int generated = schedules.scenario(tried - 1).plan().faults().size();
         assertEquals(
-                "found 1 of 1, median plan " + drawn + " faults", run.lines().get(1));
+                "found 1 of 1, median plan " + generated + " faults",
+                run.lines().get(1));
     }
 
     @Test
@@ -218,7 +220,7 @@ class SimCommandsTest {
     }
 
     private static String aReplayString() {
-        Scenario drawn = Simulation.generate(Schedules.seed(1, 0), 4);
-        return drawn.toString();
+        Scenario generated = Simulation.generate(Schedules.seed(1, 0), 4);
+        return generated.toString();
     }
 }

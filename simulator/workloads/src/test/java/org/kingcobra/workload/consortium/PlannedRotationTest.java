@@ -47,9 +47,9 @@ class PlannedRotationTest {
     private boolean meetsSilence(long seed, int parties, int step) {
         return assertDoesNotThrow(
                 () -> {
-                    try (var life = new ConsortiumLife(
+                    try (var consortium = new ConsortiumRun(
                             seed, parties, 0, Files.createTempDirectory(folder, "life"), new SimReport.Marks())) {
-                        return life.liveOneRotation(step);
+                        return consortium.liveOneRotation(step);
                     }
                 },
                 "seed " + seed + ", silence from step " + step);

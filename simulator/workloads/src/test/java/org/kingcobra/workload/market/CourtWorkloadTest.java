@@ -26,7 +26,7 @@ class CourtWorkloadTest {
         for (int seed = 0; seed < SEEDS_MAX && !hasReachedAll(tally); seed++) {
             String text = "v2:4:" + seed + ":court:4.128.64.1048576.1024.1000000.250000.1000000:8.150.8.6000"
                     + ":0:within.clock20000:none";
-            SimReport report = Simulation.run(Scenario.parse(text), new CourtWorkload(Size.USUAL, tally));
+            SimReport report = Simulation.run(Scenario.parse(text), new CourtWorkload(Size.DEFAULT, tally));
             assertEquals(List.of(), report.violations(), text);
         }
         assertTrue(hasReachedAll(tally), tally::toString);

@@ -57,7 +57,7 @@ class HonestOwnersTest {
 
     private void trade(long actionsMin, int operationsEach) {
         ActivityCounts tally = new ActivityCounts();
-        MarketWorkload market = new MarketWorkload(Size.USUAL, tally);
+        MarketWorkload market = new MarketWorkload(Size.DEFAULT, tally);
         ClientLoad load = new ClientLoad(CLIENTS, operationsEach, TOGETHER, THINK_MICROS);
         int runs = 0;
         while (actions(tally) < actionsMin || tally.of(Kind.CONVICTIONS) == 0) {

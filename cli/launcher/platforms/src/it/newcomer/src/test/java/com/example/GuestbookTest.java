@@ -37,7 +37,7 @@ class GuestbookTest {
     @Property(tries = 20)
     void everybodyReadsTheSameGuestbook(@ForAll("scenarios") Scenario scenario) {
         StateMachineWorkload guestbook = new StateMachineWorkload(
-                "guestbook", Size.USUAL, Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("hello"));
+                "guestbook", Size.DEFAULT, Guestbook::new, (client, number, random) -> ByteString.copyFromUtf8("hello"));
         SimReport report = Simulation.run(scenario.withWorkload("guestbook"), guestbook);
         assertTrue(report.isClean(), report::toString);
     }

@@ -44,7 +44,7 @@ import org.kingcobra.request.MarketCommands.WithdrawOffer;
 import org.kingcobra.request.ServiceRequest.RequestState;
 import org.kingcobra.request.ServiceRequest.Settlement;
 
-class RequestLifeTest {
+class RequestLifecycleTest {
     private final MarketBench bench = MarketBench.withSally();
 
     @Test

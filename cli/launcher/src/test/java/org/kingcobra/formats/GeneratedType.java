@@ -30,16 +30,16 @@ import org.kingcobra.testing.ShareOfTries;
  *
  * @param message the output of {@code protoc} for the newer release, in one printed file for the whole batch
  */
-public record DrawnType(String source, Class<?> older, Class<?> newer, Descriptor message) {
+public record GeneratedType(String source, Class<?> older, Class<?> newer, Descriptor message) {
     private static final String SEED_PROPERTY = "kingcobra.types.seed";
     private static final long SEED = Long.getLong(SEED_PROPERTY, new Random().nextLong());
     private static final int TYPES = 150;
     private static final String REPLAY = "replay with -D" + SEED_PROPERTY + "=" + SEED;
-    private static final Map<Integer, List<DrawnType>> BATCHES = new ConcurrentHashMap<>();
+    private static final Map<Integer, List<GeneratedType>> BATCHES = new ConcurrentHashMap<>();
 
     /** The whole batch. */
-    public static List<DrawnType> all() {
-        return BATCHES.computeIfAbsent(ShareOfTries.of(TYPES), DrawnType::draw);
+    public static List<GeneratedType> all() {
+        return BATCHES.computeIfAbsent(ShareOfTries.of(TYPES), GeneratedType::draw);
     }
 
     public RecordCodec<Object> codec() {
@@ -84,7 +84,7 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
     }
 
     @SuppressWarnings("IllegalCatch") // Any failure needs the seed.
-    private static List<DrawnType> draw(int count) {
+    private static List<GeneratedType> draw(int count) {
         try {
             Path folder = Files.createTempDirectory("kingcobra-types");
             try {
@@ -97,7 +97,7 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
         }
     }
 
-    private static List<DrawnType> draw(Path folder, int count) throws IOException, ClassNotFoundException {
+    private static List<GeneratedType> draw(Path folder, int count) throws IOException, ClassNotFoundException {
         Random random = new Random(SEED);
         Map<String, String> sources = new TreeMap<>();
         for (int i = 0; i < count; i++) {
@@ -108,7 +108,7 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
         List<Class<?>> older = new ArrayList<>();
         List<Class<?>> newer = new ArrayList<>();
         URL[] urls = {SourceCompiler.compile(folder, sources).toUri().toURL()};
-        try (URLClassLoader loader = new URLClassLoader(urls, DrawnType.class.getClassLoader())) {
+        try (URLClassLoader loader = new URLClassLoader(urls, GeneratedType.class.getClassLoader())) {
             for (int i = 0; i < count; i++) {
                 older.add(withNest(loader.loadClass(family(1, i) + "$Root" + i)));
                 newer.add(withNest(loader.loadClass(family(2, i) + "$Root" + i)));
@@ -116,7 +116,7 @@ public record DrawnType(String source, Class<?> older, Class<?> newer, Descripto
         }
         FileDescriptor file = Protoc.parse(folder, ProtoFile.print(schemaOf(newer, 2), "drawn"));
         return IntStream.range(0, count)
-                .mapToObj(i -> new DrawnType(
+                .mapToObj(i -> new GeneratedType(
                         requireNonNull(sources.get(family(2, i))),
                         older.get(i),
                         newer.get(i),

@@ -41,7 +41,7 @@ import org.kingcobra.sim.scenario.Scenario;
 import org.kingcobra.sim.workload.Workloads;
 import org.kingcobra.testing.ShareOfTries;
 
-class DrawnSchedulesTest {
+class RandomSchedulesTest {
     private static final Set<Mark> BY_AUTHORITY = EnumSet.of(
             Mark.GREW_AND_SHRANK, Mark.CONVICTED_REPLICA_REPLACED, Mark.KEY_ROTATED, Mark.ROTATION_CANCELLED);
     private static final Set<Mark> BY_UPGRADE = EnumSet.of(
@@ -89,7 +89,7 @@ class DrawnSchedulesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 4, 5, 6, 7, 10})
     @Tag("full")
-    void aGroupOfAnySizeSurvivesDrawnSchedules(int replicas) {
+    void aGroupOfAnySizeSurvivesRandomSchedules(int replicas) {
         survive(replicas, 2);
     }
 
@@ -109,7 +109,7 @@ class DrawnSchedulesTest {
 
     @Test
     @Tag("scaled")
-    void drawnSchedulesViolateNothing() {
+    void randomSchedulesViolateNothing() {
         LongStream.range(1_000, 1_000 + ShareOfTries.of(25)).forEach(seed -> {
             Scenario scenario = Simulation.generate(seed, 4);
             assertEquals(List.of(), Simulation.run(scenario).violations(), scenario::toString);
@@ -198,8 +198,9 @@ class DrawnSchedulesTest {
     private static long takeOvers(int schedules) {
         long takeOvers = 0;
         for (long seed = 0; seed < 8 || (seed < schedules && takeOvers == 0); seed++) {
-            Scenario drawn = Simulation.generate(seed, 5, "counter");
-            SimReport report = Simulation.run(drawn.with(drawn.deployment().withStandbys(1)));
+            Scenario generated = Simulation.generate(seed, 5, "counter");
+            SimReport report =
+                    Simulation.run(generated.with(generated.deployment().withStandbys(1)));
             assertEquals(List.of(), report.violations(), report.scenario()::toString);
             takeOvers += report.marks().count(Mark.STANDBY_TOOK_OVER);
         }

@@ -49,10 +49,10 @@ import org.kingcobra.workload.consortium.FactoringApi.Summarize;
  * hostile. Some {@link Milestone}s then happen in a random order, with daily business before, within and after each. A
  * recovery may interrupt each background job.
  */
-final class ConsortiumLife implements AutoCloseable {
+final class ConsortiumRun implements AutoCloseable {
     private static final List<String> FOUNDERS = List.of("acme", "bolt", "cedar", "delta", "fir", "gale", "heath");
     private static final String NEWCOMER = "ember";
-    private static final int USUAL_KEYS = 6;
+    private static final int BASE_KEYS = 6;
     private static final int RECOVERIES_MAX = 2;
     private static final int RETENTION_CHECKPOINTS_MAX = 12;
 
@@ -106,7 +106,7 @@ final class ConsortiumLife implements AutoCloseable {
     private int release = 1;
 
     /** @param rounds the most rounds of business between two events */
-    ConsortiumLife(long seed, int parties, int rounds, Path folder, SimReport.Marks marks) {
+    ConsortiumRun(long seed, int parties, int rounds, Path folder, SimReport.Marks marks) {
         this.rounds = rounds;
         random = RandomStream.named(seed, "consortium");
         Cards cards = new Cards(random);
@@ -117,7 +117,7 @@ final class ConsortiumLife implements AutoCloseable {
                 .toList();
         boolean hasCommerce = RandomStream.named(seed, CommerceWorkload.NAME).below(4) == 0;
         keysPerParty =
-                USUAL_KEYS + (hasCommerce ? Commerce.KEYS_PER_PARTY : 0) + (random.below(12) == 0 ? 2 * Siege.KEYS : 0);
+                BASE_KEYS + (hasCommerce ? Commerce.KEYS_PER_PARTY : 0) + (random.below(12) == 0 ? 2 * Siege.KEYS : 0);
         Map<String, Identity> founders = Maps.toMap(names, cards.keys::identity);
         GroupConfig config = cards.signAll(founders, PartyGroup.FOUNDED)
                 .found(drawRules(), Map.of("factoring.city", "Basel"), folder)

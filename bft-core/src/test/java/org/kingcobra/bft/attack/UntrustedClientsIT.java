@@ -42,7 +42,7 @@ import org.kingcobra.testing.FreeAddresses;
 
 /** One replica that serves listed clients only. All intruders come from one address, which must never be banned. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class StrangersIT {
+class UntrustedClientsIT {
     private static final int QUOTA = 8;
 
     private final Address address = FreeAddresses.next();
@@ -72,20 +72,20 @@ class StrangersIT {
     }
 
     @Test
-    void aStrangerIsRefusedAtHelloAndLearnsHowToGetAPermit() throws IOException {
-        Identity stranger = Identities.generate();
-        try (Client client = Clients.connect(config, stranger)) {
+    void anUnpermittedClientIsRefusedAtHelloAndLearnsHowToGetAPermit() throws IOException {
+        Identity outsider = Identities.generate();
+        try (Client client = Clients.connect(config, outsider)) {
             var refusal = assertThrows(
                     ClientNotPermittedException.class, () -> client.execute(Chronicle.TAG, Chronicle.time()));
             assertTrue(String.valueOf(refusal.getMessage())
-                    .contains("govern permit " + stranger.id().abbreviated()));
+                    .contains("govern permit " + outsider.id().abbreviated()));
             assertThrows(ClientNotPermittedException.class, client::awaitConnected);
         }
-        try (Intruder monitor = connect(stranger, Lane.MONITOR_LANE)) {
+        try (Intruder monitor = connect(outsider, Lane.MONITOR_LANE)) {
             assertTrue(monitor.isServed());
         }
-        authority.permit(stranger.id());
-        try (Client client = Clients.connect(config, stranger)) {
+        authority.permit(outsider.id());
+        try (Client client = Clients.connect(config, outsider)) {
             assertTrue(client.execute(Chronicle.TAG, Chronicle.time()).isDone());
         }
     }
