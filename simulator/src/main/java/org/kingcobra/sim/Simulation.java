@@ -23,7 +23,7 @@ import org.kingcobra.sim.workload.Workload;
 import org.kingcobra.sim.workload.Workloads;
 
 /**
- * Draws and runs scenarios. In a first phase the planned faults happen. Then all faults end, and within a bound of
+ * Generates and runs scenarios. In a first phase the planned faults happen. Then all faults end, and within a bound of
  * virtual time every correct client must get its replies and all correct replicas must converge. Equal scenarios give
  * equal reports.
  */
@@ -46,7 +46,7 @@ public final class Simulation {
     private Simulation() {}
 
     /**
-     * Draws the scenario of a seed, with a random workload.
+     * Generates the scenario of a seed, with a random workload.
      *
      * @throws IllegalArgumentException if the number of replicas is out of range
      */
@@ -119,7 +119,9 @@ public final class Simulation {
         return scenario.with(scenario.deployment().withSpareReplicas(spareReplicas));
     }
 
-    /** Draws a deployment. Clock readings cost messages and real signatures cost time, so most runs have neither. */
+    /**
+     * Generates a deployment. Clock readings cost messages and real signatures cost time, so most runs have neither.
+     */
     private static Deployment deployment(RandomStream random, Swarm swarm, Workload workload, Geography geography) {
         Durability durability = random.pick(List.of(
                 Durability.DURABLE, Durability.DURABLE, Durability.DURABLE, Durability.ASYNC, Durability.MEMORY));

@@ -1,5 +1,5 @@
 /**
- * Checks that a group on several hosts gives its clients consistent results. The script {@code bench/hosts.sh} runs
+ * Checks that a group on several hosts is linearizable. The script {@code bench/hosts.sh} runs
  * these commands.
  *
  * <p>Start reading at {@link RecordCallsCommand}, which runs concurrent clients against a service of registers and

@@ -65,7 +65,7 @@ public final class LoneLedger {
         }
     }
 
-    /** Draws and encodes the next batch, as clients would. */
+    /** Generates and encodes the next batch, as clients would. */
     public void prepare() {
         batch.clear();
         long[] transfers = new long[COMMAND_TRANSFERS];

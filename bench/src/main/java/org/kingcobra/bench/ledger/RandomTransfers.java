@@ -10,7 +10,7 @@ import org.kingcobra.bench.measure.LoadFailedException;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.mac.TransferColumns;
 
-/** Draws each coin at random from its holder's wallet, and a random receiver. A transfer is one {@code long}. */
+/** Picks each coin at random from its holder's wallet, and a random receiver. A transfer is one {@code long}. */
 public final class RandomTransfers {
     public static final int PEOPLE = 4;
 

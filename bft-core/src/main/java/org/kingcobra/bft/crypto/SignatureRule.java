@@ -29,8 +29,8 @@ final class SignatureRule {
     }
 
     /**
-     * Whether S and R have the only form that a signer of ours gives them. R's order is not checked here, but the neutral
-     * element is refused: no signer draws the nonce 0, and a check of R for prime order refuses it as well.
+     * Whether S and R have the only form that a signer of ours gives them. R's order is not checked here, but the
+     * neutral element is refused: no signer chooses the nonce 0, and a check of R for prime order refuses it as well.
      */
     static boolean hasCanonicalForm(byte[] signature) {
         return signature.length == SIGNATURE_BYTES

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * One running client of an identity. Each instance has its own operation numbers and floor, so several processes can
  * use one key at the same time (docs/explanation/clients.md, "Instances").
  *
- * @param id 64 bits that the client draws at random when it starts. Replicas use 0
+ * @param id 64 bits that the client chooses at random when it starts. Replicas use 0
  */
 public record ClientInstance(ClientId client, long id) implements Comparable<ClientInstance> {
     /** Instance 0, for a signer that keeps track of its key's numbers alone. */

@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a Java type maps to Protocol Buffers. Tools walk it to print schemas, convert JSON or draw values.
+ * How a Java type maps to Protocol Buffers. Tools walk it to print schemas, convert JSON or generate values.
  * {@link RecordCodec#shape()} returns it. A shape may contain itself, through a {@link Struct} or a {@link Union}.
  */
 public sealed interface Shape {

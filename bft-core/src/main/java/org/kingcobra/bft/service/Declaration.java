@@ -7,7 +7,7 @@ import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * One thing that a typed service declares, for tools that print schemas or draw requests.
+ * One thing that a typed service declares, for tools that print schemas or generate requests.
  *
  * @param name of the type, or of the map, cell or index
  * @param since the first version that has it

@@ -212,7 +212,7 @@ public final class Population {
         return victims.get((conduct == Conduct.DENIER ? position / 2 : position) % victims.size());
     }
 
-    /** A draw that depends only on the seed and the event, and so not on the order of events. */
+    /** A random choice that depends only on the seed and the event, and so not on the order of events. */
     boolean happens(int permille, String event) {
         return RandomStream.named(seed, event).below(1_000) < permille;
     }

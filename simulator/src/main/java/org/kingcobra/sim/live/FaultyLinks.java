@@ -292,7 +292,7 @@ final class FaultyLinks implements AutoCloseable {
             return Optional.of(states.apply(replicaId));
         }
 
-        /** The draw needs only the group's own state, so it looks at a copy without the services. */
+        /** The generator needs only the group's own state, so it looks at a copy without the services. */
         @Override
         public Optional<ByteString> anyCoreCommands() {
             BatchExecutor core =

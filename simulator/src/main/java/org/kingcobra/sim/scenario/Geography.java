@@ -40,7 +40,7 @@ public final class Geography {
     /** No geography: messages travel one by one and in any order, and their size does not matter. Its text is empty. */
     public static final Geography NONE = new Geography(List.of());
 
-    /** The text for which {@link #of} draws a geography. */
+    /** The text for which {@link #of} generates a geography. */
     public static final String RANDOM = "random";
 
     private static final ImmutableMap<String, String> NAMED = ImmutableMap.of(

@@ -9,7 +9,10 @@ import org.kingcobra.bft.Reply;
 import org.kingcobra.bft.RequestedOperation;
 import org.kingcobra.sim.workload.Actor;
 
-/** An honest client that draws nothing, and sends what it is given. The operator is one, and so is each key of the authority. */
+/**
+ * An honest client that generates nothing, and sends what it is given. The operator is one, and so is each key of the
+ * authority.
+ */
 final class Sender implements Actor {
     private final ArrayDeque<List<RequestedOperation>> unsent = new ArrayDeque<>();
     private final ArrayDeque<Consumer<Reply>> unanswered = new ArrayDeque<>();

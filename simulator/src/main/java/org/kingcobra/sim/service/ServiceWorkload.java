@@ -42,7 +42,7 @@ import org.kingcobra.sim.workload.Workload;
 /**
  * The clients of a {@link ServiceSim}.
  *
- * @param generated the clients that draw requests; the operator follows them, and then the keys of the authority
+ * @param generated the clients that generate requests; the operator follows them, and then the keys of the authority
  * @param steps gets all that the oracle executes after the set-up, as the steps of a sequence
  */
 record ServiceWorkload(ServiceSim<?> test, Size generated, Consumer<SequenceStep> steps) implements Workload {

@@ -38,7 +38,7 @@ public final class Workloads {
         return BY_NAME.containsKey(name);
     }
 
-    /** Draws the name of a workload, by the workloads' weights. */
+    /** Randomly selects the name of a workload, by the workloads' weights. */
     public static String draw(RandomStream random) {
         return random.pick(LOTS);
     }

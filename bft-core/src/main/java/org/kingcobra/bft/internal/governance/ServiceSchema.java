@@ -27,7 +27,7 @@ import org.kingcobra.bft.internal.wire.FingerprintProto;
  * active version. So code whose records or settings have changed without a new version does not start, instead of
  * answering differently later.
  *
- * @param fingerprints ascending by name, then by version; empty for a service that brings its own bytes
+ * @param fingerprints ascending by name, then by version; empty for a service that uses its own serialization
  */
 public record ServiceSchema(List<Fingerprint> fingerprints) {
     private static final int NAMED_MAX = 8;

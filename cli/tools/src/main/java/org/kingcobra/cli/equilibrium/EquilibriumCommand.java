@@ -71,7 +71,7 @@ public final class EquilibriumCommand implements Callable<Integer> {
         }
     }
 
-    /** The options that draw a market. */
+    /** The options that generate a market. */
     static final class RandomMarket {
         @Option(
                 names = "--random",

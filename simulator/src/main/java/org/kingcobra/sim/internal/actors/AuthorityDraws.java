@@ -22,7 +22,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Draws the commands of the authority, with every verb. Most fit the group, and the others have one flaw. */
+/** Generates the commands of the authority, with every verb. Most fit the group, and the others have one flaw. */
 final class AuthorityDraws {
     private static final int VOTERS_TYPICAL_MAX = 7;
 
@@ -113,7 +113,7 @@ final class AuthorityDraws {
                 .orElseGet(() -> pieces.key(chain));
     }
 
-    /** The draw keeps the group at a size at which its f often changes. */
+    /** The generator keeps the group at a size at which its f often changes. */
     private ReconfigureProto.Kind kindOfChange(BatchExecutor group) {
         int members = group.configurations().newest().members().size();
         if (onceIn(60)) {

@@ -24,7 +24,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Draws any well-formed core command for any key. It looks at an executor to come close to a valid one. */
+/** Generates any well-formed core command for any key. It looks at an executor to come close to a valid one. */
 public final class CoreDraws {
     private static final List<CoreCommandProto.CommandCase> KINDS = List.of(CoreCommandProto.CommandCase.values());
     private static final int STANDBY_LAG_BATCHES = 1_024;

@@ -32,7 +32,7 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.model.Limits;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Draws accusations. Half of them hold a real proof against the signer, and the others have one flaw. */
+/** Generates accusations. Half of them hold a real proof against the signer, and the others have one flaw. */
 final class EvidenceDraws {
     private static final int FLAWS = 8;
 

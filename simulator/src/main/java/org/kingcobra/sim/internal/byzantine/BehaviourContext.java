@@ -20,7 +20,7 @@ import org.kingcobra.sim.random.RandomStream;
 final class BehaviourContext {
     private static final int MESSAGES_KEPT = 256;
     private static final int BATCHES_KEPT = 64;
-    /** The number of replicas in one draw, which is limited by the bits of a bound. */
+    /** The number of replicas in one random selection, which is limited by the bits of a bound. */
     private static final int REPLICAS_PER_DRAW = 30;
 
     final Environment environment;
@@ -85,7 +85,7 @@ final class BehaviourContext {
         return new Message.Propose(sign(SignedKind.PROPOSE, slot, batch.digest()), batch);
     }
 
-    /** Draws true with a probability of one in {@code times}. */
+    /** Returns true with a probability of one in {@code times}. */
     boolean onceIn(int times) {
         return random.below(times) == 0;
     }

@@ -26,8 +26,8 @@ import org.kingcobra.sim.internal.model.CoreModel;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * Draws the core commands of Byzantine replicas and clients. From their first command on they see every vote, reply and
- * core command of the run, and may use it. Each signs with its own key only.
+ * Generates the core commands of Byzantine replicas and clients. From their first command on they see every vote, reply
+ * and core command of the run, and may use it. Each signs with its own key only.
  */
 final class RogueCommands implements Observer {
     private static final int COMMANDS_MAX = 3;

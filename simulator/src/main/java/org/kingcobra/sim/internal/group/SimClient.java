@@ -120,7 +120,7 @@ final class SimClient {
     private final ArrayDeque<Question> questions = new ArrayDeque<>();
 
     private final List<ClientCore<Caller>> cores = new ArrayList<>();
-    /** Draws the ids of instances, their restarts, and which of them sends. */
+    /** Generates the ids of instances, their restarts, and which of them sends. */
     private final RandomStream turns;
 
     private final RandomStream audits;

@@ -70,7 +70,7 @@ final class SimOperator implements Observer, OperatorScript {
         this.first = group.identities().genesis().size();
     }
 
-    /** Draws the script, which begins while there are faults. */
+    /** Generates the script, which begins while there are faults. */
     void start(long healAtMicros) {
         List<Runnable> script = new ArrayList<>();
         IntStream.range(first.n(), group.replicaCount()).forEach(unused -> script.add(this::add));

@@ -67,7 +67,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         this.first = group.newExecutor(group.session().earlierMounts()).services();
     }
 
-    /** Draws the script, most of which runs while there are faults. */
+    /** Generates the script, most of which runs while there are faults. */
     void start(long faultsEndMicros) {
         healAtMicros = faultsEndMicros;
         List<Integer> order = new ArrayList<>();

@@ -30,8 +30,8 @@ import org.kingcobra.sim.fault.TimeSpan;
 import org.kingcobra.sim.random.RandomStream;
 
 /**
- * Draws fault plans. It knows only the protocol's timeouts and kinds of messages. An incident often begins just when an
- * earlier one has caused a leader change, and a replica often crashes in the middle of a broadcast.
+ * Generates fault plans. It knows only the protocol's timeouts and kinds of messages. An incident often begins just
+ * when an earlier one has caused a leader change, and a replica often crashes in the middle of a broadcast.
  */
 public final class PlanGenerator {
     private static final List<DiskOutcome> OUTCOMES =
@@ -167,7 +167,7 @@ public final class PlanGenerator {
         return swarm.settings().leaderTimeoutMicros();
     }
 
-    /** Draws any time, a time soon after an earlier incident, or the time of the leader change that it causes. */
+    /** Picks any time, a time soon after an earlier incident, or the time of the leader change that it causes. */
     private long moment() {
         long end = swarm.healAtMicros() * 19 / 20; // A later fault would end before it has an effect.
         long at = random.below((int) end);
@@ -183,19 +183,19 @@ public final class PlanGenerator {
         return within;
     }
 
-    /** Draws a span from an instant to several timeouts long. */
+    /** Generates a span from an instant to several timeouts long. */
     private TimeSpan window() {
         long from = moment();
         long mean = random.below(2) == 0 ? random.pick(SHORT_MICROS) : (1L << random.below(3)) * timeoutMicros();
         return new TimeSpan(from, Math.min(from + 1 + random.exponential(mean), TimeSpan.EVER_MICROS));
     }
 
-    /** Draws a replica, with a bias towards the first two leaders. */
+    /** Picks a random replica, with a bias towards the first two leaders. */
     private int replicaId() {
         return random.below(3) == 0 ? random.below(Math.min(2, swarm.replicas())) : random.below(swarm.replicas());
     }
 
-    /** Draws any client but the first, which stays honest so that liveness can be checked. */
+    /** Picks any client but the first, which stays honest so that liveness can be checked. */
     private int client() {
         return 1 + random.below(swarm.clients() - 1);
     }
@@ -295,7 +295,7 @@ public final class PlanGenerator {
         faults.add(new DiskFault(replicaId, window, what));
     }
 
-    /** Draws an outcome that keeps the votes in at least half of the cases. */
+    /** Picks a random outcome that keeps the votes in at least half of the cases. */
     private DiskOutcome outcome() {
         return random.below(2) == 0 ? keepingAll() : random.pick(OUTCOMES);
     }

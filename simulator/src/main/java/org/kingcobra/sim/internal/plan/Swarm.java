@@ -49,7 +49,7 @@ public record Swarm(
         enabled = ImmutableSortedSet.copyOf(enabled);
     }
 
-    /** Draws the parameters, with a leader timeout of at least this time. */
+    /** Generates the parameters, with a leader timeout of at least this time. */
     public static Swarm draw(RandomStream random, int replicas, long timeoutMicrosMin) {
         int clients = random.pick(List.of(1, 2, 4, 4, 5));
         OrderSettings settings = settings(random, timeoutMicrosMin);

@@ -8,9 +8,10 @@ import org.kingcobra.sim.report.SimReport;
 import org.kingcobra.sim.scenario.Scenario;
 
 /**
- * A workload that brings its own group, and draws its own faults from the seed. Most invariants hold for one history of one
- * group with at most f faulty replicas, so a run that leaves those bounds cannot use the common group. It ignores a scenario's
- * faults and deployment, and has no events for an observer. An implementation is listed in {@code META-INF/services}.
+ * A workload that builds its own group, and generates its own faults from the seed. Most invariants hold for one
+ * history of one group with at most f faulty replicas, so a run that leaves those bounds cannot use the common group.
+ * It ignores a scenario's faults and deployment, and has no events for an observer. An implementation is listed in
+ * {@code META-INF/services}.
  */
 public interface StandaloneWorkload {
     /** All that the class path has, by name. */

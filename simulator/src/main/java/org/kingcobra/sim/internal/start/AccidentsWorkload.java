@@ -39,7 +39,7 @@ public final class AccidentsWorkload implements StandaloneWorkload {
             found = FolderAccidents.run(
                     random, Swarm.draw(random, scenario.replicas(), 0).settings(), marks::reach);
         }
-        Digest trace = Digest.hasher().add(random.nextLong()).digest(); // Every message has taken a draw.
+        Digest trace = Digest.hasher().add(random.nextLong()).digest(); // Every message has consumed a random number.
         return new SimReport(
                 scenario, found.stream().toList(), trace, marks, new TreeMap<>(), new TreeMap<>(), 0, groups);
     }

@@ -27,7 +27,7 @@ import org.kingcobra.sim.random.RandomStream;
 
 /**
  * The Byzantine replicas during a start. They collude, and remember every token and proof that they have seen. Each run
- * draws the kinds of frames that they falsify.
+ * selects the kinds of frames that they falsify.
  */
 final class FalseStart {
     private static final List<FrameKind> KINDS =

@@ -127,8 +127,8 @@ public final class FolderAccidents implements BootSite {
     }
 
     /**
-     * Draws a group and its accidents, and runs them. The result is the first breach of {@code safe-start}, with the
-     * story as its details.
+     * Generates a group and its accidents, and runs them. The result is the first breach of {@code safe-start}, with
+     * the story as its details.
      */
     public static Optional<Violation> run(RandomStream random, OrderSettings timers, Consumer<Mark> marks) {
         FolderAccidents accidents = new FolderAccidents(random, timers, marks);

@@ -15,7 +15,7 @@ import org.kingcobra.sim.scenario.Scenario;
 /**
  * Looks for a schedule that shows a planted bug.
  *
- * @param workload its name; empty where each schedule draws one
+ * @param workload its name; empty where each schedule picks one at random
  * @param shrinks false keeps the schedule as it was generated
  */
 record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> workload, boolean shrinks) {
@@ -27,7 +27,7 @@ record PlantedSearch(long seed, int schedulesMax, int threads, Optional<String> 
      */
     record Outcome(PlantedBug bug, long schedules, double seconds, Optional<Scenario> shownBy) {}
 
-    /** Searches the schedules that {@code sim run} draws, which know nothing of the bug. */
+    /** Searches the schedules that {@code sim run} generates, which know nothing of the bug. */
     Outcome find(PlantedBug bug) throws UsageException {
         return search(bug, generated(bug, workload)::scenario);
     }

@@ -27,8 +27,8 @@ import org.kingcobra.workload.ledger.LedgerWorkload;
  * The schedules of the default generator. Each depends only on the seed and its number, not on the thread that runs it.
  *
  * @param kinds faults of other kinds are left out
- * @param workload its name; empty where each schedule draws one. Without spare replicas and standbys, the kinds of
- *     schedules then take turns
+ * @param workload its name; empty where each schedule picks one at random. Without spare replicas and standbys, the
+ *     kinds of schedules then take turns
  * @param spareReplicas by how many replicas the group grows and shrinks again
  * @param standbys how many standbys the group has beside its replicas
  * @param geography a text for {@link Geography#of}. With one, no standalone workload is selected

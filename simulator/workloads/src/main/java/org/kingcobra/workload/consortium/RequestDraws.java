@@ -46,7 +46,7 @@ import org.kingcobra.workload.consortium.FactoringApi.Summarize;
 import org.kingcobra.workload.consortium.FactoringApi.Vacate;
 import org.kingcobra.workload.consortium.FactoringApi.Withdraw;
 
-/** Draws requests for {@link Factoring}. It looks at the model, so most of them meet something that exists. */
+/** Generates requests for {@link Factoring}. It looks at the model, so most of them meet something that exists. */
 final class RequestDraws {
     private static final List<String> BANKS = List.of("acme", "bolt", "cedar", "delta", "ember", "", "bol");
     private static final int NUMBERS = 24;

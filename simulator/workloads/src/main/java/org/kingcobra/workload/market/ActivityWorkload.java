@@ -3,7 +3,10 @@ package org.kingcobra.workload.market;
 import org.kingcobra.sim.workload.Size;
 import org.kingcobra.sim.workload.Workload;
 
-/** A workload whose clients draw activities in a {@link MarketSession}. They need agreed time, and they sign documents. */
+/**
+ * A workload whose clients choose random activities in a {@link MarketSession}. They need agreed time, and they sign
+ * documents.
+ */
 abstract class ActivityWorkload implements Workload {
     final Size size;
 

@@ -44,7 +44,7 @@ final class Participant extends ClientProgram {
         void go();
     }
 
-    /** Creates the activities of a starting program. Each step draws some of them. */
+    /** Creates the activities of a starting program. Each step randomly selects some of them. */
     interface Activities {
         ImmutableList<Activity> start(Role role, Client client, RandomStream random);
     }
@@ -122,7 +122,7 @@ final class Participant extends ClientProgram {
             return me == 0;
         }
 
-        /** Draws another participant. */
+        /** Randomly selects another participant. */
         ClientId other(RandomStream random) {
             return all().get((me + 1 + random.below(all().size() - 1)) % all().size());
         }
