@@ -6,17 +6,20 @@ import com.google.common.net.HostAndPort;
 import org.apiguardian.api.API;
 
 /**
- * The network address of a replica. The name is resolved anew for each connection.
+ * The network address of a replica. The host name is resolved again for each connection. Instances are immutable and
+ * thread-safe.
  *
  * @param host a host name or an IP address, without brackets
- * @param port a TCP port
+ * @param port the TCP port, from 1 to 65535
  */
 @API(status = API.Status.STABLE)
 public record Address(String host, int port) {
     /**
-     * Checks the host and the port.
+     * Creates an address without resolving the host.
      *
-     * @throws IllegalArgumentException if the host is malformed, or the port is not from 1 to 65535
+     * @param host a host name or an IP address, without brackets
+     * @param port the TCP port, from 1 to 65535
+     * @throws IllegalArgumentException if the host is malformed or the port is out of range
      */
     public Address {
         checkArgument(host.matches("[\\w.:%-]{1,253}"), "expected a host name or an IP address, got '%s'", host);
@@ -24,9 +27,11 @@ public record Address(String host, int port) {
     }
 
     /**
-     * Reads {@code host:port} or {@code [ipv6]:port}.
+     * Parses an address such as {@code replica1.example.com:7000}.
      *
-     * @throws IllegalArgumentException for other text
+     * @param text an address in the form {@code host:port} or {@code [ipv6]:port}
+     * @return the parsed address
+     * @throws IllegalArgumentException if the text is not a valid address
      */
     public static Address parse(String text) {
         checkArgument(text.matches("([^:]+|\\[.+]):\\d{1,5}"), "expected HOST:PORT, got '%s'", text);

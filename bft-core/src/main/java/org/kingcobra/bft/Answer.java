@@ -9,38 +9,64 @@ import org.kingcobra.bft.schema.RecordCodec;
 import org.kingcobra.bft.state.MalformedStateException;
 
 /**
- * A service's reply with a typed value, as the clients of services return it.
+ * The outcome of a typed request: either a value, or the reason why there is none. {@link Client#submit(Request)}
+ * returns an answer so that you can handle a refusal without catching an exception.
  *
- * @param status {@code DONE}, or why the request is not done. It comes from this service, from another one that took
- *     part, or is a {@link CoreStatus}
- * @param value present if and only if it is done
- * @param explanation more about a status other than {@code DONE}, for people; may be empty
- * @param isRefused whether the request was refused, so that it has no effect. An answer may be neither done nor refused: it
- *     {@linkplain #isPending waits for approvals}, or a {@link StateMachine} failed after it had changed its state
- * @param proposal the number of the {@link Proposal}, if the command waits for more approvals
+ * <p>Most answers are either {@linkplain #isDone successful} or {@linkplain #isRefused refused}. Two cases are neither.
+ * A governed command may be {@linkplain #isPending waiting for approvals}, and a {@link StateMachine} may fail after it
+ * has changed its state.
+ *
+ * <p>An answer is immutable and thread-safe if its value is.
+ *
+ * @param <T> the type of the value
+ * @param status {@link CoreStatus#DONE}, or the reason why the request did not succeed. The reason may come from the
+ *     target service, a service that it called, or the library
+ * @param value the result, present if and only if the request succeeded
+ * @param explanation human-readable details of an unsuccessful status; may be empty
+ * @param isRefused whether the request was refused and therefore had no effect
+ * @param proposal the number of the proposal that others must approve, if the command is waiting for approvals
  */
 @API(status = API.Status.STABLE)
 public record Answer<T>(
         Status status, Optional<T> value, String explanation, boolean isRefused, OptionalLong proposal) {
-    /** The value of an answer that only says it is done. */
+    /** The answer type of a command that returns no value, comparable to {@code void}. */
     public enum Done {
+        /** The command succeeded. */
         DONE
     }
 
-    /** A successful answer with this value. */
+    /**
+     * Creates a successful answer.
+     *
+     * @param <T> the type of the value
+     * @param value the result
+     * @return an answer with the status {@link CoreStatus#DONE}
+     */
     public static <T> Answer<T> done(T value) {
         return new Answer<>(CoreStatus.DONE, Optional.of(value), "", /* isRefused= */ false, OptionalLong.empty());
     }
 
-    /** A refusal with this status. The explanation may be empty. */
+    /**
+     * Creates an answer that represents a refusal.
+     *
+     * @param <T> the type of the value
+     * @param status the reason for the refusal
+     * @param explanation human-readable details of an unsuccessful status; may be empty
+     * @return an answer without a value
+     */
     public static <T> Answer<T> refused(Status status, String explanation) {
         return new Answer<>(status, Optional.empty(), explanation, /* isRefused= */ true, OptionalLong.empty());
     }
 
     /**
-     * The typed form of a reply.
+     * Decodes an untyped reply.
      *
-     * @throws IllegalStateException if the codec cannot read the result: this program's types do not match the service's
+     * @param <T> the type of the value
+     * @param reply the reply to decode
+     * @param codec the codec of the value
+     * @return the typed answer
+     * @throws IllegalStateException if the result cannot be decoded, because this program's types do not match the
+     *     service's
      */
     @API(status = API.Status.INTERNAL)
     public static <T> Answer<T> of(Reply reply, RecordCodec<T> codec) {
@@ -67,43 +93,75 @@ public record Answer<T>(
         }
     }
 
-    /** More about a status other than {@code DONE}, for people. As with {@link Reply#explanation}, a service must not store it. */
+    /**
+     * Returns human-readable details of an unsuccessful status. A service must not store this text, because library
+     * releases may word it differently, and replicas would then diverge.
+     *
+     * @return the explanation, which may be empty
+     */
     @Override
     public String explanation() {
         return Statuses.render(explanation);
     }
 
-    /** This answer with a converted value, if it has one. */
+    /**
+     * Transforms the value of a successful answer.
+     *
+     * @param <U> the type of the new value
+     * @param conversion the function to apply to the value; must not return {@code null}
+     * @return an answer with the same status, and the transformed value if this answer has one
+     */
     public <U> Answer<U> map(Function<? super T, ? extends U> conversion) {
         return new Answer<>(status, value.map(conversion), explanation, isRefused, proposal);
     }
 
-    /** This answer with another value, if it has one. */
+    /**
+     * Replaces the value of a successful answer.
+     *
+     * @param <U> the type of the new value
+     * @param other the new value
+     * @return an answer with the same status, and the new value if this answer has a value
+     */
     public <U> Answer<U> with(U other) {
         return map(unused -> other);
     }
 
-    /** Whether the request succeeded, so that the answer has a value. */
+    /**
+     * Returns whether the request succeeded.
+     *
+     * @return {@code true} if this answer has a value
+     */
     public boolean isDone() {
         return value.isPresent();
     }
 
-    /** Whether the group has recorded the caller's approval, and runs the command once enough other keys approve. */
+    /**
+     * Returns whether a governed command is waiting for approvals. The group has then recorded the caller's approval,
+     * and executes the command once enough other keys approve.
+     *
+     * @return {@code true} if {@link #proposal} is present
+     */
     public boolean isPending() {
         return proposal.isPresent();
     }
 
-    /** Whether the answer has this status, or was refused for this reason. */
+    /**
+     * Tests for a specific status or refusal reason.
+     *
+     * @param expected a {@link Status} constant, compared by code, or a service's refusal constant, compared by name
+     * @return {@code true} if this answer has that status or reason
+     */
     public boolean is(Enum<?> expected) {
         return Statuses.matches(status, expected);
     }
 
     /**
-     * The value of an answer that is done.
+     * Returns the value, or throws an exception if the request did not succeed.
      *
-     * @throws RefusedException with the status and the explanation if the request was refused
-     * @throws Governance.MoreApprovalsNeededException if it waits for more approvals
-     * @throws IllegalStateException if it took effect with any other status
+     * @return the value
+     * @throws RefusedException if the request was refused
+     * @throws Governance.MoreApprovalsNeededException if the command is waiting for approvals
+     * @throws IllegalStateException if the command took effect, but ended with any other unsuccessful status
      */
     public T orThrow() {
         return value.orElseThrow(this::failure);

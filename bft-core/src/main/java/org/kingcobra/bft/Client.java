@@ -16,44 +16,77 @@ import org.kingcobra.bft.model.Genesis;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * One identity's access to a group. Each operation executes exactly once; operations that travel in one envelope execute in the
- * order in which they were submitted. For an order beyond that, wait for the reply. All methods are safe to call
- * from any thread.
+ * A connection through which an application sends commands and queries to a group of replicas. Obtain one from
+ * {@link Clients#connect} or {@link ReplicaGroup#client}, share it between threads, and close it when you are done.
  *
- * <p><b>Deadlines.</b> Each call ends within its {@linkplain ClientOptions#withTimeout timeout}, which counts from the call. A timeout,
- * an interrupt or {@link #close} withdraws a command that has not been sent. It fails with {@link NotSentException}, and never runs.
- * A command that has been sent fails with {@link IndeterminateOutcomeException}, and may still run. A query has no effect, so its
- * timeout is always a {@code NotSentException}.
+ * <p>The client signs commands with its identity's private key. It accepts an answer only when at least f+1 replicas
+ * agree on it, where f is the number of faulty replicas that the group tolerates.
  *
- * <p><b>Cancellation.</b> {@code cancel}, {@code orTimeout} and {@code completeOnTimeout} withdraw a call in the same way. That also
- * holds for a derived future, such as that of {@code thenApply}, but not for a {@code copy()}. After {@code cancel}, the root cause of
- * the {@code CancellationException} is a {@code NotSentException} only if the command never runs.
+ * <pre>{@code
+ * try (Client client = Clients.connect(config, identity)) {
+ *     client.call(new Buy("Hamlet", 2));
+ *     Left left = client.call(new LeftFor("Hamlet"));
+ * } catch (RefusedException e) {
+ *     System.out.println(e.is(Refusal.SOLD_OUT) ? "Sold out" : e.getMessage());
+ * }
+ * }</pre>
+ *
+ * <p><b>Ordering.</b> Each command executes exactly once, even if the client has to resend it. Commands submitted close
+ * together may share an <i>envelope</i> (one signed message), and then execute in submission order. No other order is
+ * guaranteed. If one command depends on another, wait for the first answer before you send the second.
+ *
+ * <p><b>Timeouts.</b> Every call completes within the client's {@linkplain ClientOptions#withTimeout timeout}. After a
+ * timeout, an interrupt or {@link #close}, the type of the exception tells you whether a command can still execute.
+ * {@link NotSentException} means that the command was never sent and will never execute.
+ * {@link IndeterminateOutcomeException} means that it was sent and may execute. A query has no effect, so a query that
+ * times out always fails with {@code NotSentException}.
+ *
+ * <p><b>Cancellation.</b> Calling {@code cancel}, {@code orTimeout} or {@code completeOnTimeout} on a returned future
+ * ends the call as a timeout does: an unsent command is discarded. This also works on dependent futures, such as the
+ * result of {@code thenApply}, but not on a {@code copy()}. After {@code cancel}, inspect the root cause of the
+ * {@code CancellationException}. If it is a {@code NotSentException}, the command will never execute.
+ *
+ * <p><b>Thread safety.</b> Clients of embedded and networked groups are thread-safe.
  */
 @API(status = API.Status.STABLE)
 public interface Client extends AutoCloseable {
-    /** The public key of this client's identity. */
+    /**
+     * Returns the id by which services recognize this client.
+     *
+     * @return the public key of the client's identity
+     */
     ClientId id();
 
     /**
-     * Waits until a quorum of replicas has answered for the first time. No other method needs this call, because
-     * operations wait for the connection. It lets a program fail early. The client keeps trying after a failure.
+     * Blocks until a quorum of replicas has responded for the first time. Use this method to fail fast at startup. It
+     * is optional, because every operation waits for the connection. After a failure, the client keeps trying to
+     * connect.
      *
-     * @throws NotSentException if no quorum answers within the timeout. The message gives each replica's reason
-     * @throws ClientNotPermittedException if the group's client policy does not serve the identity
+     * @throws NotSentException if no quorum responds within the timeout; the message lists the cause for each replica
+     * @throws ClientNotPermittedException if the group's access control rejects this identity
      */
     default void awaitConnected() {}
 
-    /** The group's id, {@link Genesis#groupId()}. A group in memory has a new one each time it starts. */
+    /**
+     * Returns the id of the group that this client calls. An in-memory group gets a new id each time it starts.
+     *
+     * @return the group id, as defined by {@link Genesis#groupId()}
+     */
     Digest groupId();
 
     /**
-     * Sends a command or query to the typed service that handles it, and waits for the answer.
+     * Sends a command or query, and blocks until the group answers. The group routes the request to the service that
+     * handles its type.
      *
-     * @throws RefusedException if it was refused; {@link RefusedException#is} compares the reason. The reason is
-     *     {@link CoreStatus#TYPES_DIFFER} if this program's records do not fit the group's
-     * @throws Governance.MoreApprovalsNeededException if the command is governed, and runs only once other keys approve it
-     * @throws ClientException as {@link #execute(int, ByteString)} does
-     * @throws IllegalArgumentException if the request cannot be encoded
+     * @param <R> the type of the answer
+     * @param request the command or query
+     * @return the value that the service's handler returned
+     * @throws RefusedException if the request was refused and had no effect. The reason is
+     *     {@link CoreStatus#TYPES_DIFFER} if this program's record classes are incompatible with the group's
+     * @throws Governance.MoreApprovalsNeededException if the command is governed, and still requires approval by other
+     *     keys
+     * @throws ClientException if no answer was obtained; the subclass tells whether the request may have taken effect
+     * @throws IllegalArgumentException if the request cannot be serialized
      */
     default <R> R call(Request<R> request) {
         ByteString payload = NamedRequest.payloadOf(request);
@@ -62,7 +95,19 @@ public interface Client extends AutoCloseable {
         return NamedRequest.answer(request, reply).orThrow();
     }
 
-    /** As {@link #call(Request)}, for a command that is a generated protobuf message. */
+    /**
+     * Sends a generated Protocol Buffers message as a command, and blocks until the group answers. The service
+     * registers its handler with {@code Definition.command(messageClass, answerClass, handler)}.
+     *
+     * @param <R> the type of the answer
+     * @param command the message to send
+     * @param answer the answer class that the service has declared for this command
+     * @return the value that the service's handler returned
+     * @throws RefusedException if the command was refused and had no effect
+     * @throws Governance.MoreApprovalsNeededException if the command still requires approval by other keys
+     * @throws ClientException if no answer was obtained
+     * @throws IllegalArgumentException if the command or the answer class cannot be serialized
+     */
     default <R> R call(Message command, Class<R> answer) {
         RecordCodec<R> answers = RecordCodec.of(answer);
         Reply reply = execute(NamedRequest.TAG, NamedRequest.payloadOf(command, answers.hashes()));
@@ -70,8 +115,15 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * As {@link #call(Request)}, without waiting. A refusal is an {@link Answer} too. The future completes as that of
-     * {@link #submit(int, ByteString)} does.
+     * Sends a command or query asynchronously. Unlike {@link #call(Request)}, this method reports a refusal in the
+     * {@link Answer} instead of throwing it. See {@link #submit(int, ByteString)} for backpressure and callback
+     * threads.
+     *
+     * @param <R> the type of the answer
+     * @param request the command or query
+     * @return a future that completes with the answer, or exceptionally with a {@link ClientException}
+     * @throws ClientException if the client cannot accept the request, in which case nothing was sent
+     * @throws IllegalArgumentException if the request cannot be serialized
      */
     default <R> CompletableFuture<Answer<R>> submit(Request<R> request) {
         ByteString payload = NamedRequest.payloadOf(request);
@@ -80,11 +132,18 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * As {@link #call(Request)}, and also waits until a quorum of replicas has signed the answer. A query is ordered for
-     * this. A refusal is returned with its receipt, not thrown. The request travels alone, so the file shows no other.
+     * Sends a command or query, and blocks until a quorum of replicas has signed the answer. Anyone can verify the
+     * resulting receipt offline.
      *
+     * <p>A query goes through consensus to obtain a receipt. The request is sent in its own envelope, so the receipt
+     * reveals no other request.
+     *
+     * @param <R> the type of the answer
+     * @param request the command or query
+     * @return the answer and its proof; a refusal is returned with its receipt instead of being thrown
      * @throws NoReceiptException if the request was answered, but too few replicas signed within the timeout
-     * @throws ClientException as {@link #execute(int, ByteString)} does
+     * @throws ClientException if no answer was obtained
+     * @throws IllegalArgumentException if the request cannot be serialized
      */
     default <R> Receipt<R> receipt(Request<R> request) {
         ByteString payload = NamedRequest.payloadOf(request);
@@ -95,61 +154,117 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * As {@link #receipt(Request)}, for a command as {@link #execute(int, ByteString)} takes it.
+     * Executes a serialized command and obtains a receipt. This is the untyped form of {@link #receipt(Request)}.
      *
-     * @throws UnsupportedOperationException if this implementation gathers no receipts. The library's own clients do
+     * @param service the {@linkplain Mount#tag tag} of the target service
+     * @param payload the serialized command
+     * @return the result bytes and their proof
+     * @throws ClientException if no answer or too few signatures were obtained
+     * @throws UnsupportedOperationException if this implementation does not support receipts; the library's clients do
      */
     default Receipt<ByteString> receipt(int service, ByteString payload) {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " does not collect receipts");
     }
 
     /**
-     * As {@link #receipt(Request)}, for a query as {@link #read(int, ByteString)} takes it.
+     * Runs a serialized query and obtains a receipt. This is the untyped form of {@link #receipt(Request)}.
      *
-     * @throws UnsupportedOperationException if this implementation gathers no receipts. The library's own clients do
+     * @param service the {@linkplain Mount#tag tag} of the target service
+     * @param query the serialized query
+     * @return the result bytes and their proof
+     * @throws ClientException if no answer or too few signatures were obtained
+     * @throws UnsupportedOperationException if this implementation does not support receipts; the library's clients do
      */
     default Receipt<ByteString> readReceipt(int service, ByteString query) {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " does not collect receipts");
     }
 
     /**
-     * Has the file of any caller's receipt signed again under today's keys, after its signers have been replaced. A replica signs only
-     * what its own history proves, so a quorum must keep that batch. The group executes nothing.
+     * Asks the current replicas to sign an old receipt again. Use this method after key rotation or membership changes
+     * have retired the original signers.
      *
-     * @return the new file; empty if too few replicas have signed, as for a receipt that retired keys have forged
-     * @throws IllegalArgumentException if the file is no receipt of this group
+     * <p>The request is not executed again. Each replica checks the receipt against its own stored history, so a quorum
+     * must still retain the batch in question.
+     *
+     * @param file the content of a receipt file, which any client may have obtained
+     * @return the renewed file, or empty if too few replicas signed, for example because the receipt was forged with
+     *     retired keys
+     * @throws IllegalArgumentException if the file is not a receipt of this group
      * @throws ClientException if the client cannot connect
-     * @throws UnsupportedOperationException unless the client is connected to real replicas
+     * @throws UnsupportedOperationException if the client is not connected to real replicas
+     * @throws InterruptedException if the thread is interrupted while waiting
      */
     default Optional<ByteString> renewReceipt(ByteString file) throws InterruptedException {
         throw new UnsupportedOperationException(getClass().getSimpleName() + " does not renew receipts");
     }
 
     /**
-     * Subscribes to the events of a type that typed services publish without a subject, as {@link #subscribe} does. A program
-     * that must get every event uses an {@code EventFollower} instead.
+     * Subscribes to future events of one type that services publish without a subject. A slow or disconnected listener
+     * can miss events, in which case the client logs a warning. Use an {@code EventFollower} if you must process every
+     * event.
+     *
+     * @param <E> the type of the events
+     * @param type the class of the events
+     * @param listener receives the events in order, on one thread at a time; may block
+     * @return a handle that ends the subscription when closed
+     * @throws IllegalArgumentException if the type is an interface or cannot be serialized
+     * @throws RefusedException if the type is incompatible with the service's event type
      */
     default <E> Subscription on(Class<E> type, Consumer<? super E> listener) {
         return on(type, "", listener);
     }
 
     /**
-     * As {@link #on(Class, Consumer)}, for the events that are published about one subject.
+     * Subscribes to future events of one type about one subject, such as one account. The client logs a warning if the
+     * listener misses events.
      *
-     * @throws IllegalArgumentException if the type is an interface, or cannot be encoded
-     * @throws RefusedException with {@link CoreStatus#TYPES_DIFFER} if a service declares the event with other records. If
-     *     the group does not answer within two seconds, the check comes before the first event, and its failure is logged
+     * <p>This method waits up to two seconds to compare the event type with the service's declaration. If the group
+     * does not respond in time, the client makes that check before the first event, and logs a mismatch.
+     *
+     * @param <E> the type of the events
+     * @param type the class of the events
+     * @param subject the subject under which the service publishes the events, or the empty string for events without
+     *     one
+     * @param listener receives the events in order, on one thread at a time; may block
+     * @return a handle that ends the subscription when closed
+     * @throws IllegalArgumentException if the type is an interface or cannot be serialized
+     * @throws RefusedException with {@link CoreStatus#TYPES_DIFFER} if the type is incompatible with the service's
+     *     event type
      */
     default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener) {
         return on(type, subject, listener, GapListener::warn);
     }
 
-    /** As {@link #on(Class, Consumer)}, with a callback for gaps: see {@link #subscribe(String, Consumer, Consumer)}. */
+    /**
+     * Subscribes like {@link #on(Class, Consumer)}, but reports missed events to a callback instead of the log.
+     *
+     * @param <E> the type of the events
+     * @param type the class of the events
+     * @param listener receives the events in order, on one thread at a time; may block
+     * @param onGap called at the point in the stream where events were missed, and never concurrently with the
+     *     listener. It may block, for example to reload a cache
+     * @return a handle that ends the subscription when closed
+     * @throws IllegalArgumentException if the type is an interface or cannot be serialized
+     * @throws RefusedException if the type is incompatible with the service's event type
+     */
     default <E> Subscription on(Class<E> type, Consumer<? super E> listener, Consumer<EventGap> onGap) {
         return on(type, "", listener, onGap);
     }
 
-    /** As {@link #on(Class, String, Consumer)}, with a callback for gaps: see {@link #subscribe(String, Consumer, Consumer)}. */
+    /**
+     * Subscribes like {@link #on(Class, String, Consumer)}, but reports missed events to a callback instead of the log.
+     *
+     * @param <E> the type of the events
+     * @param type the class of the events
+     * @param subject the subject under which the service publishes the events, or the empty string for events without
+     *     one
+     * @param listener receives the events in order, on one thread at a time; may block
+     * @param onGap called at the point in the stream where events were missed, and never concurrently with the
+     *     listener. It may block, for example to reload a cache
+     * @return a handle that ends the subscription when closed
+     * @throws IllegalArgumentException if the type is an interface or cannot be serialized
+     * @throws RefusedException if the type is incompatible with the service's event type
+     */
     default <E> Subscription on(Class<E> type, String subject, Consumer<? super E> listener, Consumer<EventGap> onGap) {
         checkArgument(!type.isInterface(), "expected the class of an event, got the interface %s", type.getName());
         return subscribe(
@@ -157,125 +272,207 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * Submits an operation. Operations submitted close together travel in one signed envelope. Returns at once, unless
-     * unanswered operations of the group's clients fill their share of the heap: then it waits for memory, which counts
-     * towards the timeout.
+     * Sends a serialized command asynchronously, for a service that uses its own serialization.
      *
-     * <p>The future completes on f+1 equal replies, or exceptionally with a {@link ClientException}, whose class says
-     * whether the operation may have taken effect. It completes on one of the group's threads, on which callbacks may
-     * block.
+     * <p>This method normally returns immediately. It applies backpressure when the unanswered operations of the
+     * group's clients fill their share of the heap: it then blocks until memory is free. That wait counts toward the
+     * timeout.
      *
-     * @param service the mount tag
-     * @throws ClientException if nothing was sent: {@link NotSentException} if no memory became free,
-     *     {@link GroupStoppedException}, {@link GroupClosedException}
+     * <p>The future completes on one of the library's threads. Callbacks may block that thread.
+     *
+     * @param service the {@linkplain Mount#tag tag} of the target service
+     * @param payload the serialized command
+     * @return a future that completes when f+1 replicas have sent the same reply, or exceptionally with a
+     *     {@link ClientException}
+     * @throws NotSentException if no memory became free within the timeout
+     * @throws GroupStoppedException if the group has stopped; nothing was sent
+     * @throws GroupClosedException if the client or its group is closed; nothing was sent
      */
     CompletableFuture<Reply> submit(int service, ByteString payload);
 
     /**
-     * As {@link #submit}, and waits for the reply.
+     * Sends a serialized command, and blocks until the group replies.
      *
-     * @throws IndeterminateOutcomeException if there is none in time, or the thread is interrupted: {@link #retry} asks again
-     * @throws NotSentException if the timeout, an interrupt or {@link #close} comes before anything was sent
+     * @param service the {@linkplain Mount#tag tag} of the target service
+     * @param payload the serialized command
+     * @return the reply, which may be a refusal
+     * @throws IndeterminateOutcomeException if a timeout, an interrupt or {@link #close} ends the call after the
+     *     command was sent; see {@link #retry(OperationId)}
+     * @throws NotSentException if the call ends before the command was sent
+     * @throws ClientException if no reply was obtained for another reason
      */
     Reply execute(int service, ByteString payload);
 
-    /** As {@link #execute(int, ByteString)}, for a {@link StateMachine} that is the group's only service. */
+    /**
+     * Sends a text command to a group whose only service is a {@link StateMachine}, and blocks until the group replies.
+     *
+     * @param command the command, which is sent as UTF-8
+     * @return the reply, which may be a refusal
+     * @throws ClientException if no reply was obtained; see {@link #execute(int, ByteString)}
+     */
     default Reply execute(String command) {
         return execute(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(command));
     }
 
     /**
-     * Sends a query to {@link Service#read} or {@link StateMachine#read}. The read is linearizable: it reflects every
-     * operation that completed before this call. It waits for memory and fails as {@link #submit} does.
+     * Sends a serialized query asynchronously to {@link StateMachine#read} or {@link Service#read}. The read is
+     * linearizable: it reflects every command that completed before this call. It is subject to the same backpressure
+     * as {@link #submit(int, ByteString)}.
      *
-     * <p>It usually takes one round trip, without ordering or signatures. The client orders it if the replicas disagree
-     * or too few answer, or the query exceeds 4 KiB. A large or slow answer is no reason.
-     * Engine {@code bftsmart} orders every read.
+     * <p>A read normally takes one round trip, without consensus or signatures. The client falls back to consensus if
+     * the replicas disagree, too few respond, or the query exceeds 4 KiB. A large or slow answer does not trigger that
+     * fallback. The {@code bftsmart} engine uses consensus for every read.
+     *
+     * @param service the {@linkplain Mount#tag tag} of the target service
+     * @param query the serialized query
+     * @return a future that completes with the reply, or exceptionally with a {@link ClientException}
+     * @throws ClientException if the client cannot accept the query
      */
     CompletableFuture<Reply> submitRead(int service, ByteString query);
 
-    /** As {@link #submitRead}, and waits for the reply. A read that fails can simply be repeated. */
+    /**
+     * Performs a linearizable read like {@link #submitRead}, and blocks until the group replies.
+     *
+     * @param service the {@linkplain Mount#tag tag} of the target service
+     * @param query the serialized query
+     * @return the reply, which may be a refusal
+     * @throws ClientException if no reply was obtained; a failed read is always safe to repeat
+     */
     default Reply read(int service, ByteString query) {
         return submitRead(service, query).join();
     }
 
-    /** As {@link #read(int, ByteString)}, for a {@link StateMachine} that is the group's only service. */
+    /**
+     * Sends a text query to a group whose only service is a {@link StateMachine}, and blocks until the group replies.
+     *
+     * @param query the query, which is sent as UTF-8
+     * @return the reply, which may be a refusal
+     * @throws ClientException if no reply was obtained; a failed read is always safe to repeat
+     */
     default Reply read(String query) {
         return read(Mount.STATE_MACHINE_TAG, ByteString.copyFromUtf8(query));
     }
 
     /**
-     * Whether f+1 replicas have answered BUSY to an operation that this client still awaits. The client then sends less
-     * and resends by itself. A program can check this to shed load before operations time out.
+     * Returns whether the group is signaling overload to this client. The client then slows down and resends
+     * automatically. An application can use this signal to shed load before its calls time out.
+     *
+     * @return {@code true} if f+1 replicas have answered BUSY to an operation that is still pending
      */
     default boolean isGroupOverloaded() {
         return false;
     }
 
     /**
-     * Asks again for an operation whose outcome was indeterminate, under its own id: it takes effect at most once.
-     * The timeout counts from this call.
+     * Resends a command whose outcome is unknown, and returns its untyped reply. The command keeps its original id, so
+     * it takes effect at most once. The timeout starts again with this call.
      *
-     * @throws IllegalArgumentException if another client sent it, even one of the same identity
+     * @param operation the id from {@link IndeterminateOutcomeException#operation}
+     * @return a future that completes with the reply, or exceptionally with a {@link ClientException}
+     * @throws IllegalArgumentException if the id is not that of a recent indeterminate operation of this client object.
+     *     Another client cannot retry it, even with the same identity
+     * @throws ClientException if the client is closed or the group has stopped
      */
     CompletableFuture<Reply> retry(OperationId operation);
 
-    /** Retries a typed command. */
+    /**
+     * Resends a typed command whose outcome is unknown, and returns its answer. The command keeps its original id, so
+     * it takes effect at most once. The timeout starts again with this call, and a retry that times out can be retried
+     * too.
+     *
+     * <pre>{@code
+     * Buy buy = new Buy("Hamlet", 2);
+     * Left left;
+     * try {
+     *     left = client.call(buy);
+     * } catch (IndeterminateOutcomeException e) {
+     *     left = client.retry(e.operation(), buy).join().orThrow();
+     * }
+     * }</pre>
+     *
+     * <p>Do not use this method for a command sent through {@code RequestIds}. Repeat that call with the same request
+     * id instead, which also works after your process has restarted.
+     *
+     * @param <R> the type of the answer
+     * @param operation the id from {@link IndeterminateOutcomeException#operation}
+     * @param command the command of the failed call; it is used only to decode the answer
+     * @return a future that completes with the answer, or exceptionally with a {@link ClientException}
+     * @throws IllegalArgumentException if the id is not that of a recent indeterminate operation of this client object
+     * @throws ClientException if the client is closed or the group has stopped
+     */
     default <R> CompletableFuture<Answer<R>> retry(OperationId operation, Command<R> command) {
         return retry(operation).thenApply(reply -> NamedRequest.answer(command, reply));
     }
 
     /**
-     * Subscribes to the events of a topic from now on, in order; each was signed by f+1 replicas. The listener is called by one thread
-     * at a time and may block. The events that wait for listeners share a 32nd of the heap; beyond that, the oldest is dropped.
-     * The client logs a warning for each {@link EventGap}.
+     * Subscribes to the future events of a topic, in serialized form. The client delivers an event once f+1 replicas
+     * have signed it.
+     *
+     * <p>Events that wait for slow listeners share a buffer of 1/32 of the heap. When the buffer is full, the client
+     * drops the oldest event. It logs a warning for each {@link EventGap}.
+     *
+     * @param topic the name of the topic
+     * @param listener receives the events in order, on one thread at a time; may block
+     * @return a handle that ends the subscription when closed
      */
     Subscription subscribe(String topic, Consumer<TopicEvent> listener);
 
     /**
-     * As {@link #subscribe(String, Consumer)}, with a callback in place of the warning.
+     * Subscribes like {@link #subscribe(String, Consumer)}, but reports missed events to a callback instead of the log.
      *
-     * @param onGap is called in the place of the missed events, and never at the same time as the listener. It may block, for example to
-     *     reload a cache
+     * @param topic the name of the topic
+     * @param listener receives the events in order, on one thread at a time; may block
+     * @param onGap called at the point in the stream where events were missed, and never concurrently with the
+     *     listener. It may block, for example to reload a cache
+     * @return a handle that ends the subscription when closed
      */
     default Subscription subscribe(String topic, Consumer<TopicEvent> listener, Consumer<EventGap> onGap) {
         return subscribe(topic, new GapListener(listener, onGap));
     }
 
     /**
-     * The faults of replicas that this client knows of: false answers that it has received, and faulty votes that
-     * replicas have reported. Each is {@linkplain ReplicaFault#isProof() proved}, or only a suspicion. The client keeps
-     * the first 100 of each kind and replica. The group's own verdicts are in its {@link FaultRecord}.
+     * Returns the replica misbehavior that this client knows of: false answers that it received, and faulty votes that
+     * replicas reported. {@link ReplicaFault#isProof()} distinguishes proof from suspicion. For the convictions that
+     * the group itself has recorded, see {@link FaultRecord}.
+     *
+     * @return the known faults, limited to the first 100 of each kind for each replica
      */
     @API(status = API.Status.EXPERIMENTAL)
     List<ReplicaFault> faults();
 
     /**
-     * Closes the client. Pending commands fail with {@link NotSentException}, or with {@link IndeterminateOutcomeException} if they have
-     * been sent. Pending queries and later calls fail with {@link GroupClosedException}.
+     * Closes this client and ends its pending calls. Unsent commands fail with {@link NotSentException}, and sent
+     * commands fail with {@link IndeterminateOutcomeException}. Pending queries and all later calls fail with
+     * {@link GroupClosedException}.
      */
     @Override
     void close();
 
-    /** A registered listener. Closing the subscription stops the listener. */
+    /** A handle to a registered event listener. It is thread-safe if its client is. */
     interface Subscription extends AutoCloseable {
+        /** Stops the delivery of events to the listener. */
         @Override
         void close();
     }
 
     /**
-     * One event of a topic, as f+1 replicas signed it.
+     * A serialized event that f+1 replicas have signed. Instances are immutable and thread-safe.
      *
-     * @param number counted within the topic, from 1; a topic that was idle while many others were used may continue
-     *     with a higher number
-     * @param sequence the batch that published the event
+     * @param topic the name of the topic
+     * @param number the position of the event within its topic, starting at 1. Numbers may jump if the topic was idle
+     *     while many other topics were in use
+     * @param sequence the sequence number of the batch that published the event
+     * @param payload the serialized event
      */
     record TopicEvent(String topic, long number, long sequence, ByteString payload) {}
 
     /**
-     * A listener has missed events: it was too slow, its client was disconnected, or the replicas did not send them.
+     * A notice that a listener has missed events. The listener was too slow, the client was disconnected, or the
+     * replicas did not send the events. Instances are immutable and thread-safe.
      *
-     * @param missed the number of events. It is empty if that is unknown, as after a reconnection, and may then be 0
+     * @param topic the name of the topic
+     * @param missed the number of missed events, or empty if it is unknown, as after a reconnection. An unknown number
+     *     may be zero
      */
     record EventGap(String topic, OptionalLong missed) {}
 }

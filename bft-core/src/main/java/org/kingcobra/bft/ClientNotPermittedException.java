@@ -3,10 +3,18 @@ package org.kingcobra.bft;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 
-/** The group's client policy does not serve this key, so its replicas refused the connection. Nothing was sent. */
+/**
+ * Thrown when the group's access control rejects the client's key. The key has no permit, or its party is suspended.
+ * The replicas refused the connection, so nothing was sent.
+ */
 @API(status = API.Status.STABLE)
 public final class ClientNotPermittedException extends ClientException {
-    /** Creates the exception for a key that has no permit, or whose party is suspended. */
+    /**
+     * Creates an exception whose message explains how to obtain access.
+     *
+     * @param key the rejected public key
+     * @param isSuspended {@code true} if the key's party is suspended, or {@code false} if the key has no permit
+     */
     @API(status = API.Status.INTERNAL)
     public ClientNotPermittedException(ClientId key, boolean isSuspended) {
         super(CoreStatus.CLIENT_NOT_PERMITTED

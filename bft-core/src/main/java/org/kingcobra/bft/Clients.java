@@ -4,26 +4,53 @@ import java.time.Duration;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Identity;
 
-/** Connects to groups on several machines. It needs {@code io.netty:netty-handler} 4.1 or 4.2 (docs/how-to/run-a-group.md). */
+/**
+ * Static methods that connect to a group over the network. They require {@code io.netty:netty-handler} 4.1 or 4.2 on
+ * the class path. For a group inside this JVM, use {@link ReplicaGroup#client} instead.
+ *
+ * <pre>{@code
+ * GroupConfig config = GroupConfig.load(Path.of("group/group.yaml"));
+ * try (Client client = Clients.connect(config, config.identity("alice"))) {
+ *     client.awaitConnected();
+ *     client.call(new Buy("Hamlet", 2));
+ * }
+ * }</pre>
+ *
+ * <p>This class is thread-safe. See docs/how-to/run-a-group.md for setting up a group.
+ */
 @API(status = API.Status.STABLE)
 public final class Clients {
     private Clients() {}
 
-    /** As {@link #connect(GroupConfig, Identity, ClientOptions)}, with the default options. */
+    /**
+     * Creates a client with the default options. See {@link #connect(GroupConfig, Identity, ClientOptions)} for
+     * details.
+     *
+     * @param config the addresses and public keys of the group's replicas
+     * @param identity the key pair with which the client authenticates and signs
+     * @return a new client, which the caller must close
+     * @throws GroupStartException if Netty is not on the class path
+     */
     public static Client connect(GroupConfig config, Identity identity) {
         return connect(config, identity, ClientOptions.DEFAULT);
     }
 
     /**
-     * Returns at once, and connects to every replica in the background. The client reconnects by itself until it is closed.
+     * Creates a client that connects to every replica in the background. This method returns immediately, and the
+     * client reconnects automatically until it is closed.
      *
-     * <p>Operations wait for the first quorum, at most for the options' timeout. Then they fail with
-     * {@link NotSentException}, whose message gives each replica's reason. If the group does not serve the identity, they
-     * fail with {@link ClientNotPermittedException}. {@link Client#awaitConnected} reports both without an operation.
+     * <p>Calls on the client wait until a quorum of replicas is reachable. If the timeout expires first, they fail with
+     * {@link NotSentException}, whose message lists the cause for each replica. If the group rejects the identity, they
+     * fail with {@link ClientNotPermittedException}. Call {@link Client#awaitConnected} to detect both problems at
+     * startup.
      *
-     * <p>Up to 64 clients of one identity can be connected at the same time, in one process or in many. They share the
-     * identity's quotas.
+     * <p>Up to 64 clients with the same identity can be connected at a time, from one process or several. They share
+     * that identity's quotas.
      *
+     * @param config the addresses and public keys of the group's replicas
+     * @param identity the key pair with which the client authenticates and signs
+     * @param options the client's timeouts and batching settings
+     * @return a new client, which the caller must close
      * @throws GroupStartException if Netty is not on the class path
      */
     public static Client connect(GroupConfig config, Identity identity, ClientOptions options) {
@@ -31,10 +58,14 @@ public final class Clients {
     }
 
     /**
-     * Asks every replica for its status. A replica that is silent for the timeout is reported as down. The call needs
-     * no key and no quorum.
+     * Asks every replica for its status. This health check requires neither a key nor a quorum.
      *
-     * <p>Delays of this process, such as slow TLS handshakes, do not count towards the timeout. So the call can take longer.
+     * <p>The call can take longer than the timeout, because delays inside this process, such as slow TLS handshakes,
+     * are not counted.
+     *
+     * @param config the addresses and public keys of the group's replicas
+     * @param timeout how long to wait for a replica before reporting it as down
+     * @return the status of each replica
      */
     @API(status = API.Status.EXPERIMENTAL)
     public static GroupStatus status(GroupConfig config, Duration timeout) {

@@ -2,102 +2,132 @@ package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
 
-/** The statuses that the library itself answers with, in descending precedence. */
+/**
+ * The statuses that the library itself reports, as opposed to those that services define. Test for one with
+ * {@link RefusedException#is}, {@link Answer#is} or {@link Reply#is}. The constants are declared in
+ * descending order of precedence.
+ */
 @API(status = API.Status.STABLE)
 public enum CoreStatus implements Status {
+    /** The operation succeeded. */
     DONE(0),
     /**
-     * The group no longer knows whether the operation was executed, and will never execute it. Its number is below its
-     * client's floor, or the client was idle for so long that it was evicted (docs/explanation/protocol.md, rule 16).
+     * The group no longer remembers whether it executed the operation, and will not execute it in the future. The
+     * client had stopped waiting for it, or was idle for so long that the group evicted its session.
      */
     EXPIRED(1),
     /**
-     * The operation was not executed, and must be sent again. Earlier results filled the answer or the batch, or the
-     * client has used its share of the batch's work.
+     * The operation was not executed, and the client resends it automatically. Earlier results filled the answer or the
+     * batch, or the client had used its share of the batch's work.
      */
     AHEAD(2),
-    /** Another operation was executed under this number. */
+    /** A different operation was already executed with the same operation id. */
     CONFLICT(3),
-    /** The operation was executed, with effect or without, but its result is no longer kept. */
+    /** The operation was executed, but the group no longer stores its result. See {@link ResultForgottenException}. */
     RESULT_FORGOTTEN(11),
-    /** No service is in force under this tag. A service that is being added is unknown until the group has switched to it. */
+    /** No active service has the given tag. A newly added service is unknown until the group has activated it. */
     UNKNOWN_SERVICE(5),
     /** The service cannot decode the payload; the result describes the expected form. */
     MALFORMED_COMMAND(6),
     /**
-     * The service's result exceeds the size limit. The command has no effect, unless the service is a
+     * The service's result exceeds the size limit. The command is rolled back, unless the service is a
      * {@link StateMachine}.
      */
     RESULT_TOO_LARGE(7),
-    /** Only a replica of the group may ask for this. */
+    /** A client sent an operation that only replicas of the group may send. */
     NOT_A_REPLICA(8),
-    /** A replica's clock reading was overtaken by a later operation of the same replica, or is its second in one batch. */
+    /**
+     * A replica's clock report was ignored. A later operation of that replica executed first, or the batch already
+     * contained a report from it.
+     */
     STALE_CLOCK_READING(9),
     /**
-     * A service threw an exception, which is a bug that all replicas meet alike. The result is the name of the
-     * exception's class, or {@code java.lang.Error} for every error. The message and the stack trace are in the
-     * replicas' logs. A lack of memory and a class that does not load are not results: they stop the replica.
+     * The service threw an unexpected exception. The result contains the exception's class name, or
+     * {@code java.lang.Error} for any error. The message and stack trace are in the replicas' logs. Running out of
+     * memory or failing to load a class stops the replica instead of producing this status.
      *
-     * <p>The changes of a {@link Service} are undone. Those of a {@link StateMachine} remain, and
-     * {@link Reply#effective()} is then true.
+     * <p>The command is rolled back, unless the service is a {@link StateMachine}. A state machine keeps its changes,
+     * and {@link Reply#effective()} is then {@code true}.
      */
     SERVICE_FAILED(10),
-    /** This incarnation of the replica is a member already, or will be. */
+    /** A replica that lost its log asked to rejoin the group, but its request has already been accepted. */
     REJOINED_ALREADY(12),
-    /**
-     * Another change of the membership has not taken effect yet. The operation was not executed, and its envelope stays
-     * pending.
-     */
+    /** An earlier membership change has not taken effect yet. The operation was not executed, and remains pending. */
     CHANGE_PENDING(13),
-    /** The replica began a new incarnation too few sequences ago (docs/explanation/protocol.md, section 6). */
+    /** A replica asked to rejoin the group too few batches after it last rejoined. */
     REJOINED_TOO_SOON(14),
-    /** The service answers ordered commands only. */
+    /** The service does not support queries, and accepts only commands. */
     NOT_READABLE(15),
-    /** The command alone costs more work than a client may ask of one batch: ask for less at a time. */
+    /** The command exceeds the computation that one client may use in a batch. Split it into smaller commands. */
     TOO_MUCH_WORK(16),
-    /** Only a key of the newest configuration's authority may ask for this. */
+    /** The operation is administrative, and the caller's key is not part of the group's current authority. */
     NOT_THE_AUTHORITY(17),
-    /** Another configuration is waiting for its endorsements: ask again later. */
+    /** An earlier reconfiguration is still waiting for the replicas' signatures. Try again later. */
     RECONFIGURATION_UNDER_WAY(18),
-    /** The change does not fit the group's configuration; the result says why. */
+    /** The requested change is invalid for the group's current configuration. The result explains why. */
     RECONFIGURATION_REFUSED(19),
-    /** The group does not serve this client: ask its authority for a permit, or to lift the suspension of its party. */
+    /**
+     * The group's access control rejects this client. Ask the authority to permit its key, or to lift the suspension of
+     * its party.
+     */
     CLIENT_NOT_PERMITTED(20),
-    /** The deadline of the envelope has passed, so this operation has not run and never will. The result is the agreed time in ISO 8601. */
+    /**
+     * The request's signed deadline has passed, so the operation has not executed and never will. The result contains
+     * the group's agreed time in ISO 8601 format.
+     */
     DEADLINE_EXCEEDED(21),
-    /** The deadline of the envelope lies more than ten minutes ahead, as with a wrong clock. The result is the agreed time in ISO 8601. */
+    /**
+     * The request's signed deadline is more than ten minutes ahead, which suggests a wrong clock. The result contains
+     * the group's agreed time in ISO 8601 format.
+     */
     DEADLINE_TOO_DISTANT(22),
-    /** The service cannot switch to this version; the result says why. */
+    /** The service cannot switch to the requested version. The result explains why. */
     UPGRADE_REFUSED(25),
-    /** The approval was recorded. The command takes effect when more keys of the authority approve; the result names its proposal. */
+    /**
+     * The caller's approval was recorded, and the command executes once enough other keys of the authority approve.
+     * {@link Reply#proposal} returns the proposal number.
+     */
     APPROVAL_RECORDED(30),
-    /** The authority's command names another configuration than the newest; the result says which that is. */
+    /**
+     * An administrative command refers to a configuration that is not the current one. The result identifies the
+     * current configuration.
+     */
     CONFIGURATION_CHANGED(31),
 
-    /** The command can neither open nor approve a proposal; the result says why. */
+    /** The governed command can neither open a new proposal nor approve an existing one. The result explains why. */
     PROPOSAL_REFUSED(32),
 
     /**
-     * The evidence convicts no replica, or only a convicted one; the result says why. The accuser is not blamed for
-     * that.
+     * The submitted evidence does not prove that a replica is faulty, or that replica is already convicted. The result
+     * explains why. The accuser is not penalized.
      */
     ACCUSATION_REFUSED(35),
-    /** A service refused under a name of its own. The result is that name, and perhaps ": " and an explanation. */
+    /**
+     * A service refused the request for a reason that it defines. The result contains the reason's name, optionally
+     * followed by a colon, a space and an explanation.
+     */
     REFUSED(40),
-    /** No service in force has a command or query of this name. A new one is unknown until its version is in force. */
+    /**
+     * No active service handles this type of command or query. A new request type is unknown until the service version
+     * that adds it is active.
+     */
     UNKNOWN_REQUEST(41),
-    /** The client would hold more of a typed service's capacity, or of the group's, than would be left for all others. */
+    /**
+     * The command would exceed the client's storage quota. A client may not use more of a service's or the group's
+     * capacity than would remain for all other clients.
+     */
     STORAGE_QUOTA_EXHAUSTED(42),
-    /** The request needs an index that the group is still building after an upgrade: ask again later. */
+    /** The request requires a secondary index that the group is still building after an upgrade. Try again later. */
     INDEX_NOT_READY(43),
-    /** The command would store a key of more than 2 KiB in a map, or searches an index for so long a prefix. */
+    /** A map key to be stored, or a prefix used to search an index, exceeds 2 KiB. */
     KEY_TOO_LONG(44),
 
-    /** The service does not let this client read the events of this type and subject. */
+    /** The service does not allow this client to read events of this type and subject. */
     NOT_A_READER(45),
     /**
-     * The client's records are neither an older nor a newer version of the group's, so the request was not executed. The
-     * result has the group's types, and a typed call names the difference.
+     * The request was not executed, because the client's record classes are incompatible with the group's: they are
+     * neither an older nor a newer version. The result describes the group's types, and a typed call reports the
+     * difference.
      */
     TYPES_DIFFER(48);
 

@@ -8,14 +8,22 @@ import java.lang.annotation.Target;
 import org.apiguardian.api.API;
 
 /**
- * Exempts a method, with its lambdas and all that it calls, from the determinism check. Give the exempt call a small method
- * of its own, so that the rest stays checked. On a class, it exempts each method. See docs/reference/determinism.md.
+ * Suppresses the determinism check for code that cannot affect the replicated state, such as a clock reading that only
+ * feeds a metric.
+ *
+ * <p>The exemption covers the annotated method, its lambdas and everything that it calls. On a class, it covers every
+ * method. Move the exempt call into a small method, so that the remaining code is still checked. See
+ * docs/reference/determinism.md.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)
 @Target({ElementType.METHOD, ElementType.CONSTRUCTOR, ElementType.TYPE})
 @API(status = API.Status.STABLE)
 public @interface DeterminismExemption {
-    /** Why all replicas still compute the same state and answers. A blank reason exempts nothing. */
+    /**
+     * Explains why all replicas still compute the same state and answers.
+     *
+     * @return the justification; if it is blank, the annotation has no effect
+     */
     String value();
 }

@@ -2,13 +2,22 @@ package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
 
-/** The crashes that a replica's votes survive (docs/explanation/protocol.md, rule 10). */
+/**
+ * Controls when a replica's write-ahead log reaches the disk, and thereby which crashes its votes survive. See
+ * docs/explanation/storage.md.
+ */
 @API(status = API.Status.STABLE)
 public enum Durability {
-    /** A vote is sent only after it is on disk. A crash of all replicas at once loses no acknowledged command. */
+    /**
+     * The replica syncs each vote to disk before sending it. No acknowledged command is lost, even if all replicas
+     * crash at once.
+     */
     DURABLE,
-    /** Writes are not awaited. The replica is amnesiac after a crash, but not after a clean stop. */
+    /**
+     * The replica writes its log without waiting for the disk. After a crash it may have lost votes, so it must rejoin
+     * the group before voting again. A graceful shutdown loses nothing.
+     */
     ASYNC,
-    /** Nothing is written. */
+    /** The replica writes no files, and loses its state when it stops. */
     MEMORY
 }

@@ -3,21 +3,25 @@ package org.kingcobra.bft;
 import org.apiguardian.api.API;
 
 /**
- * Declares the outcome that all governed calls share. A governed command of a service, and a change through
- * {@code GroupAuthority}, both run only after enough keys of the authority have approved them.
+ * A namespace for the outcome of <i>governed</i> calls, which execute only after enough keys of the group's authority
+ * have approved them. They include a service's governed commands and administrative changes made through
+ * {@code GroupAuthority}. This type has no state, and is thread-safe.
  */
 @API(status = API.Status.STABLE)
 public interface Governance {
     /**
-     * The group has recorded the caller's approval, but the command has not run yet. This is not a refusal: the command runs as
-     * soon as enough other keys approve its {@link Proposal}. {@code GroupAuthority.retract} takes the approval back.
-     * They name it by its number, or by an id that all have chosen: see {@code GroupAuthority.withId} and {@code RequestIds}.
+     * Thrown when the group has recorded the caller's approval of a command, but requires more approvals to execute it.
+     * This is not a refusal: the command executes as soon as enough other keys approve. To withdraw an approval, use
+     * {@code GroupAuthority.retract}.
+     *
+     * <p>The other parties identify the pending command by its {@linkplain #proposal proposal number}. Alternatively,
+     * all parties send the command with an agreed id, using {@code RequestIds} or {@code GroupAuthority.withId}.
      *
      * <pre>{@code
      * try {
-     *     client.call(new PayOut(100));
-     * } catch (MoreApprovalsNeededException pending) {
-     *     askOtherParties(pending.proposal());
+     *     client.call(new Offer("Hamlet", 100)); // if the service declares Offer as governed
+     * } catch (Governance.MoreApprovalsNeededException pending) {
+     *     System.out.println("Please approve proposal " + pending.proposal());
      * }
      * }</pre>
      */
@@ -30,7 +34,11 @@ public interface Governance {
             this.proposal = proposal;
         }
 
-        /** The {@linkplain Proposal#number() number} of the proposal that the other keys must approve. */
+        /**
+         * Identifies the proposal that the other keys must approve.
+         *
+         * @return the number to pass to {@code kingcobra govern approve}
+         */
         public long proposal() {
             return proposal;
         }

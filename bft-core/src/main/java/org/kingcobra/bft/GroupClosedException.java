@@ -2,9 +2,13 @@ package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
 
-/** The client or its group was closed. Pending queries and all later calls fail with this exception, and have no effect. */
+/**
+ * Thrown when a client is used after it or its group was closed. Queries that were pending at that moment also fail
+ * with this exception. The failed call had no effect.
+ */
 @API(status = API.Status.STABLE)
 public final class GroupClosedException extends ClientException {
+    /** Creates the exception. */
     @API(status = API.Status.INTERNAL)
     public GroupClosedException() {
         super("the client or its group is closed");

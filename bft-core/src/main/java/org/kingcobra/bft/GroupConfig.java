@@ -22,17 +22,28 @@ import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * A group on several machines, as its {@code group.yaml} describes it (docs/how-to/run-a-group.md). It holds no secret.
+ * The description of a networked group, as stored in {@code group.yaml}. Replicas and clients use it to locate and
+ * authenticate the replicas. It contains no secrets. Obtain an instance from {@link #load}, or bootstrap a new group
+ * with {@link #create(Path, List)}.
  *
- * @param genesis the keys of the first replicas. It never changes, and its nonce commits to the rules
- * @param chain the configurations known when the file was written. A new process does not trust the keys they retired
- * @param rules the limits that must be equal at all replicas
- * @param addresses the replicas' addresses, by replica id
- * @param services settings from which tools make the services. The id of a group of parties covers them
- * @param keyFolder where the key files are; at first the folder of {@code group.yaml}
- * @param historyId the only history that replicas and clients accept. With it, replicas on empty folders wait for their
- *     peers instead of beginning another one. {@link GroupStatus#historyId()} names it once the group has started
- * @param succession in a recovered group, the proof that it continues its predecessor
+ * <pre>{@code
+ * GroupConfig config = GroupConfig.load(Path.of("group/group.yaml"));
+ * Identity alice = config.identity("alice"); // reads group/alice.p12
+ * }</pre>
+ *
+ * <p>Instances are immutable and thread-safe. See docs/how-to/run-a-group.md.
+ *
+ * @param genesis the public keys of the initial replicas, and a nonce. The nonce contains a hash of the rules. The
+ *     genesis never changes
+ * @param chain the membership configurations known when the file was written. A new process does not trust keys that
+ *     they have retired
+ * @param rules the limits that must be the same on all replicas
+ * @param addresses the address of each replica, by replica id
+ * @param services the settings from which tools create the services. In a group of parties, the group id depends on
+ *     them
+ * @param keyFolder the folder that contains the key files; by default, the folder of {@code group.yaml}
+ * @param historyId the only history that replicas and clients accept, or empty for any; see {@link #withHistory}
+ * @param succession the proof that a recovered group continues its predecessor; empty for other groups
  */
 @API(status = API.Status.STABLE)
 public record GroupConfig(
@@ -45,27 +56,33 @@ public record GroupConfig(
         Path keyFolder,
         Optional<Digest> historyId,
         @API(status = API.Status.EXPERIMENTAL) Optional<Succession> succession) {
-    /** The usual name of the configuration file. */
+    /** The default name of the configuration file. */
     public static final String FILE_NAME = "group.yaml";
 
-    /** The name of the key that may change the group's membership. */
+    /** The name of the authority's key, which may change the group's membership. Pass it to {@link #identity}. */
     public static final String AUTHORITY = "authority";
 
-    /** The environment variable with the password of the key files. Without it, file permissions alone protect them. */
+    /**
+     * The environment variable that holds the password of the key files. If it is unset, only file permissions protect
+     * the keys.
+     */
     public static final String PASSWORD_VARIABLE = "KINGCOBRA_KEY_PASSWORD";
 
     /**
-     * Limits that decide which operations a batch executes. They never change in a group.
+     * The resource limits that all replicas of a group share. They affect which operations a batch executes, so they
+     * are fixed when the group is created. Obtain them from {@link #defaults} or {@link #forHeap}. Instances are
+     * immutable and thread-safe.
      *
-     * @param window batches that are ordered at one time
-     * @param checkpointInterval the fewest batches between two checkpoints; a larger state takes a multiple of it
-     * @param clientsMax clients whose operation numbers are remembered
-     * @param rememberedBytesMax memory for results that clients may ask for again
-     * @param pageBytes the size of a page of the state
-     * @param batchEnvelopesMax the most envelopes in a batch
-     * @param envelopeBytesMax the largest envelope
-     * @param storedMebibytesMax the size of the maps, retained events and request ids of all services together. It is ten times
-     *     a replica's heap, or an eighth of it in a group without a folder
+     * @param window the number of batches that may be in consensus at the same time
+     * @param checkpointInterval the minimum number of batches between two checkpoints; a larger state uses a multiple
+     *     of it
+     * @param clientsMax the number of clients whose operations are remembered for deduplication
+     * @param rememberedBytesMax the memory, in bytes, for results that clients may request again
+     * @param pageBytes the size of one page of the state, in bytes
+     * @param batchEnvelopesMax the maximum number of envelopes (signed client messages) in a batch
+     * @param envelopeBytesMax the maximum size of an envelope, in bytes
+     * @param storedMebibytesMax the total storage, in MiB, for the maps, retained events and request ids of all
+     *     services. It is ten times a replica's heap, or an eighth of the heap in an in-memory group
      */
     public record Rules(
             int window,
@@ -77,24 +94,48 @@ public record GroupConfig(
             int envelopeBytesMax,
             int storedMebibytesMax) {
 
-        /** Creates rules. */
+        /**
+         * Creates rules from stored values. Applications use {@link #forHeap} instead, because releases may add limits.
+         *
+         * @param window the number of batches that may be in consensus at the same time
+         * @param checkpointInterval the minimum number of batches between two checkpoints
+         * @param clientsMax the number of clients whose operations are remembered for deduplication
+         * @param rememberedBytesMax the memory, in bytes, for results that clients may request again
+         * @param pageBytes the size of one page of the state, in bytes
+         * @param batchEnvelopesMax the maximum number of envelopes (signed client messages) in a batch
+         * @param envelopeBytesMax the maximum size of an envelope, in bytes
+         * @param storedMebibytesMax the total storage, in MiB, for the maps, retained events and request ids of all
+         *     services
+         */
         @API(status = API.Status.INTERNAL)
         public Rules {}
 
-        /** The rules for replicas with a Java heap of at least {@code heapBytes} each. */
+        /**
+         * Derives the limits from the heap size of the replicas.
+         *
+         * @param heapBytes the smallest Java heap that any replica will have, in bytes
+         * @return limits that fit this heap
+         */
         public static Rules forHeap(long heapBytes) {
             return Replicas.network().rules(heapBytes);
         }
 
-        /** The rules for replicas with a heap of at least 2 GiB. */
+        /**
+         * Returns the default limits.
+         *
+         * @return the limits for replicas with a heap of at least 2 GiB
+         */
         public static Rules defaults() {
             return forHeap(2L << 30);
         }
 
         /**
-         * The same rules with a smaller limit for an envelope, and so for a batch. On a thin link, one large envelope can take longer than the leader timeout.
+         * Lowers the maximum size of an envelope, and thereby of a batch. Use this on a low-bandwidth network, where
+         * sending one large envelope could take longer than the leader timeout.
          *
-         * @throws IllegalArgumentException unless the limit is from 64 KiB to the present one
+         * @param bytes the new limit in bytes, from 64 KiB to the current limit
+         * @return a copy with the new limit
+         * @throws IllegalArgumentException if the limit is out of range
          */
         public Rules withEnvelopeBytesMax(long bytes) {
             checkArgument(
@@ -112,7 +153,12 @@ public record GroupConfig(
                     storedMebibytesMax);
         }
 
-        /** Replaces the second half of a genesis nonce by a digest of these rules. So the group id covers them. */
+        /**
+         * Embeds a hash of these rules in a genesis nonce, so that the group id depends on them.
+         *
+         * @param nonce a 32-byte nonce
+         * @return the nonce with its second half replaced
+         */
         @API(status = API.Status.INTERNAL)
         public ByteString commitIn(ByteString nonce) {
             Digest digest = Digest.hasher()
@@ -131,10 +177,18 @@ public record GroupConfig(
     }
 
     /**
-     * Checks and copies the settings.
+     * Validates and copies the parts of a configuration. Applications use {@link #load} instead.
      *
-     * @throws IllegalArgumentException if the rules, chain, settings or succession do not belong to the genesis, or the addresses are
-     *     empty, repeated, or under an invalid replica id
+     * @param genesis the public keys of the initial replicas, and a nonce
+     * @param chain the membership configurations known when the file was written
+     * @param rules the limits that must be the same on all replicas
+     * @param addresses the address of each replica, by replica id
+     * @param services the settings from which tools create the services
+     * @param keyFolder the folder that contains the key files
+     * @param historyId the only history that replicas and clients accept, or empty for any
+     * @param succession the proof that a recovered group continues its predecessor
+     * @throws IllegalArgumentException if the rules, chain, settings or succession do not match the genesis, or if the
+     *     addresses are empty, contain duplicates or have an invalid replica id
      */
     @API(status = API.Status.INTERNAL)
     public GroupConfig {
@@ -175,7 +229,20 @@ public record GroupConfig(
         succession.ifPresent(proof -> proof.check(genesis.groupId()));
     }
 
-    /** A group that may begin any history. */
+    /**
+     * Creates a configuration that is not pinned to a history and has no predecessor.
+     *
+     * @param genesis the public keys of the initial replicas, and a nonce. The nonce contains a hash of the rules. The
+     *     genesis never changes
+     * @param chain the membership configurations known when the file was written. A new process does not trust keys
+     *     that they have retired
+     * @param rules the limits that must be the same on all replicas
+     * @param addresses the address of each replica, by replica id
+     * @param services the settings from which tools create the services. In a group of parties, the group id depends on
+     *     them
+     * @param keyFolder the folder that contains the key files; by default, the folder of {@code group.yaml}
+     * @throws IllegalArgumentException if the parts are inconsistent
+     */
     @API(status = API.Status.INTERNAL)
     public GroupConfig(
             Genesis genesis,
@@ -187,100 +254,193 @@ public record GroupConfig(
         this(genesis, chain, rules, addresses, services, keyFolder, Optional.empty(), Optional.empty());
     }
 
-    /** As {@link #create(Path, List, Rules)}, for replicas with a heap of at least 2 GiB. */
+    /**
+     * Bootstraps a new group with the {@linkplain Rules#defaults default limits}. See
+     * {@link #create(Path, List, Rules)} for the files that it writes.
+     *
+     * @param folder the folder to write the files to
+     * @param replicas the addresses of the voting replicas, in order of replica id
+     * @return the new group's configuration
+     * @throws GroupStartException if the folder already contains a group, or cannot be written
+     */
     public static GroupConfig create(Path folder, List<Address> replicas) {
         return create(folder, replicas, Rules.defaults());
     }
 
     /**
-     * Makes a new group: writes {@code group.yaml}, {@code authority.p12} and one {@code replica-N.p12} for each address.
+     * Bootstraps a new group by generating its keys and configuration. This method writes {@code group.yaml},
+     * {@code authority.p12} and one {@code replica-N.p12} per address. It does not start any replica.
      *
-     * @throws GroupStartException if the folder holds a group already, or cannot be written
+     * @param folder the folder to write the files to
+     * @param replicas the addresses of the voting replicas, in order of replica id
+     * @param rules the limits that must be the same on all replicas
+     * @return the new group's configuration
+     * @throws GroupStartException if the folder already contains a group, or cannot be written
      */
     public static GroupConfig create(Path folder, List<Address> replicas, Rules rules) {
         return create(folder, replicas, List.of(), rules);
     }
 
-    /** As {@link #create(Path, List, Rules)}, with standbys. Their ids follow those of the replicas. */
+    /**
+     * Bootstraps a new group like {@link #create(Path, List, Rules)}, with standbys that can replace replicas proven
+     * faulty.
+     *
+     * @param folder the folder to write the files to
+     * @param replicas the addresses of the voting replicas, in order of replica id
+     * @param standbys the addresses of the standbys, whose ids follow those of the voting replicas
+     * @param rules the limits that must be the same on all replicas
+     * @return the new group's configuration
+     * @throws GroupStartException if the folder already contains a group, or cannot be written
+     */
     public static GroupConfig create(Path folder, List<Address> replicas, List<Address> standbys, Rules rules) {
         return Replicas.network().create(folder, replicas, standbys, rules);
     }
 
     /**
-     * Reads a {@code group.yaml}.
+     * Reads a {@code group.yaml} file.
      *
-     * @throws GroupStartException if the file cannot be read, or a field is missing, unknown or damaged
+     * @param file the path of the file
+     * @return the configuration, whose key folder is the folder of the file
+     * @throws GroupStartException if the file cannot be read, or a field is missing, unknown or invalid
      */
     public static GroupConfig load(Path file) {
         return Replicas.network().load(file);
     }
 
     /**
-     * Writes the file, or replaces it atomically.
+     * Writes this configuration as YAML, atomically replacing any existing file.
      *
-     * @throws GroupStartException if that fails
+     * @param file the path of the file
+     * @throws GroupStartException if the file cannot be written
      */
     public void save(Path file) {
         Replicas.network().save(this, file);
     }
 
-    /** As {@link KeyFolder#keyFile}, in the key folder. */
+    /**
+     * Returns the path of a private key file, which need not exist.
+     *
+     * @param name the name of the key, without a file extension
+     * @return the path of {@code NAME.p12} in the key folder
+     * @throws IllegalArgumentException unless the name consists of letters, digits, {@code _}, {@code .} and {@code -}
+     */
     public Path keyFile(String name) {
         return keys().keyFile(name);
     }
 
-    /** As {@link KeyFolder#identity}, in the key folder. */
+    /**
+     * Loads a key pair from {@code NAME.p12} in the key folder. If only {@code NAME.pub} exists, the identity signs
+     * through the SSH agent at {@code SSH_AUTH_SOCK} instead.
+     *
+     * @param name the name of the key, without a file extension
+     * @return the identity
+     * @throws GroupStartException if the key is missing, the {@linkplain #PASSWORD_VARIABLE password} is wrong, or the
+     *     agent does not sign
+     */
     public Identity identity(String name) {
         return keys().identity(name);
     }
 
-    /** As {@link KeyFolder#saveIdentity}, in the key folder. */
+    /**
+     * Stores a key pair as {@code NAME.p12} in the key folder.
+     *
+     * @param name the name of the key, without a file extension
+     * @param identity the key pair to store
+     * @throws GroupStartException if the file already exists or cannot be written
+     */
     public void saveIdentity(String name, Identity identity) {
         keys().saveIdentity(name, identity);
     }
 
-    /** The name of the party's own key, if this is a group of parties and the key folder has it. Tools sign with it by default. */
+    /**
+     * Returns the name of the key with which the local party governs the group. Command-line tools sign with this key
+     * by default.
+     *
+     * @return the name, or empty if the group has no parties or the key folder lacks that key
+     */
     public Optional<String> partyKeyName() {
         return Optional.of(AUTHORITY).filter(name -> !chain.newest().parties().isEmpty() && keys().has(name));
     }
 
-    /** The keys in the key folder. */
+    /**
+     * Provides access to all keys in the key folder.
+     *
+     * @return a view of {@link #keyFolder}
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public KeyFolder keys() {
         return new KeyFolder(keyFolder);
     }
 
-    /** A copy in which one replica has this address. */
+    /**
+     * Sets the address at which this process reaches one replica. This does not reconfigure the running group.
+     *
+     * @param replica the replica id
+     * @param address the new address
+     * @return a copy with the new address
+     * @throws IllegalArgumentException if the id is invalid or the address is a duplicate
+     */
     public GroupConfig withAddress(int replica, Address address) {
         SortedMap<Integer, Address> changed = new TreeMap<>(addresses);
         changed.put(replica, address);
         return withAddresses(changed);
     }
 
-    /** A copy with these addresses, by replica id. */
+    /**
+     * Replaces the addresses at which this process reaches the replicas. This does not reconfigure the running group.
+     *
+     * @param byReplica the addresses, by replica id
+     * @return a copy with the new addresses
+     * @throws IllegalArgumentException if the map is empty, or contains an invalid id or a duplicate address
+     */
     public GroupConfig withAddresses(Map<Integer, Address> byReplica) {
         return new GroupConfig(
                 genesis, chain, rules, new TreeMap<>(byReplica), services, keyFolder, historyId, succession);
     }
 
-    /** A copy with another chain of this group's configurations. */
+    /**
+     * Replaces the known membership configurations, for example after a replica was added.
+     *
+     * @param known the chain of configurations
+     * @return a copy with the new chain
+     * @throws IllegalArgumentException if the chain belongs to another group
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public GroupConfig withChain(ConfigurationChain known) {
         return new GroupConfig(genesis, known, rules, addresses, services, keyFolder, historyId, succession);
     }
 
-    /** A copy with these settings of services. */
+    /**
+     * Replaces the settings from which tools create the services.
+     *
+     * @param settings the values, by setting name
+     * @return a copy with the new settings
+     * @throws IllegalArgumentException if the group has parties, and the settings differ from those that they agreed on
+     */
     public GroupConfig withServices(Map<String, String> settings) {
         return new GroupConfig(
                 genesis, chain, rules, addresses, new TreeMap<>(settings), keyFolder, historyId, succession);
     }
 
-    /** A copy that reads its key files from another folder. */
+    /**
+     * Sets the folder in which key files are read and written.
+     *
+     * @param folder the key folder
+     * @return a copy with the new key folder
+     */
     public GroupConfig withKeyFolder(Path folder) {
         return new GroupConfig(genesis, chain, rules, addresses, services, folder, historyId, succession);
     }
 
-    /** A copy that accepts only this history. */
+    /**
+     * Pins the group to one <i>history</i>, which is the sequence of commands since one initial start. Replicas with
+     * empty data folders then wait for their peers, instead of starting over with an empty state. Clients also reject
+     * any other history.
+     *
+     * @param only the history id, which {@link GroupStatus#historyId()} reports once the group has started
+     * @return a copy that accepts only this history
+     * @throws IllegalArgumentException if this is a recovered group, and the id is not that of its recovered history
+     */
     public GroupConfig withHistory(Digest only) {
         return new GroupConfig(genesis, chain, rules, addresses, services, keyFolder, Optional.of(only), succession);
     }

@@ -19,12 +19,21 @@ import org.kingcobra.bft.model.FormatVersion;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * The immutable options of an embedded group. Start from {@link #DEFAULT} or {@link #in}, and change them with the {@code with}
- * methods. Each returns a copy.
+ * The options of an embedded group, whose replicas all run in this JVM. They control its storage, clock, keys and
+ * consensus engine.
+ *
+ * <pre>{@code
+ * GroupOptions options = GroupOptions.in(Path.of("data"))
+ *         .withClient(ClientOptions.DEFAULT.withTimeout(Duration.ofSeconds(30)));
+ * ReplicaGroup group = Replicas.embedded(4, options, Services.mount(Tickets::new));
+ * }</pre>
+ *
+ * <p>Instances are immutable and thread-safe. Start from {@link #DEFAULT} or {@link #in}; each {@code with} method
+ * returns a modified copy.
  */
 @API(status = API.Status.STABLE)
 public final class GroupOptions {
-    /** A group in memory, on the engine {@code smart}, with the system clock and new keys. */
+    /** The default options: an in-memory group with the {@code smart} engine, the system clock and random keys. */
     public static final GroupOptions DEFAULT = new GroupOptions(new Draft());
 
     private final Optional<String> engine;
@@ -52,101 +61,170 @@ public final class GroupOptions {
     }
 
     /**
-     * A group that lives in a folder. The first start creates it, and each later start resumes it. Acknowledged commands survive
-     * a crash of all replicas at once ({@link Durability#DURABLE}).
+     * Returns the options for a persistent group. The first start creates the group in the folder, and later starts
+     * resume it. Acknowledged commands survive even a simultaneous crash of all replicas.
+     *
+     * @param folder the folder for the group's keys, logs and snapshots
+     * @return the default options with this folder and {@link Durability#DURABLE}
      */
     public static GroupOptions in(Path folder) {
         return DEFAULT.withFolder(folder, Durability.DURABLE);
     }
 
-    /** The engine's name; empty for {@code smart}, the library's own. */
+    /**
+     * Returns the name of the selected consensus engine.
+     *
+     * @return the name, or empty for the default engine, {@code smart}
+     */
     public Optional<String> engine() {
         return engine;
     }
 
-    /** The timeouts and sizes of the ordering engine. */
+    /**
+     * Returns the timeouts and size limits of the consensus engine.
+     *
+     * @return the engine settings
+     */
     public EngineSettings settings() {
         return settings;
     }
 
-    /** The clock of all replicas, in microseconds since the epoch. */
+    /**
+     * Returns the clock that all replicas read.
+     *
+     * @return the configured clock, or the system clock by default
+     */
     public InstantSource clock() {
         return clock;
     }
 
-    /** The time between two reports of a busy replica's clock; 0 if replicas report only on request. */
+    /**
+     * Returns how often replicas report their clocks while the group is busy.
+     *
+     * @return the interval, or zero if they report only on request
+     */
     public Duration clockPeriod() {
         return clockPeriod;
     }
 
-    /** The options of the group's clients. */
+    /**
+     * Returns the options of the clients that the group creates.
+     *
+     * @return the client options
+     */
     public ClientOptions client() {
         return client;
     }
 
-    /** The nonce of the genesis; empty for a random one. */
+    /**
+     * Returns the nonce set by {@link #withGenesis}.
+     *
+     * @return the nonce, or empty if the group generates a random one
+     */
     public Optional<ByteString> nonce() {
         return nonce;
     }
 
-    /** The identities of the replicas by replica id, followed by those of the standbys; empty for new keys. */
+    /**
+     * Returns the key pairs set by {@link #withGenesis}.
+     *
+     * @return the identities of the replicas and then the standbys, or an empty list if the group generates them
+     */
     public List<Identity> replicas() {
         return replicas;
     }
 
-    /** The folder for the replicas' files; empty for a group in memory. */
+    /**
+     * Returns where and how the group stores its files.
+     *
+     * @return the folder, or empty for an in-memory group
+     */
     public Optional<Folder> folder() {
         return folder;
     }
 
-    /** The key that may reconfigure the group; empty if none may. */
+    /**
+     * Returns the key that may administer the group.
+     *
+     * @return the public key, or empty if the group has no authority
+     */
     public Optional<ClientId> authority() {
         return authority;
     }
 
-    /** The number of further replicas that follow the group, ready to replace convicted ones. */
+    /**
+     * Returns the number of standby replicas.
+     *
+     * @return the count set by {@link #withStandbys}, or 0 by default
+     */
     public int standbys() {
         return standbys;
     }
 
-    /** Chooses one of {@link Replicas#engines}. The default is {@code smart}. */
+    /**
+     * Selects the consensus engine. The default is {@code smart}, the library's own implementation.
+     *
+     * @param name one of the names that {@link Replicas#engines} returns
+     * @return a copy with the new value
+     */
     public GroupOptions withEngine(String name) {
         return changed(draft -> draft.engine = Optional.of(name));
     }
 
-    /** Sets the timeouts and sizes of the ordering engine. */
+    /**
+     * Sets the timeouts and size limits of the consensus engine.
+     *
+     * @param newSettings the settings; the default is {@link EngineSettings#DEFAULT}
+     * @return a copy with the new value
+     */
     public GroupOptions withSettings(EngineSettings newSettings) {
         return changed(draft -> draft.settings = newSettings);
     }
 
     /**
-     * Sets the clock of all replicas, in microseconds since the epoch. The default is the system clock.
-     * Delays assume that it runs, and can end up to 5 s late. Use {@link #withManualClock} for a clock that a test moves in steps.
+     * Sets the clock that all replicas read. The default is the system clock.
+     *
+     * <p>The group assumes that this clock runs continuously, so a delay set by a service can end up to 5 seconds late.
+     * For a test clock that moves in steps, use {@link #withManualClock}.
+     *
+     * @param source a thread-safe clock, which is read with microsecond precision
+     * @return a copy with the new value
      */
     public GroupOptions withClock(InstantSource source) {
         return changed(draft -> draft.clock = source);
     }
 
     /**
-     * Sets how often replicas report their clocks while the group is busy.
+     * Sets how often replicas report their clocks while the group is busy. The group derives the agreed time, which
+     * services see, from these reports. The default is 200 ms.
      *
-     * @param period the default is 200. With 0, they report only on {@link ReplicaGroup#syncClocks}
-     * @throws IllegalArgumentException if it is negative
+     * @param period the interval, from 1 ms to 24 days and rounded down to milliseconds; or zero to report only on
+     *     {@link ReplicaGroup#syncClocks}
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the period is out of range
      */
     public GroupOptions withClockPeriod(Duration period) {
         return changed(draft ->
                 draft.clockPeriod = period.isZero() ? period : OptionTimes.wholeMillis(period, 1, "a clock period"));
     }
 
-    /** Sets the options of each client that {@link ReplicaGroup#client} opens. */
+    /**
+     * Sets the options of every client that {@link ReplicaGroup#client} creates.
+     *
+     * @param options the client options; the default is {@link ClientOptions#DEFAULT}
+     * @return a copy with the new value
+     */
     public GroupOptions withClient(ClientOptions options) {
         return changed(draft -> draft.client = options);
     }
 
     /**
-     * Fixes the nonce and the keys, which are random by default. Equal ones give an equal genesis and equal signatures.
+     * Sets the nonce and the replica keys that define the group's identity. Both are random by default. Fixed values
+     * make the group id and signatures reproducible, which is useful in tests.
      *
-     * @param identities of the replicas by replica id, followed by those of the standbys
+     * @param newNonce 32 bytes that distinguish this group from others with the same keys
+     * @param identities the key pairs of the replicas in order of replica id, followed by those of the standbys
+     * @return a copy with the new values
      */
     public GroupOptions withGenesis(ByteString newNonce, List<Identity> identities) {
         return changed(draft -> {
@@ -156,27 +234,39 @@ public final class GroupOptions {
     }
 
     /**
-     * Keeps the group in a folder. The first start creates it, and each later start resumes it.
+     * Makes the group persistent. The first start creates the group in the folder, and later starts resume it. By
+     * default, a group keeps its state only in memory.
      *
-     * @throws IllegalArgumentException for {@link Durability#MEMORY}
+     * @param path the folder for the group's keys, logs and snapshots
+     * @param durability {@link Durability#DURABLE} or {@link Durability#ASYNC}
+     * @return a copy with the new folder
+     * @throws IllegalArgumentException if the durability is {@link Durability#MEMORY}
      */
     public GroupOptions withFolder(Path path, Durability durability) {
         return changed(draft -> draft.folder = Optional.of(new Folder(path, durability)));
     }
 
     /**
-     * Lets a client with this key govern the group: run governed commands, change settings, permit clients and erase data. In an
-     * in-memory group it can also add, replace and remove replicas. The group must run on the default engine.
+     * Sets the <i>authority</i>, the key that administers the group. By default there is none.
      *
-     * @param key the public key of the first authority. A group in a folder records it at its first start, and cannot get one later
+     * <p>A client with this key can run governed commands, change settings, permit clients and erase data. In an
+     * in-memory group, it can also add, replace and remove replicas. This option requires the default engine.
+     *
+     * @param key the public key of the initial authority. A persistent group records it at the first start, and cannot
+     *     add an authority later
+     * @return a copy with the new value
      */
     public GroupOptions withAuthority(ClientId key) {
         return changed(draft -> draft.authority = Optional.of(key));
     }
 
     /**
-     * Runs standbys beside the n replicas, with the ids from n on. The group must live in memory, and needs an {@link #authority}.
+     * Adds standby replicas. A standby executes every command, but votes only after it replaces a replica that was
+     * proven faulty. Standby ids follow those of the voting replicas. This option requires an in-memory group
+     * {@linkplain #withAuthority with an authority}.
      *
+     * @param count the number of standbys; the default is 0
+     * @return a copy with the new value
      * @throws IllegalArgumentException if the count is negative
      */
     public GroupOptions withStandbys(int count) {
@@ -184,7 +274,13 @@ public final class GroupOptions {
         return changed(draft -> draft.standbys = count);
     }
 
-    /** Makes the replicas read this clock, in microseconds since the epoch, and report it only on {@link ReplicaGroup#syncClocks}. */
+    /**
+     * Sets a clock that a test controls. Services see a new time only after the test calls
+     * {@link ReplicaGroup#syncClocks}.
+     *
+     * @param source a thread-safe clock, which is read with microsecond precision
+     * @return a copy with this clock and a clock period of zero
+     */
     public GroupOptions withManualClock(InstantSource source) {
         return withClock(source).withClockPeriod(Duration.ZERO);
     }
@@ -225,15 +321,19 @@ public final class GroupOptions {
     }
 
     /**
-     * A group's folder. It holds the nonce, a subfolder for each replica, and the private keys, which only their owner can read.
+     * The storage location of a persistent group. The folder contains the group's nonce, a subfolder for each replica,
+     * and private key files that only their owner can read. Instances are immutable and thread-safe.
      *
+     * @param path the folder for the group's keys, logs and snapshots
      * @param durability {@link Durability#DURABLE} or {@link Durability#ASYNC}
      */
     public record Folder(Path path, Durability durability) {
         /**
-         * Checks the values.
+         * Creates a storage location. Applications use {@link GroupOptions#withFolder} instead.
          *
-         * @throws IllegalArgumentException for {@link Durability#MEMORY}
+         * @param path the folder for the group's keys, logs and snapshots
+         * @param durability {@link Durability#DURABLE} or {@link Durability#ASYNC}
+         * @throws IllegalArgumentException if the durability is {@link Durability#MEMORY}
          */
         @API(status = API.Status.INTERNAL)
         public Folder {

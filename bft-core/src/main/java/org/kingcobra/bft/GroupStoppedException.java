@@ -3,12 +3,17 @@ package org.kingcobra.bft;
 import org.apiguardian.api.API;
 
 /**
- * Too many replicas have stopped, so the group executes nothing any more. The message names them and their reasons. An
- * operation that was sent earlier may have taken effect. One that was refused with this exception has not.
+ * Thrown when so many replicas of an embedded group have stopped that it can no longer execute commands. The message
+ * lists those replicas and why they stopped. A command sent before the group stopped may have taken effect, but one
+ * submitted afterward has not.
  */
 @API(status = API.Status.STABLE)
 public final class GroupStoppedException extends ClientException {
-    /** Creates the exception with a message that names the stopped replicas. */
+    /**
+     * Creates the exception.
+     *
+     * @param reason a message that lists the stopped replicas
+     */
     @API(status = API.Status.INTERNAL)
     public GroupStoppedException(String reason) {
         super(reason);

@@ -11,10 +11,13 @@ import org.kingcobra.bft.internal.util.JdkProvider;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.model.Identity;
 
-/** Creates identities, which are Ed25519 key pairs. */
+/**
+ * Static methods that create identities. An {@link Identity} is an Ed25519 key pair with which a client or replica
+ * authenticates. To keep one across restarts, use {@link GroupConfig#saveIdentity}. This class is thread-safe.
+ */
 @API(status = API.Status.STABLE)
 public final class Identities {
-    /** The length of a private seed. */
+    /** The length of a private seed, in bytes. */
     public static final int SEED_BYTES = 32;
 
     private static final SecureRandom RANDOM = ownRandom();
@@ -29,7 +32,11 @@ public final class Identities {
         }
     }
 
-    /** A new random identity. */
+    /**
+     * Generates an identity from a cryptographically secure random seed.
+     *
+     * @return a new identity
+     */
     public static Identity generate() {
         byte[] seed = new byte[SEED_BYTES];
         RANDOM.nextBytes(seed);
@@ -37,22 +44,34 @@ public final class Identities {
     }
 
     /**
-     * The identity with this private seed. Equal seeds give equal identities.
+     * Derives an identity from a private seed. The same seed always yields the same identity.
      *
-     * @throws IllegalArgumentException unless the seed has {@link #SEED_BYTES} bytes
+     * @param seed the private key material, which must be kept secret
+     * @return the derived identity
+     * @throws IllegalArgumentException unless the seed has exactly {@link #SEED_BYTES} bytes
      */
     public static Identity fromSeed(ByteString seed) {
         checkArgument(seed.size() == SEED_BYTES, "expected a seed of %s bytes, got %s", SEED_BYTES, seed.size());
         return Ed25519.identity(seed.toByteArray());
     }
 
-    /** An identity that everybody can derive from its name: for tests and demonstrations only. */
+    /**
+     * Derives an identity from a name, for tests and demonstrations. Never use it in production, because anyone who
+     * knows the name can compute the private key.
+     *
+     * @param name any name; the same name always yields the same identity
+     * @return the derived identity
+     */
     public static Identity wellKnown(String name) {
         return fromSeed(Digest.of(ByteString.copyFromUtf8("kingcobra well-known identity " + name))
                 .bytes());
     }
 
-    /** 32 random bytes. */
+    /**
+     * Generates a nonce, for example for {@link GroupOptions#withGenesis}.
+     *
+     * @return 32 cryptographically secure random bytes
+     */
     public static ByteString nonce() {
         byte[] nonce = new byte[SEED_BYTES];
         RANDOM.nextBytes(nonce);

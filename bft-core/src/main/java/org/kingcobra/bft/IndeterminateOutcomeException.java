@@ -3,8 +3,12 @@ package org.kingcobra.bft;
 import org.apiguardian.api.API;
 
 /**
- * It is unknown whether the operation has taken effect, or still will. {@link Client#retry} is safe, because the
- * operation takes effect at most once.
+ * Thrown when a command was sent, but the client does not know whether it has taken effect or still will. The typical
+ * cause is a timeout.
+ *
+ * <p>Do not send the command again as a new call, because it could then execute twice. Pass {@link #operation} to
+ * {@link Client#retry(OperationId, Command)}, which executes it at most once. If the command has a request id, repeat
+ * it with the same id instead.
  */
 @API(status = API.Status.STABLE)
 public final class IndeterminateOutcomeException extends ClientException {
@@ -15,7 +19,13 @@ public final class IndeterminateOutcomeException extends ClientException {
         this.operation = operation;
     }
 
-    /** The operation had no answer in time. It may still be ordered. */
+    /**
+     * Reports that a command timed out after it was sent.
+     *
+     * @param operation the id of the command
+     * @param waitedMillis how long the client waited, in milliseconds
+     * @return a new exception
+     */
     @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException unanswered(OperationId operation, long waitedMillis) {
         return new IndeterminateOutcomeException(
@@ -24,7 +34,13 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + " ms without f+1 matching replies: it may or may not take effect; retry with the same id");
     }
 
-    /** f+1 replicas answered BUSY until the timeout. The operation may still be ordered. */
+    /**
+     * Reports that a command timed out while f+1 replicas were answering BUSY.
+     *
+     * @param operation the id of the command
+     * @param waitedMillis how long the client waited, in milliseconds
+     * @return a new exception
+     */
     @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException overloaded(OperationId operation, long waitedMillis) {
         return new IndeterminateOutcomeException(
@@ -33,7 +49,12 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + " ms: it may or may not take effect; reduce the load, and retry with the same id");
     }
 
-    /** The caller's thread was interrupted while it waited. The operation may still be ordered. */
+    /**
+     * Reports that the calling thread was interrupted after the command was sent.
+     *
+     * @param operation the id of the command
+     * @return a new exception
+     */
     @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException interrupted(OperationId operation) {
         return new IndeterminateOutcomeException(
@@ -42,7 +63,12 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + ": it may or may not take effect; retry with the same id");
     }
 
-    /** The caller has cancelled the call after the operation was sent. It may still be ordered. */
+    /**
+     * Reports that the call was cancelled after the command was sent.
+     *
+     * @param operation the id of the command
+     * @return a new exception
+     */
     @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException cancelled(OperationId operation) {
         return new IndeterminateOutcomeException(
@@ -51,7 +77,12 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + " was sent: it may or may not take effect; retry with the same id");
     }
 
-    /** The client was closed after the operation was sent. It may still be ordered, but a closed client cannot retry it. */
+    /**
+     * Reports that the client was closed after the command was sent. A closed client cannot retry the command.
+     *
+     * @param operation the id of the command
+     * @return a new exception
+     */
     @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException closed(OperationId operation) {
         return new IndeterminateOutcomeException(
@@ -60,7 +91,12 @@ public final class IndeterminateOutcomeException extends ClientException {
                         + " was sent: it may or may not take effect; repeat it under its request id, or read the state");
     }
 
-    /** The operation may have been executed. The group has forgotten it, and will not execute it again. */
+    /**
+     * Reports that the group no longer remembers whether it executed a command, and will not execute it in the future.
+     *
+     * @param operation the id of the command
+     * @return a new exception
+     */
     @API(status = API.Status.INTERNAL)
     public static IndeterminateOutcomeException forgotten(OperationId operation) {
         return new IndeterminateOutcomeException(
@@ -68,7 +104,11 @@ public final class IndeterminateOutcomeException extends ClientException {
                 "operation " + operation.number() + " is too old: the group has forgotten whether it took effect");
     }
 
-    /** The id to pass to {@link Client#retry}. */
+    /**
+     * Returns the id of the command whose outcome is unknown.
+     *
+     * @return the id to pass to {@link Client#retry(OperationId, Command)}
+     */
     public OperationId operation() {
         return operation;
     }

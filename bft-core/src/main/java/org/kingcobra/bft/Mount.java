@@ -17,16 +17,21 @@ import org.kingcobra.bft.state.Journal;
 import org.kingcobra.bft.state.StateSpace;
 
 /**
- * A service's factory, with its tag and name in a group. Every replica makes its own instance from the same mount.
- * Services are mounted in order of tag, and each can call those below it.
+ * The registration of a service in a group: its factory, name, numeric tag and supported versions. Each replica uses
+ * the mount to create its own instance of the service. Obtain a mount from {@code Services.mount} for a typed service,
+ * or from {@link #of} for a {@link StateMachine}, and pass it to {@link Replicas}.
  *
- * @param tag the number that addresses its commands, from {@link #FIRST_TAG}; unique in a group
- * @param name lower-case, unique in a group, part of the state root
- * @param factory makes the service with its collections in the given space
- * @param configuration the settings that a tool needs to make the service again. The group records its digest, so it
- *     never changes. May be empty
- * @param oldestVersion the oldest version of the service that this code can run, from {@link #FIRST_VERSION}
- * @param newestVersion the newest one; see {@link #withVersions}
+ * <p>Replicas create services in ascending order of tag, and a service can call those with lower tags. A mount is
+ * immutable, and is thread-safe if its factory is.
+ *
+ * @param tag the number by which serialized commands address the service; at least {@link #FIRST_TAG}, and unique in
+ *     the group
+ * @param name the lower-case name of the service; unique in the group, and included in the hash of the state
+ * @param factory creates the service, with its collections in the given state space
+ * @param configuration the serialized settings from which a tool can recreate the service; may be empty. The group
+ *     records their hash, so they can never change
+ * @param oldestVersion the oldest service version that this code supports; at least {@link #FIRST_VERSION}
+ * @param newestVersion the newest service version that this code supports; see {@link #withVersions}
  */
 @API(status = API.Status.STABLE)
 public record Mount(
@@ -42,14 +47,20 @@ public record Mount(
     /** The tag of a {@link StateMachine} that is a group's only service. */
     public static final int STATE_MACHINE_TAG = FIRST_TAG;
 
-    /** The version of a mount that names none. */
+    /** The default version of a service. */
     public static final int FIRST_VERSION = 1;
 
     /**
-     * Checks the mount.
+     * Creates a mount for an implementation of the low-level {@link Service} interface.
      *
-     * @throws IllegalArgumentException if the tag is reserved, the name is not lower-case, or the versions do not
-     *     ascend from 1
+     * @param tag the number by which serialized commands address the service
+     * @param name the lower-case name of the service
+     * @param factory creates the service, with its collections in the given state space
+     * @param configuration the serialized settings from which a tool can recreate the service
+     * @param oldestVersion the oldest service version that this code supports
+     * @param newestVersion the newest service version that this code supports
+     * @throws IllegalArgumentException if the tag is reserved, the name does not match {@code [a-z][a-z0-9-]*}, or the
+     *     version range is invalid
      */
     @API(status = API.Status.EXPERIMENTAL)
     public Mount {
@@ -64,43 +75,80 @@ public record Mount(
                 newestVersion);
     }
 
-    /** A service of the first version. */
+    /**
+     * Creates a mount for version 1 of a low-level service.
+     *
+     * @param tag the number by which serialized commands address the service; at least {@link #FIRST_TAG}, and unique
+     *     in the group
+     * @param name the lower-case name of the service; unique in the group, and included in the hash of the state
+     * @param factory creates the service, with its collections in the given state space
+     * @param configuration the serialized settings from which a tool can recreate the service; may be empty. The group
+     *     records their hash, so they can never change
+     * @throws IllegalArgumentException if the tag is reserved or the name is invalid
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public Mount(int tag, String name, Function<StateSpace, Service> factory, ByteString configuration) {
         this(tag, name, factory, configuration, FIRST_VERSION, FIRST_VERSION);
     }
 
-    /** A service of the first version, without a recorded configuration. */
+    /**
+     * Creates a mount for version 1 of a low-level service that has no configuration.
+     *
+     * @param tag the number by which serialized commands address the service; at least {@link #FIRST_TAG}, and unique
+     *     in the group
+     * @param name the lower-case name of the service; unique in the group, and included in the hash of the state
+     * @param factory creates the service, with its collections in the given state space
+     * @throws IllegalArgumentException if the tag is reserved or the name is invalid
+     */
     @API(status = API.Status.EXPERIMENTAL)
     public Mount(int tag, String name, Function<StateSpace, Service> factory) {
         this(tag, name, factory, ByteString.EMPTY);
     }
 
     /**
-     * The same service, whose code can run every version from {@code oldest} to {@code newest}. The group switches to a
-     * newer version at one sequence, when all voters can run it. Until then the code must behave exactly as the version in
-     * force does, which {@link StateSpace#version()} names. See docs/how-to/upgrade.md.
+     * Declares the range of service versions that this code supports, for a rolling upgrade.
      *
-     * @throws IllegalArgumentException unless 1 &lt;= oldest &lt;= newest
+     * <p>Once all voting replicas support a newer version, they all switch to it at the same batch. Until then, the
+     * code must behave exactly like the active version, which {@link StateMachine#setVersion} or
+     * {@link StateSpace#version()} reports. See docs/how-to/upgrade.md.
+     *
+     * @param oldest the oldest supported version, inclusive
+     * @param newest the newest supported version, inclusive
+     * @return a copy with the new range
+     * @throws IllegalArgumentException unless {@code 1 <= oldest <= newest}
      */
     public Mount withVersions(int oldest, int newest) {
         return new Mount(tag, name, factory, configuration, oldest, newest);
     }
 
-    /** The same service with a recorded configuration. Replicas whose configurations differ do not run together. */
+    /**
+     * Attaches settings that must be identical on all replicas. Replicas with different configurations refuse to run
+     * together.
+     *
+     * @param recorded the serialized settings
+     * @return a copy with the new configuration
+     */
     public Mount withConfiguration(ByteString recorded) {
         return new Mount(tag, name, factory, recorded, oldestVersion, newestVersion);
     }
 
-    /** A state machine as a group's only service. */
+    /**
+     * Creates a mount for a state machine that is the group's only service.
+     *
+     * @param factory creates a new state machine in its initial state each time it is called
+     * @return a mount with the tag {@link #STATE_MACHINE_TAG}
+     */
     public static Mount of(Supplier<? extends StateMachine> factory) {
         return new Mount(STATE_MACHINE_TAG, "state-machine", space -> new StateMachineService(factory.get(), space));
     }
 
     /**
-     * Checks that some service reads each setting whose name has a dot. The other names belong to the standard services.
+     * Detects misspelled settings by checking that some service reads each one. Names without a dot belong to the
+     * standard services, and are not checked.
      *
-     * @throws IllegalArgumentException with the names that no service reads
+     * @param mounts the group's services
+     * @param settings the values, by setting name
+     * @throws IllegalArgumentException if a setting is not read by any service
      */
     @API(status = API.Status.INTERNAL)
     public static void checkSettings(List<Mount> mounts, Map<String, String> settings) {

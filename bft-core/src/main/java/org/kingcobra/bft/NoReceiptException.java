@@ -2,7 +2,10 @@ package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
 
-/** The operation was answered, but no quorum has signed that answer in time. Do not repeat a command: its reply stands. */
+/**
+ * Thrown when a request was answered, but too few replicas signed the answer in time to form a {@link Receipt}. The
+ * answer is final and available from {@link #reply}, so do not repeat the command.
+ */
 @API(status = API.Status.STABLE)
 public final class NoReceiptException extends ClientException {
     private final transient Reply reply;
@@ -10,8 +13,9 @@ public final class NoReceiptException extends ClientException {
     /**
      * Creates the exception.
      *
-     * @param signers the number of replicas that have signed the same entry
-     * @param quorum the number of signatures that a receipt needs
+     * @param reply the group's reply
+     * @param signers the number of replicas that signed it
+     * @param quorum the number of signatures that a receipt requires
      */
     @API(status = API.Status.INTERNAL)
     public NoReceiptException(Reply reply, int signers, int quorum) {
@@ -21,7 +25,11 @@ public final class NoReceiptException extends ClientException {
         this.reply = reply;
     }
 
-    /** The reply on which f+1 replicas agreed. */
+    /**
+     * Returns the reply for which no receipt was obtained.
+     *
+     * @return the reply on which f+1 replicas agreed
+     */
     public Reply reply() {
         return reply;
     }

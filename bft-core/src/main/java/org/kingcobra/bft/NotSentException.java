@@ -3,12 +3,16 @@ package org.kingcobra.bft;
 import org.apiguardian.api.API;
 
 /**
- * The call has had no effect and never will, so it is safe to repeat. Either a command was not sent, or a query got no answer. The
- * message gives the reason.
+ * Thrown when a call has had no effect and never will, so it is safe to repeat. Either a command was never sent, or a
+ * query received no answer. The message states the cause.
  */
 @API(status = API.Status.STABLE)
 public final class NotSentException extends ClientException {
-    /** Creates the exception. The message is the reason, followed by "nothing was sent". */
+    /**
+     * Creates an exception for a request that was never sent.
+     *
+     * @param reason the cause, which begins the message
+     */
     public NotSentException(String reason) {
         this(reason, "nothing was sent");
     }
@@ -17,7 +21,12 @@ public final class NotSentException extends ClientException {
         super(reason + ": " + consequence);
     }
 
-    /** A query has ended without an answer. Replicas may have run it, which changes nothing. */
+    /**
+     * Reports that a query received no answer. Replicas may have run the query, but that changes nothing.
+     *
+     * @param reason the cause, which begins the message
+     * @return a new exception
+     */
     @API(status = API.Status.INTERNAL)
     public static NotSentException ofQuery(String reason) {
         return new NotSentException(reason, "a query has no effect, so it is safe to repeat");

@@ -7,34 +7,55 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.ClientInstance;
 
 /**
- * The permanent id of one operation, which makes a retry safe (docs/explanation/protocol.md, rule 16).
+ * The unique id that a client assigns to an operation. Replicas use it to detect duplicates, so a retry never executes
+ * twice. Instances are immutable and thread-safe.
  *
- * @param instance the id of the {@link ClientInstance} that sent it. Two instances of a key may use the same number
- * @param number counted by that instance, from 1
+ * @param client the public key of the sender
+ * @param instance distinguishes client objects that use the same key; each numbers its operations independently
+ * @param number the position among that client object's operations, starting at 1
  */
 @API(status = API.Status.STABLE)
 public record OperationId(ClientId client, long instance, long number) implements Comparable<OperationId> {
     /**
-     * Checks the id.
+     * Creates an operation id.
      *
-     * @throws IllegalArgumentException if the number is below 1
+     * @param client the public key of the sender
+     * @param instance distinguishes client objects that use the same key
+     * @param number the position among that client object's operations, starting at 1
+     * @throws IllegalArgumentException if the number is less than 1
      */
     public OperationId {
         checkArgument(number >= 1, "expected an operation number of at least 1, got %s", number);
     }
 
-    /** An operation of this client instance. */
+    /**
+     * Creates an operation id for a client instance.
+     *
+     * @param sender the key and instance of the sender
+     * @param number the position among that client object's operations, starting at 1
+     * @throws IllegalArgumentException if the number is less than 1
+     */
     @API(status = API.Status.INTERNAL)
     public OperationId(ClientInstance sender, long number) {
         this(sender.client(), sender.id(), number);
     }
 
-    /** An operation of instance 0. */
+    /**
+     * Creates an operation id whose instance is 0.
+     *
+     * @param client the public key of the sender
+     * @param number the position among that client object's operations, starting at 1
+     * @throws IllegalArgumentException if the number is less than 1
+     */
     public OperationId(ClientId client, long number) {
         this(client, 0, number);
     }
 
-    /** The client instance that sent the operation. */
+    /**
+     * Identifies the client object that sent the operation.
+     *
+     * @return its key and instance
+     */
     @API(status = API.Status.INTERNAL)
     public ClientInstance sender() {
         return new ClientInstance(client, instance);

@@ -7,20 +7,25 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * One ordered command, whose signature was verified.
+ * A command that consensus has ordered, as passed to {@link StateMachine#apply}. The library has already verified the
+ * client's signature. Instances are immutable and thread-safe.
  *
- * @param sequence the decided batch that holds it, from 1
- * @param index its position in the batch, from 0
- * @param payload the bytes for the service to decode
- * @param agreedTimeMicros the group's agreed time in microseconds since the epoch, which never goes back
- *     (docs/explanation/protocol.md, rule 12). It is 0 until f+1 replicas have reported their clocks. A {@link ReplicaGroup} waits
- *     for that when it starts
- * @param origin the signed envelope that holds the command
+ * @param sequence the sequence number of the batch that contains the command, starting at 1
+ * @param index the position of the command in its batch, starting at 0
+ * @param operation the unique id that the client assigned to the command
+ * @param payload the serialized command, for the service to decode
+ * @param agreedTimeMicros the group's agreed time in microseconds since the epoch, which never decreases. It is 0 until
+ *     f+1 replicas have reported their clocks; a {@link ReplicaGroup} waits for that at startup
+ * @param origin the signed message that contained the command
  */
 @API(status = API.Status.STABLE)
 public record Ordered(
         long sequence, int index, OperationId operation, ByteString payload, long agreedTimeMicros, Origin origin) {
-    /** The client that signed the command. */
+    /**
+     * Returns the authenticated sender, on which a service can base access control.
+     *
+     * @return the public key that signed the command
+     */
     public ClientId client() {
         return operation.client();
     }
@@ -35,7 +40,12 @@ public record Ordered(
         return Instant.EPOCH.plus(agreedTimeMicros, ChronoUnit.MICROS);
     }
 
-    /** A copy with another client, for work that a service does on that client's behalf, such as firing its timer. */
+    /**
+     * Attributes this command to another client, for work done on that client's behalf, such as firing its timer.
+     *
+     * @param client the client to act for
+     * @return a copy with the other client
+     */
     @API(status = API.Status.INTERNAL)
     public Ordered as(ClientId client) {
         return new Ordered(
@@ -48,10 +58,10 @@ public record Ordered(
     }
 
     /**
-     * Proof that a client sent a command: the signed envelope, and the index of the operation in it. Anybody can check
-     * the bytes offline, so they are evidence.
+     * Proof that a client sent a command, which anyone can verify offline. Instances are immutable and thread-safe.
      *
-     * @param envelope an encoded {@code SignedEnvelope}
+     * @param envelope the client's signed message, as a serialized {@code SignedEnvelope}
+     * @param operationIndex the position of the command among the operations of that message
      */
     public record Origin(ByteString envelope, int operationIndex) {}
 }

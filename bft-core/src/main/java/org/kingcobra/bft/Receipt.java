@@ -4,16 +4,29 @@ import com.google.protobuf.ByteString;
 import org.apiguardian.api.API;
 
 /**
- * An answer together with a file that proves it to strangers. The file holds the request, the reply, the group's
- * configurations, and the COSE receipts (RFC 9942) of a quorum. See docs/how-to/verify-a-receipt.md.
+ * An answer together with a proof that third parties can verify offline. Obtain one from
+ * {@link Client#receipt(Request)}.
  *
- * @param answer the typed form of the reply. A refusal has a receipt too
- * @param sequence the batch that executed the request
- * @param file the content of the file, for {@code kingcobra verify} or {@code ProofFile.decode}
+ * <p>The proof file contains the request, the reply, the group's membership configurations, and COSE receipts (RFC
+ * 9942) signed by a quorum of replicas. See docs/how-to/verify-a-receipt.md. A receipt is immutable and thread-safe if
+ * the answer's value is.
+ *
+ * @param <R> the type of the answer's value
+ * @param answer the decoded answer, which may be a refusal
+ * @param reply the answer in serialized form
+ * @param sequence the sequence number of the batch that executed the request
+ * @param file the content of the proof file, for {@code kingcobra verify} or {@code ProofFile.decode}
  */
 @API(status = API.Status.STABLE)
 public record Receipt<R>(Answer<R> answer, Reply reply, long sequence, ByteString file) {
-    /** The receipt of an untyped call, whose answer is the bytes of the result. */
+    /**
+     * Creates the receipt of an untyped call.
+     *
+     * @param reply the answer in serialized form
+     * @param sequence the sequence number of the batch that executed the request
+     * @param file the content of the proof file, for {@code kingcobra verify} or {@code ProofFile.decode}
+     * @return a receipt whose value is the reply's result bytes
+     */
     @API(status = API.Status.INTERNAL)
     public static Receipt<ByteString> of(Reply reply, long sequence, ByteString file) {
         Answer<ByteString> answer = reply.isDone() ? Answer.done(reply.result()) : Answer.notDone(reply);

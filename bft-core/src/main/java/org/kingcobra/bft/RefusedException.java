@@ -5,8 +5,11 @@ import org.apiguardian.api.API;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request was refused, and all its changes were undone. A service throws this to refuse, under the name of any enum
- * constant. {@link Client#call} throws it again with that name.
+ * Signals that a request was refused, and that all its changes were rolled back. A handler throws this exception to
+ * reject a request, with any enum constant as the reason. {@link Client#call(Request)} then throws it to the caller,
+ * who tests the reason with {@link #is}.
+ *
+ * <p>This exception adds no mutable state to {@link Throwable}, and can be passed between threads.
  */
 @API(status = API.Status.STABLE)
 public final class RefusedException extends RuntimeException {
@@ -16,14 +19,21 @@ public final class RefusedException extends RuntimeException {
     /** The reply that a caller has received. If a service passes it on, its signed form stays the same. */
     private final transient @Nullable Reply received;
 
-    /** A refusal without an explanation. */
+    /**
+     * Creates a refusal without an explanation.
+     *
+     * @param reason the enum constant that identifies the reason
+     */
     public RefusedException(Enum<?> reason) {
         this(reason, "");
     }
 
     /**
-     * A refusal with an explanation for people. The explanation is part of the answer, so it must be equal on every
-     * replica.
+     * Creates a refusal with an explanation.
+     *
+     * @param reason the enum constant that identifies the reason
+     * @param explanation human-readable details. They become part of the answer, so they must be identical on every
+     *     replica
      */
     public RefusedException(Enum<?> reason, String explanation) {
         this(Statuses.of(reason), explanation, /* hasStack= */ false);
@@ -44,15 +54,23 @@ public final class RefusedException extends RuntimeException {
         return new RefusedException(status, refusal.explanation(), /* hasStack= */ true, refusal);
     }
 
-    /** The refusal of another service, as a handler sees it. Its texts are the signed ones, which no release rewords. */
+    /**
+     * Converts another service's refusal into the exception that a calling handler sees. It contains the text as
+     * replicas sign it, which is the same in every library release.
+     *
+     * @param refusal the reply of the called service
+     * @return a new exception
+     */
     @API(status = API.Status.INTERNAL)
     public static RefusedException forHandler(Reply refusal) {
         return new RefusedException(Statuses.of(refusal), Statuses.signedExplanationOf(refusal), /* hasStack= */ false);
     }
 
     /**
-     * Refuses unless the condition holds.
+     * Refuses the current request unless a condition holds.
      *
+     * @param condition the condition that the request must satisfy
+     * @param reason the enum constant that identifies the reason
      * @throws RefusedException if the condition is false
      */
     public static void unless(boolean condition, Enum<?> reason) {
@@ -62,8 +80,12 @@ public final class RefusedException extends RuntimeException {
     }
 
     /**
-     * Refuses unless the condition holds, with an explanation.
+     * Refuses the current request with an explanation, unless a condition holds.
      *
+     * @param condition the condition that the request must satisfy
+     * @param reason the enum constant that identifies the reason
+     * @param explanation human-readable details. They become part of the answer, so they must be identical on every
+     *     replica
      * @throws RefusedException if the condition is false
      */
     public static void unless(boolean condition, Enum<?> reason, String explanation) {
@@ -72,25 +94,42 @@ public final class RefusedException extends RuntimeException {
         }
     }
 
-    /** Whether the request was refused for this reason. */
+    /**
+     * Tests the reason for this refusal. A {@link Status} constant is compared by code, and any other constant by name.
+     *
+     * @param reason the enum constant that identifies the reason
+     * @return {@code true} if the request was refused for that reason
+     */
     public boolean is(Enum<?> reason) {
         return Statuses.matches(status, reason);
     }
 
-    /** The reason for the refusal. */
+    /**
+     * Returns the reason for this refusal.
+     *
+     * @return the status, whose name identifies the reason
+     */
     public Status status() {
         return status;
     }
 
     /**
-     * The explanation for people, which may be empty. Inside a handler, a refusal by the library has the signed form of its
-     * {@link org.kingcobra.bft.model.Reason} here, which is safe to store or to pass on.
+     * Returns human-readable details of this refusal.
+     *
+     * <p>Inside a handler, a refusal by the library contains a reason name and its arguments instead of a sentence.
+     * That form is the same in every release, so the handler may store it or pass it on.
+     *
+     * @return the explanation, which may be empty
      */
     public String explanation() {
         return explanation;
     }
 
-    /** The refusal as a reply. */
+    /**
+     * Converts this refusal to its untyped form.
+     *
+     * @return a reply that is not {@linkplain Reply#effective effective}
+     */
     public Reply reply() {
         return received == null ? replyOf(status, explanation) : received;
     }

@@ -12,121 +12,200 @@ import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.bft.model.Identity;
 import org.kingcobra.bft.state.StateImage;
 
-/** A running group of replicas. All methods are safe to call from any thread. */
+/**
+ * A group of replicas that runs inside this JVM, as returned by {@code Replicas.embedded}. Use it to create clients, to
+ * monitor the replicas, and to crash and restart them in tests.
+ *
+ * <pre>{@code
+ * try (ReplicaGroup group = Replicas.embedded(4, Services.mount(Tickets::new));
+ *         Client client = group.client(Identities.generate())) {
+ *     group.crash(3);
+ *     client.call(new Offer("Hamlet", 10)); // Three of four replicas are enough.
+ *     group.restart(3);
+ * }
+ * }</pre>
+ *
+ * <p>Implementations are thread-safe.
+ */
 @API(status = API.Status.STABLE)
 public interface ReplicaGroup extends AutoCloseable {
-    /** The group's first replicas and its nonce, from which its id follows. */
+    /**
+     * Returns the group's initial replica keys and nonce, from which the group id is derived.
+     *
+     * @return the genesis, which never changes
+     */
     @API(status = API.Status.EXPERIMENTAL)
     Genesis genesis();
 
-    /** The promises of the group's ordering engine, and the crashes that its state survives. */
+    /**
+     * Describes what the consensus engine guarantees, and which crashes the state survives.
+     *
+     * @return the guarantees of this group
+     */
     @API(status = API.Status.EXPERIMENTAL)
     EngineGuarantees guarantees();
 
-    /** The configurations so far. Only a group {@link GroupOptions#withAuthority with an authority} has more than one. */
+    /**
+     * Returns the group's past and current configurations, each of which lists its replicas. Only a group
+     * {@linkplain GroupOptions#withAuthority with an authority} can have more than one.
+     *
+     * @return the chain of configurations
+     */
     @API(status = API.Status.EXPERIMENTAL)
     ConfigurationChain configurations();
 
-    /** The size of the newest configuration. */
+    /**
+     * Returns the number of replicas, with the fault bound and quorum size that follow from it.
+     *
+     * @return the size of the newest configuration
+     */
     @API(status = API.Status.EXPERIMENTAL)
     default GroupSize size() {
         return configurations().newest().size();
     }
 
     /**
-     * A new client for an identity. Several clients of one identity can work at the same time, and share its quotas.
+     * Creates a client of this group. Several clients may use the same identity concurrently, and then share its
+     * quotas.
      *
-     * @throws IllegalArgumentException if the identity is a replica's, or has 64 open clients
+     * @param identity the key pair with which the client signs
+     * @return a new client, which is closed at the latest when the group closes
+     * @throws IllegalArgumentException if the identity belongs to a replica, or already has 64 open clients
      */
     Client client(Identity identity);
 
-    /** The replica's own view of itself, between two batches. */
+    /**
+     * Returns one replica's progress, captured between two batches of commands.
+     *
+     * @param replica the replica id, starting at 0
+     * @return the status as that replica reports it
+     */
     ReplicaStatus status(int replica);
 
-    /** The versions of the replica's services, by ascending tag. */
+    /**
+     * Returns the versions of the services that one replica runs.
+     *
+     * @param replica the replica id, starting at 0
+     * @return one entry per service, in ascending order of tag
+     */
     @API(status = API.Status.EXPERIMENTAL)
     List<ServiceStatus> services(int replica);
 
     /**
-     * The health and the counters of one replica.
+     * Returns the health and counters of one replica.
      *
-     * @throws IllegalStateException on the engine {@code bftsmart}
+     * @param replica the replica id, starting at 0
+     * @return the replica's metrics
+     * @throws IllegalStateException if the group uses the {@code bftsmart} engine
      */
     @API(status = API.Status.EXPERIMENTAL)
     ReplicaMetrics metrics(int replica);
 
     /**
-     * Applies a function to a service of one replica between two batches. The function must neither change nor keep the
-     * service.
+     * Applies a function to one replica's instance of a service, between two batches of commands.
+     *
+     * @param <S> the type of the service
+     * @param <R> the type of the result
+     * @param replica the replica id, starting at 0
+     * @param type the class of the service
+     * @param view reads the service; must not modify it or retain a reference to it
+     * @return the function's result
      */
     @API(status = API.Status.EXPERIMENTAL)
     <S extends Service, R> R inspect(int replica, Class<S> type, Function<S, R> view);
 
-    /** The state of one replica, page by page. Of its tile files it holds only the roots. */
+    /**
+     * Captures the state of one replica as a set of pages. For data stored in separate files (tiles), the snapshot
+     * contains only the root hashes.
+     *
+     * @param replica the replica id, starting at 0
+     * @return the replica's state
+     */
     @API(status = API.Status.EXPERIMENTAL)
     StateImage snapshot(int replica);
 
     /**
-     * Reports every replica that stops, including those that stopped earlier. The listener may block, and may
-     * close the group.
+     * Registers a listener that is notified whenever a replica stops. The listener is also notified of replicas that
+     * stopped before this call.
+     *
+     * @param listener receives each stop; may block, and may close the group
      */
     void onStop(Consumer<ReplicaStop> listener);
 
     /**
-     * Lets every running replica report its clock now and waits until the group has agreed on a time. It has agreed on one when it starts.
+     * Makes every running replica report its clock, and blocks until the group has agreed on a time. Call this method
+     * after you move a {@linkplain GroupOptions#withManualClock manual clock}. A newly started group has already agreed
+     * on a time.
      *
-     * @throws GroupStoppedException if it has stopped
-     * @throws IllegalStateException if the clock is so far ahead that the jump needs {@linkplain
-     *     GroupOptions.EngineSettings#withConfirmedTime consent}
+     * @throws GroupStoppedException if the group has stopped
+     * @throws IllegalStateException if the clock is so far ahead that the jump requires
+     *     {@link GroupOptions.EngineSettings#withConfirmedTime}
      * @throws java.util.concurrent.CancellationException if the thread is interrupted
      */
     void syncClocks();
 
-    /** Stops one replica abruptly, in mid-batch: as if its machine had failed. */
+    /**
+     * Stops one replica abruptly, even in the middle of a batch, as if its machine had failed.
+     *
+     * @param replica the replica id, starting at 0
+     */
     void crash(int replica);
 
     /**
-     * Restarts a stopped replica. It loads its files or fetches the state, and catches up while the group continues.
-     * Until then it counts as faulty.
+     * Restarts a stopped replica. The replica loads its files or fetches the state from its peers, while the group
+     * keeps serving. Until it has caught up, it counts as one of the faulty replicas that the group tolerates.
      *
-     * @throws IllegalStateException if it is running, or the engine cannot restart replicas ({@link EngineGuarantees})
-     * @throws GroupStoppedException if the whole group has stopped: close it, and start it again from its folder
+     * @param replica the replica id, starting at 0
+     * @throws IllegalStateException if the replica is running, or the engine cannot restart replicas (see
+     *     {@link #guarantees})
+     * @throws GroupStoppedException if the whole group has stopped; close the group, and start it again from its folder
      */
     void restart(int replica);
 
     /**
-     * As {@link #restart(int)}, with another release of the services: one step of a rolling upgrade. Later restarts keep these mounts.
+     * Restarts a stopped replica with a different release of its services, as one step of a rolling upgrade. Later
+     * restarts keep using that release. In all other respects, this method behaves like {@link #restart(int)}.
      *
+     * @param replica the replica id, starting at 0
+     * @param mounts the services of the new release
      * @throws IllegalArgumentException if a service fails the determinism check
-     * @throws GroupStartException if they lack a version in force, or answer the replica's log differently
+     * @throws GroupStartException if the release does not support an active service version, or produces different
+     *     answers when it replays the replica's log
      */
     void restart(int replica, Mount... mounts);
 
     /**
-     * Starts a replica under the id that the authority has given to its key. The replica catches up by itself.
+     * Starts a replica that the group's authority has added. The new replica catches up automatically.
      *
-     * @throws IllegalArgumentException if the key does not hold the id, the key was started before, or a lower id was
-     *     never started
+     * @param replicaId the id that the authority has assigned to the replica's key
+     * @param identity the new replica's key pair
+     * @throws IllegalArgumentException if the id is not assigned to this key, a replica with this key was started
+     *     before, or a lower id was never started
      */
     void start(int replicaId, Identity identity);
 
     /**
-     * Stops clients, replicas and the engine, and returns when no thread, port or timer is left. It is idempotent.
+     * Stops all clients and replicas, and returns once their threads, ports and timers are released. Calling it again
+     * has no effect.
      *
-     * <p>A group in a folder first takes a checkpoint, which costs up to 256 small batches. The next start then replays no command, so
-     * its handlers may have changed (docs/how-to/ship-a-change.md). If a replica is down, the group logs a warning and stops without it.
+     * <p>A persistent group first takes a checkpoint, which costs up to 256 small batches. The next start then replays
+     * no commands, so you can deploy changed handlers (see docs/how-to/ship-a-change.md). If a replica is down, the
+     * group logs a warning and stops without the checkpoint.
      */
     @Override
     void close();
 
     /**
-     * A replica's progress. Two correct replicas with equal sequences have equal chain heads and state roots.
+     * The progress of one replica at a point in time. Two correct replicas at the same sequence number have the same
+     * chain head and state roots. Instances returned by the library can be shared between threads.
      *
-     * @param sequence the last executed batch, 0 before the first
-     * @param chainHead digest over every executed batch and its replies
-     * @param stateRoots by service name
-     * @param running false after a crash or a halt
-     * @param ready whether it runs and its votes count: not yet while a restarted replica catches up
+     * @param replica the replica id, starting at 0
+     * @param sequence the sequence number of the last executed batch, or 0 before the first
+     * @param chainHead the head of a hash chain over all executed batches and their replies
+     * @param stateRoots the hash of each service's state, by service name
+     * @param running {@code false} if the replica has crashed or halted
+     * @param ready whether the replica is running and its votes count; {@code false} while it catches up after a
+     *     restart
      */
     record ReplicaStatus(
             int replica,
@@ -137,10 +216,12 @@ public interface ReplicaGroup extends AutoCloseable {
             boolean ready) {}
 
     /**
-     * A replica of a group has stopped, and will not run again unless it is {@link ReplicaGroup#restart restarted}.
+     * A notice that a replica has stopped. The replica stays down until it is
+     * {@linkplain ReplicaGroup#restart(int) restarted}. Instances are immutable and thread-safe.
      *
-     * @param reason the cause, for people
-     * @param groupStopped whether too few replicas are left for the group to execute anything
+     * @param replica the replica id, starting at 0
+     * @param reason a human-readable description of the cause
+     * @param groupStopped whether too few replicas remain for the group to execute commands
      */
     record ReplicaStop(int replica, String reason, boolean groupStopped) {}
 }

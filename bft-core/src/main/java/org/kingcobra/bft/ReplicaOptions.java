@@ -14,12 +14,22 @@ import org.kingcobra.bft.GroupOptions.EngineSettings;
 import org.kingcobra.bft.model.Identity;
 
 /**
- * The immutable options of one replica of a group on several machines. Replicas may differ in all of them. Start from
- * {@link #DEFAULT}, and change them with the {@code with} methods. Each returns a copy.
+ * The local options of one replica in a networked group, such as its data folder and listen address. Each replica of a
+ * group may use different options.
+ *
+ * <pre>{@code
+ * ReplicaOptions options = ReplicaOptions.DEFAULT
+ *         .withData(Path.of("/var/lib/tickets"))
+ *         .withListen(Address.parse("0.0.0.0:7000"));
+ * ReplicaServer replica = Replicas.join(config, 2, options, Services.mount(Tickets::new));
+ * }</pre>
+ *
+ * <p>Instances are immutable and thread-safe. Start from {@link #DEFAULT}; each {@code with} method returns a modified
+ * copy.
  */
 @API(status = API.Status.STABLE)
 public final class ReplicaOptions {
-    /** A durable replica whose key and folder lie in the key folder of its {@link GroupConfig}. */
+    /** The default options: a durable replica whose key file and data folder are in {@link GroupConfig#keyFolder}. */
     public static final ReplicaOptions DEFAULT = new ReplicaOptions(new Draft());
 
     private final Optional<Path> data;
@@ -46,93 +56,161 @@ public final class ReplicaOptions {
         limits = draft.limits;
     }
 
-    /** The replica's folder; empty for {@code replica-N} in the key folder. */
+    /**
+     * Returns the replica's data folder.
+     *
+     * @return the folder, or empty for {@code replica-N} in the key folder
+     */
     public Optional<Path> data() {
         return data;
     }
 
-    /** The crashes that the replica's votes survive. */
+    /**
+     * Returns whether the replica waits for its write-ahead log to reach the disk.
+     *
+     * @return the durability mode
+     */
     public Durability durability() {
         return durability;
     }
 
-    /** The replica's voting key; empty for {@code replica-N.p12} in the key folder. */
+    /**
+     * Returns the key pair with which the replica signs its votes.
+     *
+     * @return the identity, or empty if it is read from {@code replica-N.p12} in the key folder
+     */
     public Optional<Identity> identity() {
         return identity;
     }
 
-    /** The address that the replica binds; empty for the port of its own address. */
+    /**
+     * Returns the local address that the replica binds.
+     *
+     * @return the address, or empty for the default of {@link #withListen}
+     */
     public Optional<Address> listen() {
         return listen;
     }
 
-    /** The folder in which the replica keeps all batches; empty if none was named. */
+    /**
+     * Returns the folder in which the replica archives all batches.
+     *
+     * @return the folder, or empty if none was set explicitly
+     */
     public Optional<Path> history() {
         return history;
     }
 
-    /** Whether the replica keeps no history even in a group of parties. */
+    /**
+     * Returns whether the history was disabled by {@link #withoutHistory}.
+     *
+     * @return {@code true} if the replica keeps no history, even in a group of parties
+     */
     public boolean isHistoryOff() {
         return isHistoryOff && history.isEmpty();
     }
 
-    /** The age at which batches leave the history; empty for no limit. */
+    /**
+     * Returns the retention period of the history.
+     *
+     * @return the age at which batches are deleted, or empty for no limit
+     */
     public Optional<Duration> historyMaxAge() {
         return historyMaxAge;
     }
 
-    /** The size in bytes beyond which the oldest batches leave the history; empty for no limit. */
+    /**
+     * Returns the size limit of the history.
+     *
+     * @return the limit in bytes, or empty for no limit
+     */
     public OptionalLong historyMaxBytes() {
         return historyMaxBytes;
     }
 
-    /** The replica's timeouts and format version. */
+    /**
+     * Returns the replica's consensus timeouts and format version.
+     *
+     * @return the engine settings
+     */
     public EngineSettings settings() {
         return settings;
     }
 
-    /** The quotas for incoming connections. */
+    /**
+     * Returns the quotas for incoming connections.
+     *
+     * @return the connection limits
+     */
     public ConnectionLimits limits() {
         return limits;
     }
 
-    /** Sets the replica's folder. The default is {@code replica-N} in the key folder. */
+    /**
+     * Sets the folder for the replica's write-ahead log and state. The default is {@code replica-N} in
+     * {@link GroupConfig#keyFolder}, where N is the replica id.
+     *
+     * @param newData the data folder
+     * @return a copy with the new value
+     */
     public ReplicaOptions withData(Path newData) {
         return changed(draft -> draft.data = Optional.of(newData));
     }
 
     /**
-     * Sets when the log reaches the disk. The default is {@link Durability#DURABLE}.
+     * Sets whether the replica waits for its write-ahead log to reach the disk before it votes.
      *
-     * @throws IllegalArgumentException for {@link Durability#MEMORY}
+     * @param newDurability {@link Durability#DURABLE}, which is the default, or {@link Durability#ASYNC}
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the durability is {@link Durability#MEMORY}
      */
     public ReplicaOptions withDurability(Durability newDurability) {
         checkArgument(newDurability != Durability.MEMORY, "expected a mode that writes files, got %s", newDurability);
         return changed(draft -> draft.durability = newDurability);
     }
 
-    /** Sets the replica's voting key. By default it is read from {@code replica-N.p12} in the key folder. */
+    /**
+     * Sets the key pair with which the replica signs its votes. By default, the replica reads {@code replica-N.p12}
+     * from {@link GroupConfig#keyFolder}.
+     *
+     * @param newIdentity the replica's key pair
+     * @return a copy with the new value
+     */
     public ReplicaOptions withIdentity(Identity newIdentity) {
         return changed(draft -> draft.identity = Optional.of(newIdentity));
     }
 
     /**
-     * Sets the address to bind. By default the replica binds the port of its own address: on loopback for a loopback
-     * address, and otherwise on all interfaces.
+     * Sets the local address that the replica binds. By default, the replica uses the port of its address in the
+     * {@link GroupConfig}. It listens on all interfaces, unless that address is a loopback address.
+     *
+     * @param newListen the local address and port
+     * @return a copy with the new value
      */
     public ReplicaOptions withListen(Address newListen) {
         return changed(draft -> draft.listen = Optional.of(newListen));
     }
 
     /**
-     * Keeps every batch in this folder, and fetches missing ones from peers that do the same. In a group of parties the
-     * default is {@code history} within the replica's folder. Other groups keep none. See docs/how-to/audit-the-history.md.
+     * Makes the replica keep a <i>history</i>, which is an archive of every batch of commands for later audits. The
+     * replica fetches missing batches from peers that also keep one.
+     *
+     * <p>In a group run by several parties, the default is the subfolder {@code history} of the data folder. Other
+     * groups keep no history by default. See docs/how-to/audit-the-history.md.
+     *
+     * @param newHistory the history folder
+     * @return a copy with the new value
      */
     public ReplicaOptions withHistory(Path newHistory) {
         return changed(draft -> draft.history = Optional.of(newHistory));
     }
 
-    /** Keeps no history, even in a group of parties. Only a quorum of replicas with a history can renew a receipt. */
+    /**
+     * Disables the history, even in a group of parties, where it is enabled by default. {@link Client#renewReceipt}
+     * works only while a quorum of replicas keeps a history.
+     *
+     * @return a copy with the history disabled
+     */
     public ReplicaOptions withoutHistory() {
         return changed(draft -> {
             draft.history = Optional.empty();
@@ -141,10 +219,12 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Deletes batches from the history once they are this old, by agreed time. By default they stay for ever. The batches since the
-     * newest checkpoint always stay. A deleted batch cannot be audited, and its receipts cannot be renewed.
+     * Limits how long the history retains a batch. By default, batches are kept forever. Batches after the latest
+     * checkpoint are never deleted. A deleted batch cannot be audited, and its receipts cannot be renewed.
      *
-     * @throws IllegalArgumentException if the age is below one second
+     * @param age the retention period, measured in the group's agreed time; at least one second
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the age is less than one second
      */
     public ReplicaOptions withHistoryMaxAge(Duration age) {
         checkArgument(age.toSeconds() >= 1, "expected a history age of at least 1 s, got %s", age);
@@ -152,22 +232,35 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Deletes the oldest batches while the history has more than this many bytes, as {@link #withHistoryMaxAge} does. If both
-     * limits are set, each applies.
+     * Limits the size of the history, which is unlimited by default. Above the limit, the replica deletes the oldest
+     * batches, with the consequences described at {@link #withHistoryMaxAge}. If both limits are set, both apply.
      *
-     * @throws IllegalArgumentException if the size is below 16 KiB
+     * @param bytes the maximum size in bytes; at least 16 KiB
+     * @return a copy with the new value
+     * @throws IllegalArgumentException if the size is less than 16 KiB
      */
     public ReplicaOptions withHistoryMaxBytes(long bytes) {
         checkArgument(bytes >= 16 << 10, "expected a history size of at least 16 KiB, got %s bytes", bytes);
         return changed(draft -> draft.historyMaxBytes = OptionalLong.of(bytes));
     }
 
-    /** Sets the timeouts and the format version. The sizes of batches and envelopes come from the group's rules instead. */
+    /**
+     * Sets the consensus timeouts and the format version. The replica ignores the batch and envelope sizes in these
+     * settings, and uses those of {@link GroupConfig#rules}, which all replicas share.
+     *
+     * @param newSettings the settings; the default is {@link EngineSettings#DEFAULT}
+     * @return a copy with the new value
+     */
     public ReplicaOptions withSettings(EngineSettings newSettings) {
         return changed(draft -> draft.settings = newSettings);
     }
 
-    /** Sets the quotas for incoming connections. */
+    /**
+     * Sets the quotas for incoming connections.
+     *
+     * @param newLimits the quotas; the default is {@link ConnectionLimits#DEFAULT}
+     * @return a copy with the new value
+     */
     public ReplicaOptions withLimits(ConnectionLimits newLimits) {
         return changed(draft -> draft.limits = newLimits);
     }

@@ -6,69 +6,103 @@ import java.util.function.Function;
 import org.apiguardian.api.API;
 import org.kingcobra.bft.state.StateImage;
 
-/** One running replica of a group on several machines. All methods are safe to call from any thread. */
+/**
+ * A handle to one running replica of a networked group, as returned by {@link Replicas#join}. Use it to monitor and
+ * stop the replica. To send commands, use a {@link Client}.
+ *
+ * <p>Implementations are thread-safe.
+ */
 @API(status = API.Status.STABLE)
 public interface ReplicaServer extends AutoCloseable {
-    /** The replica's id. */
+    /**
+     * Returns the id of this replica within its group.
+     *
+     * @return the replica id
+     */
     int id();
 
-    /** The replica's health and counters. */
+    /**
+     * Returns the replica's health and counters.
+     *
+     * @return the replica's metrics
+     */
     @API(status = API.Status.EXPERIMENTAL)
     ReplicaMetrics metrics();
 
     /**
-     * Waits until the replica votes, has links to a quorum, and has caught up. Only then may the next replica be
-     * stopped.
+     * Blocks until the replica is voting, is connected to a quorum, and has caught up. During a rolling restart, wait
+     * for this before you stop the next replica.
      *
-     * @return false if the timeout has passed or the replica has stopped
-     * @throws InterruptedException if the thread is interrupted while it waits
+     * @param timeout the maximum time to wait
+     * @return {@code true} if the replica is ready; {@code false} if the timeout expired or the replica stopped
+     * @throws InterruptedException if the thread is interrupted while waiting
      */
     boolean awaitReady(Duration timeout) throws InterruptedException;
 
     /**
-     * The replica's own view of itself, between two batches. It has no state roots until the replica has loaded a
-     * state.
+     * Returns the replica's progress, captured between two batches of commands.
+     *
+     * @return the status, which has no state roots until the replica has loaded a state
      */
     ReplicaGroup.ReplicaStatus status();
 
     /**
-     * Applies a function to a service between two batches. The function must neither change nor keep the service.
+     * Applies a function to this replica's instance of a service, between two batches of commands.
      *
-     * @throws IllegalStateException if the replica has an empty folder and still waits for its peers
+     * @param <S> the type of the service
+     * @param <R> the type of the result
+     * @param type the class of the service
+     * @param view reads the service; must not modify it or retain a reference to it
+     * @return the function's result
+     * @throws IllegalStateException if the replica started with an empty folder and is still waiting for its peers
      */
     @API(status = API.Status.EXPERIMENTAL)
     <S extends Service, R> R inspect(Class<S> type, Function<S, R> view);
 
     /**
-     * Answers a query from this replica's own state, as the authority, between two batches. It needs no quorum and no client key.
-     * The answer may be out of date, and no other replica confirms it. Use it for monitoring, and a {@link Client} for decisions.
+     * Answers a query from this replica's local state, without a quorum or a client key. The query runs between two
+     * batches of commands, with the group's authority as its caller.
      *
+     * <p>The answer may be stale, and no other replica confirms it. Use this method for monitoring, and use a
+     * {@link Client} when correctness matters.
+     *
+     * @param <R> the type of the result
+     * @param query the query to answer
+     * @param timeout the maximum time to wait
+     * @return the value that the query handler returned
      * @throws RefusedException if the service refuses the query
-     * @throws NotSentException if the replica does not answer within the timeout, or the thread is interrupted
+     * @throws NotSentException if the timeout expires or the thread is interrupted
      */
     <R> R readLocal(Query<R> query, Duration timeout);
 
-    /** The replica's state between two batches, as {@link ReplicaGroup#snapshot} gives it. */
+    /**
+     * Captures the replica's state between two batches of commands.
+     *
+     * @return the state, in the form described at {@link ReplicaGroup#snapshot}
+     */
     @API(status = API.Status.EXPERIMENTAL)
     StateImage snapshot();
 
-    /** Renews the replica's TLS certificate now, and replaces its links without a gap. It also does so by itself. */
+    /**
+     * Renews the replica's TLS certificate immediately, and replaces its connections without interruption. Calling this
+     * method is optional, because the replica also renews its certificate automatically.
+     */
     void renewCertificate();
 
     /**
-     * Waits until the replica has stopped. Returns the reason if it failed, and nothing if it was closed or has left
-     * the group.
+     * Blocks until the replica has stopped.
      *
-     * @throws InterruptedException if the thread is interrupted while it waits
+     * @return the cause if the replica failed, or empty if it was closed or has left the group
+     * @throws InterruptedException if the thread is interrupted while waiting
      */
     Optional<String> awaitStop() throws InterruptedException;
 
-    /** Stops the replica abruptly, as if its process were killed. */
+    /** Stops the replica abruptly, as if its process had been killed. Use this method to test crash recovery. */
     void crash();
 
     /**
-     * Stops the replica cleanly; a leader hands over first. Returns when its threads, port and folder are free.
-     * Idempotent.
+     * Shuts the replica down gracefully. If it is the leader, it first hands leadership to another replica. This method
+     * returns once the replica has released its threads, port and folder. Calling it again has no effect.
      */
     @Override
     void close();

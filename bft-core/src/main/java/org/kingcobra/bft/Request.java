@@ -4,8 +4,11 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.schema.RecordCodec;
 
 /**
- * A client's request to a typed service: a {@link Command} or a {@link Query}. It is a record or an enum of the types that
- * {@link RecordCodec} lists. The group routes it by its name.
+ * A message from a client to a typed service: either a {@link Command} or a {@link Query}. The group routes a request
+ * to its handler by the name of its type.
+ *
+ * <p>A request is a record or an enum, which the library serializes automatically. {@link RecordCodec} lists the
+ * supported field types. Keep requests immutable, so that they are thread-safe.
  *
  * @param <R> the type of the answer
  */

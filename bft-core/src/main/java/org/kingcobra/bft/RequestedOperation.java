@@ -4,16 +4,21 @@ import com.google.protobuf.ByteString;
 import org.apiguardian.api.API;
 
 /**
- * One operation as a client asks for it: the arguments of {@link Client#submit(int, ByteString)}.
+ * A serialized request together with its target service, as passed to {@link Client#submit(int, ByteString)}. In a
+ * simulation test, a generator returns one to call a service that uses its own serialization. Instances are immutable
+ * and thread-safe.
  *
- * @param service the tag of a {@link Mount}, or {@link NamedRequest#TAG}
+ * @param service the tag of the service's {@link Mount}, or {@link NamedRequest#TAG} for a typed request
+ * @param payload the serialized request
  */
 @API(status = API.Status.STABLE)
 public record RequestedOperation(int service, ByteString payload) {
     /**
-     * The operation of a {@link Request} or of a generated protobuf message.
+     * Serializes a typed request.
      *
-     * @throws IllegalArgumentException if it cannot be encoded; the message names the field
+     * @param request a {@link Request} or a generated Protocol Buffers message
+     * @return an operation that the group routes by the request's type
+     * @throws IllegalArgumentException if the request cannot be serialized; the message identifies the field
      */
     public static RequestedOperation of(Object request) {
         return new RequestedOperation(NamedRequest.TAG, NamedRequest.payloadOf(request));

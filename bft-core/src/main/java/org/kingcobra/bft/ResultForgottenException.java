@@ -2,13 +2,22 @@ package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
 
-/** The operation was executed, but the group no longer keeps its result. Only whether it took effect is known. */
+/**
+ * Thrown when a command was executed, but the group no longer stores its result. This can happen on a late retry,
+ * because replicas have limited memory for results. Use {@link #effective} to learn whether the command took effect,
+ * and a query to read the state.
+ */
 @API(status = API.Status.STABLE)
 public final class ResultForgottenException extends ClientException {
     private final transient OperationId operation;
     private final boolean effective;
 
-    /** Creates the exception for an operation that was executed with or without effect. */
+    /**
+     * Creates the exception.
+     *
+     * @param operation the id of the executed command
+     * @param effective whether the command took effect
+     */
     @API(status = API.Status.INTERNAL)
     public ResultForgottenException(OperationId operation, boolean effective) {
         super("operation " + operation.number() + " was executed " + (effective ? "with" : "without")
@@ -17,12 +26,20 @@ public final class ResultForgottenException extends ClientException {
         this.effective = effective;
     }
 
-    /** The id of the executed operation. */
+    /**
+     * Identifies the command that was executed.
+     *
+     * @return the operation id
+     */
     public OperationId operation() {
         return operation;
     }
 
-    /** Whether the operation took effect. */
+    /**
+     * Returns whether the command took effect.
+     *
+     * @return {@code true} if its changes were kept
+     */
     public boolean effective() {
         return effective;
     }

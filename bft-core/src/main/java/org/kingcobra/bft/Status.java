@@ -2,15 +2,27 @@ package org.kingcobra.bft;
 
 import org.apiguardian.api.API;
 
-/** The reason why a command was refused, or the way in which it ended. Each service implements this with one enum. */
+/**
+ * A numeric outcome of a request, such as the reason for a refusal. A service that creates its own {@link Reply}
+ * objects implements this interface with one enum. A typed service can refuse with any enum instead. Implementations
+ * must be immutable and thread-safe.
+ */
 @API(status = API.Status.STABLE)
 public interface Status {
-    /** Codes below this one belong to {@link CoreStatus}. {@link Reply} rejects a service's status with such a code. */
+    /** The lowest code that a service may use. Lower codes are reserved for {@link CoreStatus}. */
     int FIRST_SERVICE_CODE = 100;
 
-    /** The status on the wire. It never changes, and is unique within the service. */
+    /**
+     * Returns the number that represents this status on the wire.
+     *
+     * @return a code that is unique within the service and never changes
+     */
     int code();
 
-    /** The name of the enum constant. */
+    /**
+     * Returns the name of this status.
+     *
+     * @return the name of the enum constant
+     */
     String name();
 }

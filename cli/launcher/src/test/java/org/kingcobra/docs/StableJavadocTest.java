@@ -50,6 +50,7 @@ class StableJavadocTest {
             import static org.junit.jupiter.api.Assertions.*;
             import com.example.Tickets;
             import com.example.Tickets.*;
+            import com.google.protobuf.ByteString;
             import java.io.*;
             import java.net.*;
             import java.nio.charset.*;

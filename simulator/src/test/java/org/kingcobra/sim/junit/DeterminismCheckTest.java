@@ -173,8 +173,7 @@ class DeterminismCheckTest {
             byte[] bytes = Files.readAllBytes(folder.resolve("Probe.class"));
             bytes[7] = 99; // the major version
             Files.write(folder.resolve("Probe.class"), bytes);
-            assertContains(
-                    "use call.now() or Ordered.agreedTimeMicros()\n      at Probe.f(Probe.java:6)", refusal(factory));
+            assertContains("use call.now() or Ordered.agreedTime()\n      at Probe.f(Probe.java:6)", refusal(factory));
             assertContains("at Probe.<init>(Probe.java:5)", refusal(factory));
         }
     }

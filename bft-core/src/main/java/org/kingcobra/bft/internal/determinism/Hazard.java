@@ -8,7 +8,7 @@ import org.objectweb.asm.tree.AbstractInsnNode;
 
 /** The methods and fields of known libraries whose results differ between replicas, as patterns for their signatures. */
 enum Hazard {
-    CLOCK("reads the clock of the host: use call.now() or Ordered.agreedTimeMicros()", """
+    CLOCK("reads the clock of the host: use call.now() or Ordered.agreedTime()", """
             java/lang/System.(currentTimeMillis|nanoTime)
             java/time/.*[.](now|dateNow)[(]
             java/time/(Clock|InstantSource)[.](system|tick[MS]|instant|millis)
