@@ -159,7 +159,7 @@ final class SensorStatistics {
         return bounds.width() >= reading.width() ? PERMILLE : scaled(bounds.width(), reading.width());
     }
 
-    /** In thousandths, towards 0, for part < whole; a whole near the limit of longs loses its last digits. */
+    /** In thousandths, towards 0, for {@code part < whole}; a whole near the limit of longs loses its last digits. */
     private static long scaled(long part, long whole) {
         return whole <= Long.MAX_VALUE / PERMILLE ? part * PERMILLE / whole : part / (whole / PERMILLE);
     }

@@ -232,7 +232,7 @@ public final class LinkCodec {
         return byPeer;
     }
 
-    /** One part of a {@link Split.Trace}. */
+    /** One part of a {@code Split.Trace}. */
     static ByteString ofPrefixes(Map<Long, Long> prefixes) {
         ByteBuffer bytes = ByteBuffer.allocate(2 * Long.BYTES * prefixes.size());
         prefixes.forEach((batch, prefix) -> bytes.putLong(batch).putLong(prefix));

@@ -489,7 +489,7 @@ public final class ReplicaNode {
 
     /**
      * Whether this replica is about to replay its log, which needs no peer. A replay that differs throws {@link
-     * UnfitServicesException}.
+     * org.kingcobra.bft.internal.execution.UnfitServicesException}.
      */
     public boolean isReplaying() {
         return barrier.isStarting() && !barrier.isStuck() && answers.hasUnreplayed();
