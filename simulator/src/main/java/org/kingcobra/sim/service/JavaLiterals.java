@@ -44,6 +44,11 @@ final class JavaLiterals {
         this.clients = clients;
     }
 
+    /** Writes a value of {@code java.time} as a call of its {@code parse} method. */
+    String parsed(Object value) {
+        return name(value.getClass()) + ".parse(\"" + value + "\")";
+    }
+
     List<String> imports() {
         return imports.stream().map(name -> "import " + name + ";").toList();
     }
@@ -67,7 +72,7 @@ final class JavaLiterals {
         } else if (value instanceof Duration duration) {
             return name(Duration.class) + duration(duration);
         } else if ((value instanceof TemporalAccessor && !(value instanceof Enum<?>)) || value instanceof Period) {
-            return name(value.getClass()) + ".parse(\"" + value + "\")";
+            return parsed(value);
         } else if (part.shape() instanceof Struct) {
             return "new " + name(value.getClass()) + (value.getClass().getTypeParameters().length > 0 ? "<>" : "")
                     + children;

@@ -112,8 +112,7 @@ final class SequenceReport {
                 .map(timer -> text.show(timer.value()))
                 .toList();
         return new Statement(
-                "harness.advanceTo(Instant.parse(\"" + Instant.EPOCH.plus(advance.epochMicros(), ChronoUnit.MICROS)
-                        + "\"));",
+                "harness.advanceTo(" + java.parsed(Instant.EPOCH.plus(advance.epochMicros(), ChronoUnit.MICROS)) + ");",
                 timers.isEmpty() ? "" : "fires " + text.show(String.join(", ", timers)));
     }
 

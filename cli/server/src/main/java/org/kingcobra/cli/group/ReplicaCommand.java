@@ -139,14 +139,16 @@ public final class ReplicaCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "how long a request may be pending before the replica suspects the leader, in"
                     + " milliseconds (default: ${DEFAULT-VALUE})")
-    private long leaderTimeoutMillis = EngineSettings.DEFAULT.leaderTimeout().toMillis();
+    private int leaderTimeoutMillis =
+            Math.toIntExact(EngineSettings.DEFAULT.leaderTimeout().toMillis());
 
     @Option(
             names = "--leader-term-ms",
             paramLabel = "N",
             description = "how long a replica leads before leadership rotates, in milliseconds; at least the leader"
                     + " timeout (default: ${DEFAULT-VALUE})")
-    private long leaderTermMillis = EngineSettings.DEFAULT.leaderTerm().toMillis();
+    private int leaderTermMillis =
+            Math.toIntExact(EngineSettings.DEFAULT.leaderTerm().toMillis());
 
     @Option(
             names = "--confirm-date",
