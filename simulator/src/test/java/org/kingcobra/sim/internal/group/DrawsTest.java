@@ -55,7 +55,7 @@ class DrawsTest {
     }
 
     /**
-     * One envelope here takes longer than the leader timeout. The invariant {@code full-terms} and {@code fair-shares}
+     * One envelope here takes longer than the leader timeout. The invariants {@code full-terms} and {@code fair-shares}
      * judge the run.
      */
     @Test
