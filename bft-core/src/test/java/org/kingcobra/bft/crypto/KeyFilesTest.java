@@ -107,7 +107,7 @@ class KeyFilesTest {
             try {
                 assertEquals(ALICE.id(), KeyFiles.read(file, PASSWORD).id());
             } catch (KeyFileException e) {
-                assertTrue(String.valueOf(e.getMessage()).startsWith("expected"), e::toString);
+                assertTrue(String.valueOf(e.getMessage()).contains(file.toString()), e::toString);
             }
         }
     }
@@ -146,7 +146,7 @@ class KeyFilesTest {
         byte[] whole = Files.readAllBytes(file);
         for (int at = 0; at < whole.length; at += 97) {
             Files.write(file, java.util.Arrays.copyOf(whole, at));
-            refused("expected", () -> KeyFiles.read(file, PASSWORD));
+            refused("cannot read the PKCS#12 key file " + file, () -> KeyFiles.read(file, PASSWORD));
         }
     }
 

@@ -83,7 +83,7 @@ class RequestDecodingTest {
         Reply reply = Explain.withReason(harness.client("bob"), NamedRequest.TAG, payload, execute(payload));
         return reply.isDone()
                 ? Answer.of(reply, RecordCodec.of(String.class)).orThrow()
-                : reply.explanation().replaceFirst(".* has it: ", "");
+                : reply.explanation().replaceFirst(".* in version 1 of shop: ", "");
     }
 
     @Test

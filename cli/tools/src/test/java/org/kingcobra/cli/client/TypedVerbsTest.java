@@ -117,7 +117,7 @@ class TypedVerbsTest {
     void aConstructorTidiesItsFieldsOrGivesItsReason() {
         assertDialogue("""
                 call zoo.Feed {"kilos":2} => OK "2.0"
-                call zoo.Feed {"kilos":0} => REFUSED MALFORMED_COMMAND .*Feed refuses its fields: the animals are hungry
+                call zoo.Feed {"kilos":0} => REFUSED MALFORMED_COMMAND .*Feed rejects its fields: the animals are hungry
                 call zoo.Echo {"animal":{"Bird":"KIWI"},"nap":"1s","fee":-1} => REFUSED .*: a fee is not negative
                 """);
         String withId = alice.execute("call zoo.Feed {\"kilos\":0}", Optional.of("lunch"), 0)

@@ -106,7 +106,7 @@ class MeritCommandTest {
     @Test
     void anUnknownSeedOrColumnIsAnErrorThatSaysWhatToDo() throws IOException {
         Path file = file("buyer,seller,stars\na,b,2\n");
-        assertTrue(merit(file, "a").err().contains("name it with --rater-column"));
+        assertTrue(merit(file, "a").err().contains("specify it with --rater-column"));
         CommandRun run = merit(file, "a,z", "--rater-column=buyer", "--ratee-column=seller", "--rating-column=stars");
         assertEquals(new CommandRun(ExitCode.USAGE, "", run.err()), run);
         assertTrue(run.err().contains("no rating mentions `z`"), run.err());
