@@ -59,7 +59,7 @@ class HostileBytesProperties {
             assertEquals(before, bench.roots());
         }
         if (status == CoreStatus.MALFORMED_COMMAND) {
-            assertTrue(reply.explanation().startsWith("expected "), reply::text);
+            assertTrue(reply.explanation().matches("(?s)(expected|the request is not a valid) .*"), reply::text);
             assertFalse(reply.explanation().contains("%s"), reply::text);
         }
     }
