@@ -63,7 +63,7 @@ public enum Mark {
      */
     OUTDATED_FOLDER_SET_ASIDE,
     /** A replica stopped because its data and that of its peers belonged to different histories of the group. */
-    STOPPED_BESIDE_ANOTHER_HISTORY,
+    STOPPED_ON_HISTORY_MISMATCH,
     /** A replica restarted with a newer format version. */
     UPGRADED,
     /** A new version of a service became active, for example because all voting replicas had announced it. */
@@ -77,7 +77,7 @@ public enum Mark {
     /** A leader restarted, and immediately stepped down. */
     STEPPED_DOWN,
     /** A replica resumed after its disk had temporarily rejected writes. */
-    WENT_ON,
+    RESUMED_AFTER_DISK_ERROR,
     /** A new membership began, for example after a reconfiguration or after a replica rejoined. */
     MEMBERSHIP_CHANGED,
     /** The authority added all spare replicas to the group, and removed the same number. */

@@ -190,7 +190,7 @@ public final class Draw {
      * @param type the class by which to filter the answers
      * @return a random matching answer, with a bias toward recent ones; empty if there is none yet
      */
-    public <T> Optional<T> overheard(Class<T> type) {
+    public <T> Optional<T> earlierOfAnyClient(Class<T> type) {
         return pickRecent(context.answers().stream()
                 .filter(type::isInstance)
                 .map(type::cast)

@@ -262,7 +262,7 @@ class PartiesSimTest {
                     seen.add(draw.clientNumber() + " of " + draw.party());
                     texts.add(draw.any(String.class));
                     return new Assign(
-                            draw.overheard(Licence.class).orElseThrow().id(), draw.pick(draw.parties()));
+                            draw.earlierOfAnyClient(Licence.class).orElseThrow().id(), draw.pick(draw.parties()));
                 })
                 .parties("bolt", "acme")
                 .setUp(new Grant("acme"))

@@ -185,8 +185,7 @@ class RandomSchedulesTest {
     private static void accidents(int schedules, Marks reached) {
         for (long seed = 0;
                 seed < schedules
-                        && !(reached.has(Mark.FIRST_BOOT_WITHDRAWN)
-                                && reached.has(Mark.STOPPED_BESIDE_ANOTHER_HISTORY));
+                        && !(reached.has(Mark.FIRST_BOOT_WITHDRAWN) && reached.has(Mark.STOPPED_ON_HISTORY_MISMATCH));
                 seed++) {
             SimReport report = Simulation.run(Simulation.generate(seed, 4, "accidents"));
             assertEquals(List.of(), report.violations(), report.scenario()::toString);

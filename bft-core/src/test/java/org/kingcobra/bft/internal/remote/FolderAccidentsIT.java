@@ -65,7 +65,7 @@ class FolderAccidentsIT {
         TRUE_HISTORY,
         REFUSED_AT_THE_START,
         NO_QUORUM_LEFT,
-        STOPPED_BESIDE_ANOTHER_HISTORY
+        STOPPED_ON_HISTORY_MISMATCH
     }
 
     private final Path root;
@@ -289,7 +289,7 @@ class FolderAccidentsIT {
             AtomicReference<Outcome> end = new AtomicReference<>();
             await(() -> {
                 if (started.stream().anyMatch(isStopped)) {
-                    end.set(Outcome.STOPPED_BESIDE_ANOTHER_HISTORY);
+                    end.set(Outcome.STOPPED_ON_HISTORY_MISMATCH);
                 } else if (started.stream()
                                 .filter(server -> server.metrics().health() == Health.NOT_VOTING)
                                 .count()

@@ -189,7 +189,7 @@ final class MarkObserver implements Observer {
         if (!group.replica(replicaId).hears()) {
             stuck.add(replicaId);
         } else if (stuck.remove(replicaId) && !group.isByzantine(replicaId)) {
-            group.reach(Mark.WENT_ON);
+            group.reach(Mark.RESUMED_AFTER_DISK_ERROR);
         }
     }
 

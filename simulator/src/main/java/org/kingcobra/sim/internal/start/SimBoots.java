@@ -371,7 +371,7 @@ public final class SimBoots {
         @Override
         public void stop(String reason) {
             check.stops();
-            site.reach(Mark.STOPPED_BESIDE_ANOTHER_HISTORY);
+            site.reach(Mark.STOPPED_ON_HISTORY_MISMATCH);
             throw new ProcessEnded();
         }
 

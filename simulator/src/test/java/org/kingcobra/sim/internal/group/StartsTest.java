@@ -32,7 +32,7 @@ class StartsTest {
         }
 
         assertEquals(
-                EnumSet.of(Mark.FIRST_BOOT_WITHDRAWN, Mark.FALSE_START_REFUSED, Mark.STOPPED_BESIDE_ANOTHER_HISTORY),
+                EnumSet.of(Mark.FIRST_BOOT_WITHDRAWN, Mark.FALSE_START_REFUSED, Mark.STOPPED_ON_HISTORY_MISMATCH),
                 reached);
     }
 
