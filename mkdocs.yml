@@ -8,6 +8,7 @@ copyright: KingCobra is licensed under the Apache License 2.0.
 hooks: [docs/site/hooks.py]
 watch: [README.md, docs]
 extra_css: [site/style.css]
+extra_javascript: [site/search.js]
 
 theme:
   name: material

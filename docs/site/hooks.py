@@ -88,7 +88,7 @@ def on_config(config):
     shutil.rmtree(STAGE, ignore_errors=True)
     if GENERATED.exists():
         shutil.copytree(GENERATED, STAGE)
-    pending, done = [ROOT / "README.md", DOCS / "site/style.css", DOCS / "site/diagrams.js"], set()
+    pending, done = [ROOT / "README.md", *DOCS.glob("site/*.css"), *DOCS.glob("site/*.js")], set()
     while pending:
         source = pending.pop()
         if source not in done:
