@@ -2,8 +2,8 @@
  * Reputation measures that help a client choose a trading partner. They are advisory, and never cause a sanction.
  *
  * <ul>
- *   <li>{@link Qos} is a moving average of how quickly and reliably a member answers requests.
- *   <li>{@link Merit} ranks members by the ratings that they give each other, starting from the members that the reader
+ *   <li>{@link Qos} is a moving average of how quickly and reliably a court member answers requests.
+ *   <li>{@link Merit} ranks members by the ratings that they give each other, starting from the members that the caller
  *       trusts.
  *   <li>{@link ReportingTree} arranges members in a hierarchy, in which each parent is notified of verdicts about its
  *       children.

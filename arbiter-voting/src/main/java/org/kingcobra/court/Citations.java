@@ -10,8 +10,8 @@ import org.kingcobra.court.CourtCommands.ListCitations;
 import org.kingcobra.court.CourtCommands.StoredCitation;
 
 /**
- * Stores the ratings (<i>citations</i>) that members give each other. The court derives no reputation score from them.
- * Each reader computes its own, starting from the members that it trusts.
+ * Stores the ratings (<i>citations</i>) that court members give each other. The court derives no reputation score from
+ * them. Each client that reads them computes its own, starting from the members that it trusts.
  */
 final class Citations {
     private record Edge(ClientId from, ClientId to) {}

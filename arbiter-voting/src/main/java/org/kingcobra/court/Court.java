@@ -31,7 +31,7 @@ import org.kingcobra.request.TypeId;
 /**
  * The replicated service that settles disputes between clients, and sanctions clients that misbehave.
  *
- * <p>It handles the {@link CourtCommands}, and the charges that other services file through {@link Offence}. It
+ * <p>The court handles the {@link CourtCommands}, and the charges that other services file through {@link Offence}. It
  * requires the ledger, and integrates with the market and sensor fusion if they are mounted. Four principles guide its
  * decisions:
  *
@@ -40,8 +40,8 @@ import org.kingcobra.request.TypeId;
  *   <li>Questions that require judgement, such as the quality of goods, go to a panel of arbiters. A panel can err, so
  *       its verdict settles only that case and counts as one observation.
  *   <li>Repeated misbehavior is detected by one sequential statistical test (CUSUM) over such observations.
- *   <li>Advisory data, such as quality of service, merit and price notes, helps clients choose partners and never
- *       causes a sanction.
+ *   <li>Advisory data, such as quality of service, reputation scores and notes on unusual prices, helps clients choose
+ *       partners and never causes a sanction.
  * </ol>
  */
 public final class Court implements StandingRegistry, MarketCourt {

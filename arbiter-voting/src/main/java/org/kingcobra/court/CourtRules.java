@@ -11,11 +11,11 @@ import org.kingcobra.bft.model.ClientId;
  * and never change.
  *
  * @param authority the key that enrols arbiters and lifts sentences, or {@link ClientId#AUTHORITY} for the group's
- *     authority. The court acts on sensor alarms only from channels that this authority owns
+ *     authority. The court acts on sensor alarms only from sensor sets (channels) that this authority owns
  * @param arbiters the initial list (<i>roll</i>) of arbiters
  * @param bond the minimum deposit that a member must lock, in the ledger's unit of value
  * @param feePerSeat the fee that a litigant pays for each arbiter on a panel
- * @param responseTime how long a party or a panel has for each step of a case; at most a day
+ * @param responseTime how long a litigant or a panel of arbiters has for each step of a case; at most a day
  * @param assumptions the model that determines a panel's error probability and the size of an appeal panel
  */
 public record CourtRules(

@@ -1,6 +1,9 @@
 package org.kingcobra.court;
 
-/** Why the court refused a request. A refusal for lack of money has the ledger's name, such as {@code INSUFFICIENT_FUNDS}. */
+/**
+ * Why the court refused a request. A refusal for lack of money has the name of the ledger's status, such as
+ * {@code INSUFFICIENT_FUNDS}.
+ */
 public enum CourtStatus {
     /** Only {@link CourtRules#authority} may send this command. */
     NOT_THE_AUTHORITY,

@@ -16,8 +16,9 @@ import org.kingcobra.bft.service.Invocation;
 /**
  * A kind of misbehavior that your own service defines and reports to the {@link Court}.
  *
- * <p>The service reports an offender with a single call from one of its handlers. It receives the result through
- * {@code service.on(Verdict.class, ...)}, and can check {@link Invocation#standing} to refuse suspended clients.
+ * <p>A service reports an offender to the court with a single call from one of its handlers. It receives the result
+ * through {@code service.on(Verdict.class, ...)}, and can check {@link Invocation#standing} to refuse suspended
+ * clients.
  *
  * <pre>{@code
  * static final Offence HOARDING = Offence.named("hoarding");

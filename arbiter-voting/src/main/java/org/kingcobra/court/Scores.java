@@ -16,10 +16,10 @@ import org.kingcobra.request.TypeId;
 /**
  * Maintains the scores of the CUSUM test that detects repeated misbehavior.
  *
- * <p>The test is sensitive to runs of bad outcomes. A buyer could frame an honest seller by collecting its occasional
- * defects and settling those disputes in a row. Each observation therefore gets its position when the trade ends,
- * before its outcome is known. The outcome is filled in when the dispute window or the case ends, and the test
- * processes observations strictly by position.
+ * <p>The CUSUM test is sensitive to runs of bad outcomes. A buyer could frame an honest seller by collecting its
+ * occasional defects and settling those disputes in a row. Each observation therefore gets its position in the test's
+ * input when the trade ends, before its outcome is known. The outcome is filled in when the dispute window or the case
+ * ends, and the test processes observations strictly by position.
  */
 final class Scores {
     /** One command takes at most this many stored observations. A timer takes the rest. */

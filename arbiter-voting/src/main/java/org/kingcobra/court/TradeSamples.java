@@ -16,7 +16,8 @@ import org.kingcobra.request.ServiceRequest;
  *
  * <p>An attacker can create keys and free trades at no cost, so only paid trades by members are sampled. Each pair of
  * buyer account and seller has one sampled trade at a time. The next sample follows a day later, or 30 days later after
- * a bad outcome. The selection never depends on the delivered goods, which preserves the test's bound on false alarms.
+ * a bad outcome. The selection never depends on the delivered goods, which preserves the statistical test's bound on
+ * false alarms.
  */
 final class TradeSamples {
     private static final Duration PAUSE = Duration.ofDays(1);

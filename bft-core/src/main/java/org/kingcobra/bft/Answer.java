@@ -13,8 +13,8 @@ import org.kingcobra.bft.state.MalformedStateException;
  * returns an answer so that you can handle a refusal without catching an exception.
  *
  * <p>Most answers are either {@linkplain #isDone successful} or {@linkplain #isRefused refused}. Two cases are neither.
- * A governed command may be {@linkplain #isPending waiting for approvals}, and a {@link StateMachine} may fail after it
- * has changed its state.
+ * A command that the group's administrators must approve may be {@linkplain #isPending waiting for approvals}, and a
+ * {@link StateMachine} may fail after it has changed its state.
  *
  * <p>An answer is immutable and thread-safe if its value is.
  *
@@ -137,7 +137,7 @@ public record Answer<T>(
 
     /**
      * Returns whether a governed command is waiting for approvals. The group has then recorded the caller's approval,
-     * and executes the command once enough other keys approve.
+     * and executes the command once enough other administrator keys approve.
      *
      * @return {@code true} if {@link #proposal} is present
      */

@@ -135,8 +135,8 @@ public interface Client extends AutoCloseable {
      * Sends a command or query, and blocks until a quorum of replicas has signed the answer. Anyone can verify the
      * resulting receipt offline.
      *
-     * <p>A query goes through consensus to obtain a receipt. The request is sent in its own envelope, so the receipt
-     * reveals no other request.
+     * <p>A query goes through consensus to obtain a receipt. The request is sent in its own signed message (envelope),
+     * so the receipt reveals no other request.
      *
      * @param <R> the type of the answer
      * @param request the command or query
@@ -180,15 +180,15 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * Asks the current replicas to sign an old receipt again. Use this method after key rotation or membership changes
-     * have retired the original signers.
+     * Asks the current replicas to sign an old receipt, the signed proof of an answer, again. Use this method after key
+     * rotation or membership changes have retired the original signers.
      *
-     * <p>The request is not executed again. Each replica checks the receipt against its own stored history, so a quorum
-     * must still retain the batch in question.
+     * <p>The request is not executed again. Each replica checks the receipt against its own archive of executed batches
+     * (its history), so a quorum must still retain the batch in question.
      *
      * @param file the content of a receipt file, which any client may have obtained
-     * @return the renewed file, or empty if too few replicas signed, for example because the receipt was forged with
-     *     retired keys
+     * @return the renewed receipt file, or empty if too few replicas signed, for example because the receipt was forged
+     *     with retired keys
      * @throws IllegalArgumentException if the file is not a receipt of this group
      * @throws ClientException if the client cannot connect
      * @throws UnsupportedOperationException if the client is not connected to real replicas
@@ -199,9 +199,9 @@ public interface Client extends AutoCloseable {
     }
 
     /**
-     * Subscribes to future events of one type that services publish without a subject. A slow or disconnected listener
-     * can miss events, in which case the client logs a warning. Use an {@code EventFollower} if you must process every
-     * event.
+     * Subscribes to future events of one type that services publish without a subject (a routing key, such as an
+     * account id). A slow or disconnected listener can miss events, in which case the client logs a warning. Use an
+     * {@code EventFollower} if you must process every event.
      *
      * @param <E> the type of the events
      * @param type the class of the events
@@ -274,9 +274,9 @@ public interface Client extends AutoCloseable {
     /**
      * Sends a serialized command asynchronously, for a service that uses its own serialization.
      *
-     * <p>This method normally returns immediately. It applies backpressure when the unanswered operations of the
-     * group's clients fill their share of the heap: it then blocks until memory is free. That wait counts toward the
-     * timeout.
+     * <p>This method normally returns immediately. It applies backpressure when the unanswered operations of this
+     * process's clients of the group fill their share of the heap: it then blocks until memory is free. That wait
+     * counts toward the timeout.
      *
      * <p>The future completes on one of the library's threads. Callbacks may block that thread.
      *
@@ -369,8 +369,8 @@ public interface Client extends AutoCloseable {
      *
      * @param operation the id from {@link IndeterminateOutcomeException#operation}
      * @return a future that completes with the reply, or exceptionally with a {@link ClientException}
-     * @throws IllegalArgumentException if the id is not that of a recent indeterminate operation of this client object.
-     *     Another client cannot retry it, even with the same identity
+     * @throws IllegalArgumentException if the id is not that of a recent operation of this client object whose outcome
+     *     is unknown. Another client cannot retry it, even with the same identity
      * @throws ClientException if the client is closed or the group has stopped
      */
     CompletableFuture<Reply> retry(OperationId operation);
@@ -432,8 +432,8 @@ public interface Client extends AutoCloseable {
 
     /**
      * Returns the replica misbehavior that this client knows of: false answers that it received, and faulty votes that
-     * replicas reported. {@link ReplicaFault#isProof()} distinguishes proof from suspicion. For the convictions that
-     * the group itself has recorded, see {@link FaultRecord}.
+     * replicas reported. {@link ReplicaFault#isProof()} distinguishes proof from suspicion. For the convictions (proven
+     * faults) that the group itself has recorded, see {@link FaultRecord}.
      *
      * @return the known faults, limited to the first 100 of each kind for each replica
      */

@@ -4,8 +4,8 @@ import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 
 /**
- * Thrown when the group's access control rejects the client's key. The key has no permit, or its party is suspended.
- * The replicas refused the connection, so nothing was sent.
+ * Thrown when the group's access control rejects the client's key. The key is not on the group's allowlist, or the
+ * organization (party) that permitted it is suspended. The replicas refused the connection, so nothing was sent.
  */
 @API(status = API.Status.STABLE)
 public final class ClientNotPermittedException extends ClientException {

@@ -127,8 +127,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets how long the client waits before it first resends an unanswered envelope. The default is 1 second. The
-     * interval doubles with each retry (exponential backoff). Resending never executes a command twice.
+     * Sets how long the client waits before it first resends an unanswered envelope (a signed message of operations).
+     * The default is 1 second. The interval doubles with each retry (exponential backoff). Resending never executes a
+     * command twice.
      *
      * @param interval the initial interval, from 1 ms to 24 days; rounded down to milliseconds
      * @return a copy with the new value
@@ -139,8 +140,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets how long the first operation of an envelope waits for more operations to join it. Lingering adds latency,
-     * but saves signatures. The default is zero, which sends the operation immediately.
+     * Sets how long the first operation of an envelope (one signed message) waits for more operations to join it.
+     * Lingering adds latency, but saves signatures. The default is zero, which sends the operation immediately.
      *
      * @param duration the delay, from zero to 24 days; rounded down to microseconds
      * @return a copy with the new value
@@ -152,9 +153,9 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets the maximum number of envelopes that may be unanswered at the same time. The default is 8. At this limit,
-     * new operations wait in the client and are batched. A client that is sending full envelopes also waits once one
-     * partly filled envelope is unanswered.
+     * Sets the maximum number of envelopes (signed messages of operations) that may be unanswered at the same time. The
+     * default is 8. At this limit, new operations wait in the client and are batched. A client that is sending full
+     * envelopes also waits once one partly filled envelope is unanswered.
      *
      * @param count the number of envelopes, at least 1
      * @return a copy with the new value
@@ -166,8 +167,8 @@ public final class ClientOptions {
     }
 
     /**
-     * Sets the maximum number of operations in one envelope. The default is 1,024. With a value of 1, the client signs
-     * each operation separately.
+     * Sets the maximum number of operations in one signed message (envelope). The default is 1,024. With a value of 1,
+     * the client signs each operation separately.
      *
      * @param count the number of operations, from 1 to 8,192
      * @return a copy with the new value
@@ -203,10 +204,10 @@ public final class ClientOptions {
      * authenticated connections, and verifies only a random sample of signatures. Both modes are safe with up to f
      * faulty replicas.
      *
-     * <p>This option adds accountability beyond that limit. Even f+1 colluding replicas must then sign a false answer,
-     * and the client can use their signatures to have them convicted. The client asks every replica for its answer, and
-     * sends queries through consensus. Only the schema query {@link Describe} remains unordered and unsigned. Each
-     * envelope costs up to f+1 signature checks.
+     * <p>This option adds accountability when more than f replicas are faulty. Even f+1 colluding replicas must then
+     * sign a false answer, and the client can use their signatures to have them recorded as faulty (convicted). The
+     * client asks every replica for its answer, and sends queries through consensus. Only the schema query
+     * {@link Describe} remains unordered and unsigned. Each message of the client costs up to f+1 signature checks.
      *
      * @return a copy with the new value
      */

@@ -17,8 +17,8 @@ public enum CoreStatus implements Status {
      */
     EXPIRED(1),
     /**
-     * The operation was not executed, and the client resends it automatically. Earlier results filled the answer or the
-     * batch, or the client had used its share of the batch's work.
+     * The operation was not executed, and the client resends it automatically. Earlier results reached the size limit
+     * of the answer or the batch, or the client had used its share of the batch's work budget.
      */
     AHEAD(2),
     /** A different operation was already executed with the same operation id. */
@@ -67,8 +67,8 @@ public enum CoreStatus implements Status {
     /** The requested change is invalid for the group's current configuration. The result explains why. */
     RECONFIGURATION_REFUSED(19),
     /**
-     * The group's access control rejects this client. Ask the authority to permit its key, or to lift the suspension of
-     * its party.
+     * The group's access control rejects this client. Ask the group's administrators to permit its key, or to lift the
+     * suspension of its organization (party).
      */
     CLIENT_NOT_PERMITTED(20),
     /**
@@ -84,7 +84,7 @@ public enum CoreStatus implements Status {
     /** The service cannot switch to the requested version. The result explains why. */
     UPGRADE_REFUSED(25),
     /**
-     * The caller's approval was recorded, and the command executes once enough other keys of the authority approve.
+     * The caller's approval was recorded, and the command executes once enough other administrator keys approve.
      * {@link Reply#proposal} returns the proposal number.
      */
     APPROVAL_RECORDED(30),
@@ -98,8 +98,8 @@ public enum CoreStatus implements Status {
     PROPOSAL_REFUSED(32),
 
     /**
-     * The submitted evidence does not prove that a replica is faulty, or that replica is already convicted. The result
-     * explains why. The accuser is not penalized.
+     * The submitted evidence does not prove that a replica is faulty, or that replica is already recorded as faulty.
+     * The result explains why. The accuser is not penalized.
      */
     ACCUSATION_REFUSED(35),
     /**

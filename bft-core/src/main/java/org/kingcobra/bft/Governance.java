@@ -4,18 +4,19 @@ import org.apiguardian.api.API;
 
 /**
  * A namespace for the outcome of <i>governed</i> calls, which execute only after enough keys of the group's authority
- * have approved them. They include a service's governed commands and administrative changes made through
- * {@code GroupAuthority}. This type has no state, and is thread-safe.
+ * (its administrators) have approved them. They include a service's governed commands and administrative changes made
+ * through {@code GroupAuthority}. This type has no state, and is thread-safe.
  */
 @API(status = API.Status.STABLE)
 public interface Governance {
     /**
      * Thrown when the group has recorded the caller's approval of a command, but requires more approvals to execute it.
-     * This is not a refusal: the command executes as soon as enough other keys approve. To withdraw an approval, use
-     * {@code GroupAuthority.retract}.
+     * This is not a refusal: the command executes as soon as enough other administrator keys approve. To withdraw an
+     * approval, use {@code GroupAuthority.retract}.
      *
-     * <p>The other parties identify the pending command by its {@linkplain #proposal proposal number}. Alternatively,
-     * all parties send the command with an agreed id, using {@code RequestIds} or {@code GroupAuthority.withId}.
+     * <p>The other approvers identify the pending command by its {@linkplain #proposal proposal number}. Alternatively,
+     * all approvers send the command with an agreed request id, using {@code RequestIds} or
+     * {@code GroupAuthority.withId}.
      *
      * <pre>{@code
      * try {

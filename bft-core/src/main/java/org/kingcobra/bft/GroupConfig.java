@@ -33,14 +33,14 @@ import org.kingcobra.bft.model.Identity;
  *
  * <p>Instances are immutable and thread-safe. See docs/how-to/run-a-group.md.
  *
- * @param genesis the public keys of the initial replicas, and a nonce. The nonce contains a hash of the rules. The
- *     genesis never changes
+ * @param genesis the public keys of the initial replicas, and a nonce. The nonce contains a hash of the group's
+ *     resource limits (rules). The genesis never changes
  * @param chain the membership configurations known when the file was written. A new process does not trust keys that
- *     they have retired
+ *     these configurations have retired
  * @param rules the limits that must be the same on all replicas
  * @param addresses the address of each replica, by replica id
- * @param services the settings from which tools create the services. In a group of parties, the group id depends on
- *     them
+ * @param services the settings from which tools create the services. If several organizations run the group, the group
+ *     id depends on these settings
  * @param keyFolder the folder that contains the key files; by default, the folder of {@code group.yaml}
  * @param historyId the only history that replicas and clients accept, or empty for any; see {@link #withHistory}
  * @param succession the proof that a recovered group continues its predecessor; empty for other groups
@@ -130,8 +130,8 @@ public record GroupConfig(
         }
 
         /**
-         * Lowers the maximum size of an envelope, and thereby of a batch. Use this on a low-bandwidth network, where
-         * sending one large envelope could take longer than the leader timeout.
+         * Lowers the maximum size of an envelope (a client's signed message), and thereby of a batch. Use this on a
+         * low-bandwidth network, where sending one large envelope could take longer than the leader timeout.
          *
          * @param bytes the new limit in bytes, from 64 KiB to the current limit
          * @return a copy with the new limit
@@ -232,14 +232,14 @@ public record GroupConfig(
     /**
      * Creates a configuration that is not pinned to a history and has no predecessor.
      *
-     * @param genesis the public keys of the initial replicas, and a nonce. The nonce contains a hash of the rules. The
-     *     genesis never changes
+     * @param genesis the public keys of the initial replicas, and a nonce. The nonce contains a hash of the group's
+     *     resource limits (rules). The genesis never changes
      * @param chain the membership configurations known when the file was written. A new process does not trust keys
-     *     that they have retired
+     *     that these configurations have retired
      * @param rules the limits that must be the same on all replicas
      * @param addresses the address of each replica, by replica id
-     * @param services the settings from which tools create the services. In a group of parties, the group id depends on
-     *     them
+     * @param services the settings from which tools create the services. If several organizations run the group, the
+     *     group id depends on these settings
      * @param keyFolder the folder that contains the key files; by default, the folder of {@code group.yaml}
      * @throws IllegalArgumentException if the parts are inconsistent
      */
@@ -353,8 +353,8 @@ public record GroupConfig(
     }
 
     /**
-     * Returns the name of the key with which the local party governs the group. Command-line tools sign with this key
-     * by default.
+     * Returns the name of the key with which the local organization (party) approves changes to the group. Command-line
+     * tools sign with this key by default.
      *
      * @return the name, or empty if the group has no parties or the key folder lacks that key
      */
@@ -433,9 +433,9 @@ public record GroupConfig(
     }
 
     /**
-     * Pins the group to one <i>history</i>, which is the sequence of commands since one initial start. Replicas with
-     * empty data folders then wait for their peers, instead of starting over with an empty state. Clients also reject
-     * any other history.
+     * Pins the group to one <i>history</i>, which is the sequence of commands since the group started from empty data
+     * folders. Replicas with empty data folders then wait for their peers, instead of starting over with an empty
+     * state. Clients also reject any other history.
      *
      * @param only the history id, which {@link GroupStatus#historyId()} reports once the group has started
      * @return a copy that accepts only this history

@@ -249,11 +249,12 @@ public final class GroupOptions {
     /**
      * Sets the <i>authority</i>, the key that administers the group. By default there is none.
      *
-     * <p>A client with this key can run governed commands, change settings, permit clients and erase data. In an
-     * in-memory group, it can also add, replace and remove replicas. This option requires the default engine.
+     * <p>A client with this key can run commands that require an administrator's approval, change settings, permit
+     * clients and erase data. In an in-memory group, it can also add, replace and remove replicas. This option requires
+     * the default engine.
      *
-     * @param key the public key of the initial authority. A persistent group records it at the first start, and cannot
-     *     add an authority later
+     * @param key the public key of the initial authority, the group's administrator. A persistent group records it at
+     *     the first start, and cannot add an authority later
      * @return a copy with the new value
      */
     public GroupOptions withAuthority(ClientId key) {
@@ -449,9 +450,10 @@ public final class GroupOptions {
          * Sets how long each leader serves before leadership rotates to the next voting replica. The default is 5
          * seconds.
          *
-         * <p>Rotation limits the harm of a slow or censoring leader to one term at a time. Each handover pauses the
-         * group for about four message delays (see docs/explanation/failover.md). A term lasts at least as long as the
-         * leader timeout. Use the same value on all replicas. The {@code bftsmart} engine does not rotate leaders.
+         * <p>Rotating the leader limits the harm of a slow or censoring leader to one term at a time. Each handover
+         * pauses the group for about four message delays (see docs/explanation/failover.md). A term lasts at least as
+         * long as the leader timeout. Use the same value on all replicas. The {@code bftsmart} engine does not rotate
+         * leaders.
          *
          * @param term the length of a term, from 10 ms to 10 minutes; rounded down to milliseconds
          * @return a copy with the new value
@@ -511,11 +513,11 @@ public final class GroupOptions {
          * outage. The default is {@link Instant#EPOCH}, which confirms nothing.
          *
          * <p>The time on which the replicas agree never moves backward, so a jump caused by a wrong clock cannot be
-         * undone. A replica therefore reports its clock only up to {@link #CLOCK_JUMP_DAYS_MAX} days after the agreed
-         * time or the confirmed time. See docs/how-to/monitor.md.
+         * undone. A replica therefore reports its clock only up to {@link #CLOCK_JUMP_DAYS_MAX} days after that agreed
+         * time or the time set here. See docs/how-to/monitor.md.
          *
          * @param time the current date, not before 1970. Obtain it from a person, because reading the clock would
-         *     defeat the check
+         *     defeat the check for a wrong clock
          * @return a copy with the new value
          * @throws IllegalArgumentException if the value is out of range
          */

@@ -108,8 +108,8 @@ public record Mount(
     /**
      * Declares the range of service versions that this code supports, for a rolling upgrade.
      *
-     * <p>Once all voting replicas support a newer version, they all switch to it at the same batch. Until then, the
-     * code must behave exactly like the active version, which {@link StateMachine#setVersion} or
+     * <p>Once all voting replicas support a newer version of the service, they all switch to it at the same batch.
+     * Until then, the code must behave exactly like the active version, which {@link StateMachine#setVersion} or
      * {@link StateSpace#version()} reports. See docs/how-to/upgrade.md.
      *
      * @param oldest the oldest supported version, inclusive
@@ -144,7 +144,7 @@ public record Mount(
 
     /**
      * Detects misspelled settings by checking that some service reads each one. Names without a dot belong to the
-     * standard services, and are not checked.
+     * built-in services, such as the ledger, and are not checked.
      *
      * @param mounts the group's services
      * @param settings the values, by setting name

@@ -115,8 +115,8 @@ public interface ReplicaGroup extends AutoCloseable {
     <S extends Service, R> R inspect(int replica, Class<S> type, Function<S, R> view);
 
     /**
-     * Captures the state of one replica as a set of pages. For data stored in separate files (tiles), the snapshot
-     * contains only the root hashes.
+     * Captures the state of one replica as a set of pages. For data stored in separate files on disk, the snapshot
+     * contains only the Merkle root hashes.
      *
      * @param replica the replica id, starting at 0
      * @return the replica's state
@@ -188,16 +188,17 @@ public interface ReplicaGroup extends AutoCloseable {
      * Stops all clients and replicas, and returns once their threads, ports and timers are released. Calling it again
      * has no effect.
      *
-     * <p>A persistent group first takes a checkpoint, which costs up to 256 small batches. The next start then replays
-     * no commands, so you can deploy changed handlers (see docs/how-to/ship-a-change.md). If a replica is down, the
-     * group logs a warning and stops without the checkpoint.
+     * <p>A persistent group first takes a checkpoint, which requires ordering up to 256 small batches. The next start
+     * then replays no commands, so you can deploy changed handlers (see docs/how-to/ship-a-change.md). If a replica is
+     * down, the group logs a warning and stops without the checkpoint.
      */
     @Override
     void close();
 
     /**
      * The progress of one replica at a point in time. Two correct replicas at the same sequence number have the same
-     * chain head and state roots. Instances returned by the library can be shared between threads.
+     * chain head (the hash over all executed batches) and state root hashes. Instances returned by the library can be
+     * shared between threads.
      *
      * @param replica the replica id, starting at 0
      * @param sequence the sequence number of the last executed batch, or 0 before the first

@@ -195,8 +195,9 @@ public final class ReplicaOptions {
      * Makes the replica keep a <i>history</i>, which is an archive of every batch of commands for later audits. The
      * replica fetches missing batches from peers that also keep one.
      *
-     * <p>In a group run by several parties, the default is the subfolder {@code history} of the data folder. Other
-     * groups keep no history by default. See docs/how-to/audit-the-history.md.
+     * <p>In a group run by several organizations (parties), the default location of the batch archive is the subfolder
+     * {@code history} of the data folder. Other groups keep no archive by default. See
+     * docs/how-to/audit-the-history.md.
      *
      * @param newHistory the history folder
      * @return a copy with the new value
@@ -206,8 +207,9 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Disables the history, even in a group of parties, where it is enabled by default. {@link Client#renewReceipt}
-     * works only while a quorum of replicas keeps a history.
+     * Disables the history, the replica's archive of executed batches. This applies even in a group that several
+     * organizations run, where it is enabled by default. {@link Client#renewReceipt} works only while a quorum of
+     * replicas keeps a history.
      *
      * @return a copy with the history disabled
      */
@@ -219,8 +221,9 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Limits how long the history retains a batch. By default, batches are kept forever. Batches after the latest
-     * checkpoint are never deleted. A deleted batch cannot be audited, and its receipts cannot be renewed.
+     * Limits how long the history, the replica's audit archive, retains a batch of commands. By default, batches are
+     * kept forever. Batches after the latest checkpoint are never deleted. A deleted batch cannot be audited, and the
+     * replica can no longer re-sign receipts (proofs of answers) for it after a key rotation.
      *
      * @param age the retention period, measured in the group's agreed time; at least one second
      * @return a copy with the new value
@@ -232,8 +235,9 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Limits the size of the history, which is unlimited by default. Above the limit, the replica deletes the oldest
-     * batches, with the consequences described at {@link #withHistoryMaxAge}. If both limits are set, both apply.
+     * Limits the size of the history, the replica's archive of executed batches. It is unlimited by default. Above the
+     * limit, the replica deletes the oldest batches, with the consequences described at {@link #withHistoryMaxAge}. If
+     * both limits are set, both apply.
      *
      * @param bytes the maximum size in bytes; at least 16 KiB
      * @return a copy with the new value
@@ -245,8 +249,9 @@ public final class ReplicaOptions {
     }
 
     /**
-     * Sets the consensus timeouts and the format version. The replica ignores the batch and envelope sizes in these
-     * settings, and uses those of {@link GroupConfig#rules}, which all replicas share.
+     * Sets the consensus timeouts and the version of the message and log format. The replica ignores the batch and
+     * client message (envelope) sizes in these settings, and uses those of {@link GroupConfig#rules}, which all
+     * replicas share.
      *
      * @param newSettings the settings; the default is {@link EngineSettings#DEFAULT}
      * @return a copy with the new value

@@ -61,7 +61,7 @@ public interface ReplicaServer extends AutoCloseable {
 
     /**
      * Answers a query from this replica's local state, without a quorum or a client key. The query runs between two
-     * batches of commands, with the group's authority as its caller.
+     * batches of commands, with the group's authority (its administrator) as its caller.
      *
      * <p>The answer may be stale, and no other replica confirms it. Use this method for monitoring, and use a
      * {@link Client} when correctness matters.

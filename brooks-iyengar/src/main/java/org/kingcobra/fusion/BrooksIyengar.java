@@ -14,21 +14,22 @@ import org.kingcobra.fusion.FusionResult.Region;
 import org.kingcobra.fusion.FusionResult.TooFewReadings;
 
 /**
- * The Brooks-Iyengar algorithm, which fuses the intervals of N sensors into one result although up to tau sensors are
- * faulty.
+ * The Brooks-Iyengar algorithm, which fuses the intervals of N sensors into one result. It tolerates a configured
+ * number of faulty sensors, called tau.
  *
- * <p>Every correct sensor's interval contains the true value, so at least N - tau intervals overlap there. The
- * algorithm proceeds as follows:
+ * <p>Every correct sensor's interval contains the true value, so with at most tau faults among N sensors, at least N -
+ * tau intervals overlap there. The algorithm proceeds as follows:
  *
  * <ol>
  *   <li>It finds the regions that at least N - tau intervals cover. Their points are said to <i>qualify</i>.
- *   <li>It returns the smallest interval that contains all these regions as the bounds (Marzullo, TOCS 1990).
+ *   <li>It returns the smallest interval that contains all these regions as the bounds on the true value (Marzullo,
+ *       TOCS 1990).
  *   <li>It computes a point estimate. The published estimator averages the regions' midpoints, weighted by the number
  *       of intervals that cover each (Brooks and Iyengar, IEEE Computer, June 1996).
  * </ol>
  *
- * <p>The result also accuses the sensors whose reports show them to be faulty. If at most tau sensors are faulty, the
- * bounds contain the true value and no correct sensor is accused.
+ * <p>The result also accuses the sensors whose reports show them to be faulty. If no more sensors than the tolerated
+ * number (tau) are faulty, the fused interval contains the true value and no correct sensor is accused.
  *
  * <p>{@link Region}, {@link Estimator} and {@link Estimate} define how ties, isolated points and rounding are handled.
  * The order of the sensors does not affect the result, except that accusations identify sensors by index.

@@ -4,7 +4,7 @@ package org.kingcobra.fusion;
  * Detects a sensor that consistently reads higher or lower than the others, with a two-sided CUSUM test (Page, 1954).
  *
  * <p>The test accumulates deviations over many rounds, so it finds a bias that is too small to show in a single round.
- * Both sums are measured in millionths of the half-width of the sensor's interval.
+ * Its two sums, for upward and downward drift, are measured in millionths of the half-width of the sensor's interval.
  *
  * <p>Drift is a maintenance hint, and is never punished. A correct interval need not be centered on the true value: a
  * thermometer next to a window may always read low. See {@code docs/explanation/fusion.md}, section 8.

@@ -6,10 +6,12 @@ import org.kingcobra.fusion.FusionResult.Region;
 
 /**
  * Finds the regions that at least N - tau of the N sensors' intervals cover, which is the core step of Brooks-Iyengar.
+ * Here tau is the number of faulty sensors tolerated.
  *
- * <p>The sweep avoids sorting all endpoints, and reuses its arrays. Let {@code slack} be tau minus the number of
- * missing readings. An interval excludes a point if its lower endpoint is above the point, or its upper endpoint is
- * below it. A point qualifies exactly if at most {@code slack} intervals exclude it.
+ * <p>The sweep avoids sorting all endpoints, and reuses its arrays. Let {@code slack} be the number of tolerated faults
+ * (tau) minus the number of missing readings. An interval excludes a point if its lower endpoint is above the point, or
+ * its upper endpoint is below it. A point can be the true value (qualifies) exactly if at most {@code slack} intervals
+ * exclude it.
  *
  * <p>Only the {@code slack + 1} largest lower endpoints and the {@code slack + 1} smallest upper endpoints therefore
  * matter. All qualifying points lie in the range {@code F}, from the smallest of those lower endpoints to the largest

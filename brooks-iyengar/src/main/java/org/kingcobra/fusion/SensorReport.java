@@ -2,7 +2,7 @@ package org.kingcobra.fusion;
 
 /**
  * What one sensor reported in one round. Only a {@link Reading} contributes an interval. Every other kind of report
- * counts as one of the tau tolerated sensor faults.
+ * counts as one of the tolerated sensor faults, whose number is tau.
  */
 public sealed interface SensorReport {
     /** Calls the one method of {@code cases} that fits this value, and returns its result. */

@@ -3,8 +3,8 @@
  *
  * <p>Each of N sensors reports an {@link Interval} that should contain the true value. If at most tau sensors are
  * faulty, the true value lies where at least N - tau intervals overlap. Start with {@link BrooksIyengar}, whose
- * {@link FusionResult} contains guaranteed bounds, a point estimate and evidence against faulty sensors.
- * {@link FusionParameters} specifies N and tau, and {@link BoxFusion} handles several dimensions.
+ * {@link FusionResult} contains guaranteed bounds on the true value, a point estimate and evidence against faulty
+ * sensors. {@link FusionParameters} specifies N and tau, and {@link BoxFusion} handles several dimensions.
  * {@code docs/explanation/fusion.md} derives the guarantees.
  *
  * <p>Values are fixed-point {@code long}s, so every machine computes the same result. The package requires only

@@ -12,8 +12,8 @@ import org.kingcobra.bft.model.Identity;
 /**
  * A reservation of coins for one {@link PaymentSlip} whose receiver has not been chosen yet, like a blank cheque.
  *
- * <p>It can be signed only once, and only in the process that reserved the coins. If that process crashes or nobody
- * redeems the slip, the coins return to the payer at the deadline.
+ * <p>A blank payment slip can be signed only once, and only in the process that reserved the coins. If that process
+ * crashes or nobody redeems the slip, the coins return to the payer at the deadline.
  */
 public final class BlankSlip {
     private final Digest group;

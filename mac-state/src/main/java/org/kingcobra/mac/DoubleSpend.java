@@ -13,9 +13,9 @@ import org.kingcobra.mac.ledger.RecordProof;
 /**
  * Proves that a payer promised a coin in a {@link PaymentSlip}, but transferred that coin to someone else.
  *
- * <p>The proof contains the signed slip and the ledger's record (<i>hop</i>) of the conflicting transfer. Anyone who
- * knows the group and trusts the ledger's Merkle roots can verify it offline. The ledger creates a proof only before
- * the slip's deadline, so it also shows that the receiver presented the slip in time.
+ * <p>The proof contains the signed payment slip and the ledger's record (<i>hop</i>) of the conflicting transfer.
+ * Anyone who knows the group and trusts the ledger's Merkle roots can verify it offline. The ledger creates a proof
+ * only before the slip's deadline, so it also shows that the receiver presented the slip in time.
  *
  * @param owned the hop that had made the payer the holder
  * @param spent the hop by which the coin left the payer

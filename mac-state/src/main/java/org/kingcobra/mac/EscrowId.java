@@ -37,8 +37,8 @@ public record EscrowId(int issuer, ByteString name) implements Comparable<Escrow
     }
 
     /**
-     * The id of the escrow that a client opens by a command of its own. No other key can use it. Two instances of a
-     * key use the same operation numbers, so the instance's random id is added to the number.
+     * The id of the escrow that a client opens by a command of its own. No other key can use it. Two client instances
+     * with one key use the same operation numbers, so the instance's random id is added to the number.
      */
     static EscrowId of(OperationId operation) {
         ByteBuffer number =

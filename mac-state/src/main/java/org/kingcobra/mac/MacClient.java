@@ -44,7 +44,7 @@ import org.kingcobra.mac.wire.TransferReply;
  * that carries the reason. Queries are linearizable reads. This class is thread-safe.
  *
  * <p>All payments with specific coins through one {@link Client} share a {@link Wallet}. A program that spends coins
- * only through this class cannot be convicted of a double spend, even with two devices or after a crash. If a method
+ * only through this class cannot be found guilty of a double spend, even with two devices or after a crash. If a method
  * throws, its command was not sent and never will be. Call {@link #coins} to obtain new handles for the coins involved.
  */
 public final class MacClient {

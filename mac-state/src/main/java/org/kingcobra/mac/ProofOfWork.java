@@ -14,9 +14,9 @@ import org.kingcobra.mac.LedgerCommands.Mint;
 /**
  * An optional policy that limits the rate of minting by requiring a proof of work for each new coin.
  *
- * <p>The mint must find a nonce whose SHA-256 digest begins with a given number of hexadecimal {@code f} digits. The
- * digest also covers the group, the serial number and the denomination, as in Hashcash (Back, 2002). The work plays no
- * role in consensus, and the mint's key must still authorize every coin.
+ * <p>The mint, which issues the coins, must find a nonce whose SHA-256 digest begins with a given number of hexadecimal
+ * {@code f} digits. The digest also covers the group, the serial number and the denomination, as in Hashcash (Back,
+ * 2002). The work plays no role in consensus, and the mint's key must still authorize every coin.
  *
  * <p>The original design notes generate random UUIDs until one begins with {@code ff}, which nobody can verify. The
  * cost here is the same: the number of attempts is geometrically distributed, with a mean of 16^digits.

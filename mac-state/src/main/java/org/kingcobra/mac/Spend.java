@@ -7,8 +7,8 @@ import org.kingcobra.bft.model.ClientId;
 /**
  * A holder's instruction to transfer one coin to one receiver.
  *
- * <p>It includes the coin's current transfer count, so it cannot be replayed after the coin has moved. A spend is a
- * binding promise only as part of a {@link PaymentSlip}.
+ * <p>A spend includes the coin's current transfer count, so it cannot be replayed after the coin has moved. A spend is
+ * a binding promise only as part of a {@link PaymentSlip}.
  *
  * @param hop how often the coin has moved so far
  */

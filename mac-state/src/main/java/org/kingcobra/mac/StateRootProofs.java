@@ -10,9 +10,9 @@ import org.kingcobra.bft.state.StateSpace;
 /**
  * Computes the Merkle roots of the ledger's collections when a client's command requires a proof.
  *
- * <p>The computation hashes every page that has changed since the last one, which takes up to 16 ms for a million
- * coins. The command's work budget is charged for all pages, changed or not, so that one client cannot delay another.
- * If the ledger is too large for that charge, all clients share a rate limit of one computation per second.
+ * <p>The computation hashes every state page that has changed since the last computation, which takes up to 16 ms for a
+ * million coins. The command's work budget is charged for all pages, changed or not, so that one client cannot delay
+ * another. If the ledger is too large for that charge, all clients share a rate limit of one computation per second.
  */
 final class StateRootProofs {
     /** The agreed time between two computations that are not paid for in full. */

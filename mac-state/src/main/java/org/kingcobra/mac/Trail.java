@@ -17,10 +17,11 @@ import org.kingcobra.mac.ledger.RecordProof;
  * can be omitted. The trail itself does not prove that its first step is the latest transfer. The client relies on f+1
  * matching replies for that.
  *
- * <p>If the coin was created as change, its oldest hop refers to one of the coins that were exchanged for it.
+ * <p>If the coin was created as change, its oldest transfer (hop) refers to one of the coins that were exchanged for
+ * it.
  *
  * @param steps {@code steps[0]} is the newest
- * @param nextHop the number of the hop at which the trail continues, or 0 if it reaches the coin's origin
+ * @param nextHop the number of the transfer (hop) at which the trail continues, or 0 if it reaches the coin's origin
  */
 public record Trail(LedgerRoots roots, List<Step> steps, long nextHop) {
     /** The most steps in one answer. */

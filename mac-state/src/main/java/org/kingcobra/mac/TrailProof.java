@@ -12,8 +12,8 @@ import org.kingcobra.bft.state.SpaceRoots;
  * A coin's {@link Trail} in a form that a third party can verify offline, given only the root hash of the ledger's
  * state. Replicas report that root hash, and a checkpoint certifies it.
  *
- * @param opening the roots of the ledger's collections. The trail is verified against them, and the state root is
- *     recomputed from them
+ * @param opening the Merkle roots of the ledger's collections. The trail is verified against them, and the state root
+ *     is recomputed from them
  */
 public record TrailProof(Trail trail, SpaceRoots opening) {
     /**

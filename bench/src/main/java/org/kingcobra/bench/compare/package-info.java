@@ -5,7 +5,7 @@
  * another system's results. Start reading at {@link BenchJvm}, which launches such a JVM and controls the
  * {@link BenchJvmMain} inside it. {@link GroupSpec} describes the group to measure.
  *
- * <p>These classes must also link against other builds of the library, so they use only its public API where possible.
+ * <p>These classes must also link against other builds of KingCobra, so they use only its public API where possible.
  */
 @NullMarked
 package org.kingcobra.bench.compare;

@@ -90,9 +90,9 @@ public final class HttpGateway implements AutoCloseable {
     }
 
     /**
-     * Generates the trust file with which callers of a {@linkplain Builder#relay relay} encode requests and verify
-     * answers. Distribute it over a trusted channel. Callers must not download it from their gateway, because a
-     * compromised gateway could then forge answers.
+     * Generates the trust file, a description of the group, with which callers of a {@linkplain Builder#relay relay}
+     * encode requests and verify answers. Distribute it over a trusted channel. Callers must not download it from their
+     * gateway, because a compromised gateway could then forge answers.
      *
      * @param client the client that fetches and verifies the contents
      * @return JSON with the group's id, history id, voting replicas and schema
@@ -217,7 +217,7 @@ public final class HttpGateway implements AutoCloseable {
 
         /**
          * Provides the group's configuration, so that callers can refer to clients by name instead of by public key. It
-         * also lets {@link #start} reject a client whose key belongs to the group's authority.
+         * also lets {@link #start} reject a client whose key belongs to the group's authority (its administrators).
          *
          * @param config the contents of {@code group.yaml}
          * @return this builder
@@ -303,8 +303,9 @@ public final class HttpGateway implements AutoCloseable {
          * Checks that the options do not expose the gateway to untrusted callers. {@link #start} runs the same check,
          * but this method can fail early, before a client exists.
          *
-         * <p>A gateway on a non-loopback address requires TLS and a token. A relay requires only TLS there. On any
-         * address, a relay must have no token, and must not disable commands.
+         * <p>A gateway on a non-loopback address requires TLS and a bearer token. A relay, which only forwards requests
+         * that callers have signed, requires only TLS there. On any address, a relay must have no token, and must not
+         * disable commands.
          *
          * @return this builder
          * @throws IllegalArgumentException if the options violate these rules

@@ -71,10 +71,10 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>Each page is a linearizable read, on which f+1 replicas agree, where f is the number of faulty replicas tolerated.
- * The follower fetches a page only on request, so a slow consumer misses nothing that is still retained. Once it has
- * caught up, it reads when the group notifies it of an event, and otherwise once a second. While the group is
- * unavailable, it logs a warning and retries.
+ * <p>Each page of events is a linearizable read, on which f+1 replicas agree, where f is the number of faulty replicas
+ * tolerated. The follower fetches a page only on request, so a slow consumer misses nothing that is still retained.
+ * Once it has caught up, it reads when the group notifies it of an event, and otherwise once a second. While the group
+ * is unavailable, it logs a warning and retries.
  *
  * <p>This class is not thread-safe. To stop a waiting follower from another thread, interrupt the waiting thread.
  *
@@ -135,8 +135,8 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * Creates a follower for the events that a service publishes without a subject. The follower does not contact the
-     * group until the first page is requested.
+     * Creates a follower for the events that a service publishes without a subject (a routing key, such as an account
+     * id). The follower does not contact the group until the first page is requested.
      *
      * @param <E> the common type of the events
      * @param client the connection to the group, which the follower does not close
@@ -175,8 +175,8 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * Creates a follower for events with any subject or none, as a complete projection requires.
-     * {@link EventPage.Event#subject()} returns each event's subject.
+     * Creates a follower for events with any subject (routing key) or none, as a complete copy of the service's data
+     * requires. {@link EventPage.Event#subject()} returns each event's subject.
      *
      * <p>The follower skips events that the service's access control hides from this client at the time of the read. It
      * receives no notifications, and instead polls every 200 ms once it has caught up.
@@ -283,12 +283,12 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * Returns the next page, and blocks without a time limit until there is one. If this method throws, the follower's
-     * position is unchanged.
+     * Returns the next page of events, and blocks without a time limit until there is one. If this method throws, the
+     * follower's position is unchanged.
      *
      * @return the next page, which may contain a position but no events
      * @throws PositionLostException if events after the position are no longer retained, or the position is not part of
-     *     this service's history
+     *     this service's event stream
      * @throws RefusedException with {@link CoreStatus#UNKNOWN_REQUEST} if no service of this name retains events; with
      *     {@link CoreStatus#MALFORMED_COMMAND} if it declares none of the types; with {@link CoreStatus#TYPES_DIFFER}
      *     if it defines a type differently; or if the client may not read the events
@@ -303,16 +303,16 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * Returns the next page if one arrives within a timeout. A read that is still in progress at the timeout continues
-     * in the next poll. The call can exceed the timeout while the client applies backpressure, and once when the
-     * follower subscribes to notifications.
+     * Returns the next page of events if one arrives within a timeout. A read that is still in progress at the timeout
+     * continues in the next poll. The call can exceed the timeout while the client applies backpressure, and once when
+     * the follower subscribes to notifications.
      *
      * @param timeout how long to wait; a negative duration is treated as zero
      * @return the page; empty if there is nothing new, or a read has been in progress for less than 5 seconds
      * @throws EventsUnavailableException at the timeout, if the last read failed or has been unanswered for 5 seconds;
      *     poll again to retry
      * @throws PositionLostException if events after the position are no longer retained, or the position is not part of
-     *     this service's history
+     *     this service's event stream
      * @throws RefusedException for the same reasons as {@link #next()}
      * @throws ClientException if the client has failed permanently: it is closed or not permitted, or its embedded
      *     group has stopped
@@ -376,7 +376,10 @@ public final class EventFollower<E> implements AutoCloseable {
         return client instanceof VirtualTime time ? time.nanoTime() : System.nanoTime();
     }
 
-    /** A push only ends the pause early. So a lost push delays an event, and a false one costs a read. */
+    /**
+     * A pushed notification only ends the pause between reads early. So a lost push delays an event, and a false one
+     * costs a read.
+     */
     private void subscribe() {
         hasSubscribed = true;
         try {

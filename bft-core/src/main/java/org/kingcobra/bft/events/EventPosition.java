@@ -12,8 +12,8 @@ import org.apiguardian.api.API;
  * {@link #toString()}, and later pass the result of {@link #parse} to {@link EventFollower#seek}.
  *
  * @param number the event's sequence number, counted from 1 across all event types and subjects of the service
- * @param hash a hash of the stream up to that event. A group that is restored from an older backup reuses numbers, and
- *     the hash detects this
+ * @param hash a hash of the stream up to that event. A group that is restored from an older backup reuses event
+ *     numbers, and the hash detects this
  */
 @API(status = API.Status.STABLE)
 public record EventPosition(long number, long hash) {

@@ -4,7 +4,7 @@ import org.apiguardian.api.API;
 
 /**
  * Thrown when an {@link EventFollower} cannot continue, because the service no longer has the events that follow its
- * position. Every read fails until the application seeks to another position. Either rebuild the projection from the
+ * position. Every read fails until the application seeks to another position. Either rebuild your derived data from the
  * service's state, or accept the loss and call {@link EventFollower#seekToOldest()}.
  */
 @API(status = API.Status.STABLE)

@@ -89,9 +89,9 @@ public final class RequestIds {
     }
 
     /**
-     * Executes a serialized command at most once, and also reports whether the reply is final for its id. The group may
-     * refuse the attempt itself, for example because the id belongs to a different command. That outcome is not final,
-     * and has no batch number or time.
+     * Executes a serialized command at most once, and also reports whether the reply is final for its request id. The
+     * group may refuse the attempt itself, for example because the id belongs to a different command. That outcome is
+     * not final, and has no batch number or time.
      *
      * @param client signs and sends the command; each signing key has its own ids
      * @param attempt the request id and the serialized command
@@ -109,8 +109,9 @@ public final class RequestIds {
      * Executes a command at most once, even if the caller cannot rebuild the same payload for a retry. For example, a
      * payment lists the coins that the payer currently owns, which change once the first attempt succeeds.
      *
-     * <p>The caller describes its purpose at the start of the attempt's note. If the id belongs to an earlier command
-     * with the same purpose, this method retries that earlier command instead.
+     * <p>The caller describes its purpose at the start of the attempt's note, a text that the group stores with the
+     * command. If the request id belongs to an earlier command with the same purpose, this method retries that earlier
+     * command instead.
      *
      * @param client signs and sends the command; each signing key has its own ids
      * @param attempt the request id, the serialized command and its note
@@ -171,7 +172,10 @@ public final class RequestIds {
                         NamedRequest.answer(command, outcome(attempt, reply).reply()));
     }
 
-    /** If the reply to an attempt is forgotten, its effect says nothing about the command within it. A repeat gets the outcome. */
+    /**
+     * If the group no longer stores an attempt's reply, the outcome of the wrapped command is unknown. Another attempt
+     * returns that outcome.
+     */
     private static Reply executeUntilKnown(Client client, ByteString payload) {
         CallScope scope = CallScope.current();
         try {

@@ -21,8 +21,8 @@ public record ClientId(ByteString key) implements Comparable<ClientId> {
     private static final ByteString KEYLESS_ENDING = ByteString.copyFrom(new byte[BYTES / 2]);
 
     /**
-     * The client on whose behalf a command runs after the group's authority has approved it. This id is a hash without
-     * a known private key, so nobody can sign for it.
+     * The client on whose behalf a command runs after the group's authority (its administrators) has approved it. This
+     * id is a hash without a known private key, so nobody can sign for it.
      */
     public static final ClientId AUTHORITY = new ClientId(
             Digest.of(ByteString.copyFromUtf8("kingcobra authority")).bytes());
@@ -87,7 +87,8 @@ public record ClientId(ByteString key) implements Comparable<ClientId> {
     }
 
     /**
-     * Tests whether this is a synthetic id without a private key. No party can register such an id as its client.
+     * Tests whether this is a synthetic id without a private key. No organization (party) can register such an id as
+     * its client.
      *
      * @return {@code true} for {@link #AUTHORITY} and for the results of {@link #keyless}
      */

@@ -16,8 +16,8 @@ import org.apiguardian.api.API;
  * }</pre>
  *
  * <p>The field must keep its position in the record. Stored data then remains unchanged, and clients with the old
- * record continue to work. JSON uses the old name until the version is active. Afterwards, answers use the new name,
- * and requests may use either.
+ * record continue to work. JSON uses the old name until the service version that renames the field is active.
+ * Afterwards, answers use the new name, and requests may use either.
  *
  * <p>Keep the annotation in all later releases. If you rename the field again, add a second annotation.
  */

@@ -19,9 +19,9 @@ import org.apiguardian.api.API;
  * <p>On a list, a set or an {@code Optional}, the annotation applies to the elements, and on a map to the values.
  * Stored data requires no migration, even in keys and indexes.
  *
- * <p>Until the version is active, numbers must fit the old type. A request with a larger number is refused, and a
- * handler that stores or returns one fails. Afterwards, a client with the old record throws only if it receives a
- * number that does not fit.
+ * <p>Until the service version that widens the field is active, numbers must fit the old type. A request with a larger
+ * number is refused, and a handler that stores or returns one fails. Afterwards, a client with the old record throws
+ * only if it receives a number that does not fit.
  *
  * <p>Keep the annotation in all later releases. If you widen the field again, add a second annotation.
  */

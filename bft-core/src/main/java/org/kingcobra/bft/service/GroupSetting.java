@@ -3,8 +3,8 @@ package org.kingcobra.bft.service;
 import org.apiguardian.api.API;
 
 /**
- * A replicated configuration value that the group's authority can change at run time, without a new release. Declare it
- * with {@link Definition#groupSetting(String, String, Function)}.
+ * A replicated configuration value that the group's authority (its administrators) can change at run time, without a
+ * new release. Declare it with {@link Definition#groupSetting(String, String, Function)}.
  *
  * <pre>{@code
  * GroupSetting<Integer> maxPerOrder = service.groupSetting("tickets.maxPerOrder", "10", Integer::parseInt);

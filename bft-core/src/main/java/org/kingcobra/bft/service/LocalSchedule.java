@@ -18,7 +18,9 @@ import org.apiguardian.api.API;
 public final class LocalSchedule {
     static final int ANY_DAY = 0;
 
-    /** One run of a schedule, as a timer stores it. At least one of the two days is {@link #ANY_DAY}. */
+    /**
+     * One run of a schedule, as a timer stores it. At least one of the two day fields is {@link #ANY_DAY}.
+     */
     record Occurrence(String zone, int dayOfWeek, int dayOfMonth, long nanoOfDay, long epochDay) {
         LocalDateTime dateTime() {
             return LocalDate.ofEpochDay(epochDay).atTime(LocalTime.ofNanoOfDay(nanoOfDay));

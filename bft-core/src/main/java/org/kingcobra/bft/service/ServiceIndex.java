@@ -78,7 +78,10 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
     private final KeyCodec<I> keyCodec;
     private final Function<? super V, ? extends I> function;
 
-    /** The key of a posting is the index key followed by the key of the entry. Its value is empty, or {@link #CUT}. */
+    /**
+     * The key of a posting (an index record) is the index key followed by the key of the map entry. Its value is empty,
+     * or {@link #CUT}.
+     */
     private final RunMap postings;
 
     /** The versions in which a backfill adds or moves postings. */
@@ -235,7 +238,10 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
         }
     }
 
-    /** The index stays in use during a migration that does not name it, so that migration must leave its keys alone. */
+    /**
+     * The index stays in use during a migration that does not list it as changed, so that migration must leave its keys
+     * alone.
+     */
     void checkUnmoved(StoredValue<V> stored, V migrated) {
         int version = stored.version();
         checkState(
@@ -264,7 +270,10 @@ public final class ServiceIndex<I, K, V> extends MapRange<I, Map.Entry<K, V>> {
                 : Optional.of(new IndexKey(cut(keyCodec.of(indexKey, version)), duplicateReason != null && !hasAbsent));
     }
 
-    /** The heap holds some keys whole. A backfill cannot refuse a long one, so its digest stands for its end. */
+    /**
+     * Shortens a long index key by replacing its end with a digest. Some keys stay on the heap, and building an index
+     * cannot refuse a long one.
+     */
     private static SortKey cut(SortKey indexKey) {
         ByteString whole = indexKey.toByteString();
         return whole.size() <= ServiceMap.KEY_BYTES_MAX

@@ -148,7 +148,7 @@ public final class ServiceZone {
 
     /**
      * Replaces the zone's rules, and reschedules recurring timers accordingly. Call it from a command that only an
-     * administrator may send. A group that has an authority can use {@link ChangeSetting} instead.
+     * administrator may send. A group that has an authority (administrator keys) can use {@link ChangeSetting} instead.
      *
      * @param rules the new rules, for example from a client's call of {@link #rulesOf}
      * @throws org.kingcobra.bft.RefusedException if the rules are malformed, or longer than 1,024 characters

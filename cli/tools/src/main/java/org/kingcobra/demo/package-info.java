@@ -5,8 +5,9 @@
  * {@link Population} assigns each member's behavior from a seed, and the classes named {@code ...Act} play those
  * members through the public API.
  *
- * <p>The group is never told who cheats, and must detect the offenders itself. The {@link Scorecard} then compares its
- * convictions with the truth. The same population always produces the same report. This package is not a library API.
+ * <p>The group is never told who cheats, and must detect the offenders itself. The {@link Scorecard} then compares the
+ * offenders found with the truth. The same population always produces the same report. This package is not a library
+ * API.
  */
 @NullMarked
 package org.kingcobra.demo;

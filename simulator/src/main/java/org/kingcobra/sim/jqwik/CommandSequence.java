@@ -16,7 +16,7 @@ import org.kingcobra.sim.junit.Sim;
 
 /**
  * A random sequence of requests to a typed service, for property-based tests with jqwik. It runs the first stage of
- * {@code @SimTest}, with the same generator, checks, shrinking and failure report.
+ * {@code @SimTest} (requests without consensus), with the same generator, checks, shrinking and failure report.
  *
  * <pre>{@code
  * @Property(tries = 500)
@@ -106,8 +106,8 @@ public final class CommandSequence {
     }
 
     /**
-     * Runs this sequence, and checks the invariants. After its last try, the property warns about each type of request
-     * that never succeeded, and fails if none succeeded.
+     * Runs this sequence, and checks the invariants. After its last try, the jqwik property warns about each type of
+     * request that never succeeded, and fails if none succeeded.
      *
      * @throws AssertionError if an invariant is violated; the message contains the shrunk case
      */

@@ -207,9 +207,10 @@ public final class Draw {
      * Generates a random value of a type. Many fields reuse values from earlier successful requests and their answers,
      * so that requests refer to existing data.
      *
-     * <p>Other strings are {@code a}, {@code b}, {@code c} or the {@linkplain ServiceSim#parties names of the parties}.
-     * Most numbers are between 1 and 5, and some are boundary values. Decimals have two fractional digits. Dates are
-     * near the agreed time, or at the end of a month. {@link ServiceSim#values} overrides these defaults for a type.
+     * <p>Strings that are not reused are {@code a}, {@code b}, {@code c} or the {@linkplain ServiceSim#parties names of
+     * the parties}. Most numbers are between 1 and 5, and some are boundary values. Decimals have two fractional
+     * digits. Dates are near the services' current time, or at the end of a month. {@link ServiceSim#values} overrides
+     * these defaults for a type.
      *
      * @param <T> the type of the value
      * @param type any class that {@link RecordCodec} can serialize
@@ -231,7 +232,10 @@ public final class Draw {
         return lastOfAnyRequest;
     }
 
-    /** The generator prefers the last of these calls. Most often those are the client's own, so that it may act on what they name. */
+    /**
+     * The generator prefers the last of these calls. Most often those are the client's own, so that it may act on what
+     * those calls refer to.
+     */
     private Object any(RecordCodec<?> codec) {
         List<List<ValuePart>> all = context.calls();
         List<List<ValuePart>> reused = new ArrayList<>();

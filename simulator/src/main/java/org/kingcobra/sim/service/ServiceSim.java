@@ -48,8 +48,8 @@ import org.kingcobra.sim.workload.Workload;
  *
  * <p>In addition to the replicas, the simulator runs a <em>reference instance</em> of the services, which executes the
  * group's commands sequentially. The replicas' answers, events and state must match that instance, and each query must
- * return one of its answers. The checks of {@link #always}, {@link #after} and {@link #atEnd} inspect the reference
- * instance.
+ * return an answer that this instance also gives. The checks of {@link #always}, {@link #after} and {@link #atEnd}
+ * inspect the reference instance.
  *
  * <p>By default, four organizations run the simulated group: the {@link #parties} {@code a}, {@code b}, {@code c} and
  * {@code d}. If the setup or a client sends a command that requires their approval, the group first refuses it. The
@@ -125,7 +125,8 @@ public final class ServiceSim<S> {
     /**
      * Returns the client that sends the {@linkplain #setUp setup requests}.
      *
-     * @return an identity that is the same in every run, so a test can configure it as a service's owner or mint
+     * @return an identity that is the same in every run, so a test can configure it as a service's owner or as the
+     *     ledger's coin issuer (mint)
      */
     public static Identity operator() {
         return ServiceWorkload.OPERATOR;
@@ -143,8 +144,8 @@ public final class ServiceSim<S> {
 
     /**
      * Sets the organizations (parties) that run the group, instead of {@code a}, {@code b}, {@code c} and {@code d}.
-     * Clients are assigned to them round-robin, and a majority of them approves governed commands. Generated strings
-     * also use these names.
+     * Clients are assigned to them round-robin, and a majority of them approves the commands that require approval.
+     * Generated strings also use these names.
      *
      * @param first the name of the party to which client 0 and the operator belong
      * @param others the names of the remaining parties
@@ -160,8 +161,8 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * Simulates a group with a single owner, who approves governed commands. The group accepts any client key, and no
-     * client belongs to a party.
+     * Simulates a group with a single owner, who approves the commands that require approval. The group accepts any
+     * client key, and no client belongs to an organization (party).
      *
      * @return this test
      */

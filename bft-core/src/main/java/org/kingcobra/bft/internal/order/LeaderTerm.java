@@ -6,8 +6,8 @@ import org.kingcobra.bft.internal.message.Slot;
 /**
  * Measures how long the current leader has served, so that leadership rotates at regular intervals.
  *
- * <p>A Byzantine leader can slow the group down while staying just within every timeout. Rotation limits that damage to
- * the faulty leader's own terms. Each replica measures the term on its local clock.
+ * <p>A Byzantine leader can slow the group down while staying just within every timeout. Rotating the leader limits
+ * that damage to the faulty leader's own terms. Each replica measures the term on its local clock.
  *
  * <p>Source: the rotating primary of Veronese et al., Spinning, SRDS 2009. See rule 22 in
  * {@code docs/explanation/protocol.md}.

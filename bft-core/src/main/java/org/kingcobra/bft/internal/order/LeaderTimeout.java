@@ -7,8 +7,9 @@ import java.util.function.LongSupplier;
 /**
  * The view-change timeout: how long this replica waits for progress before it suspects the leader.
  *
- * <p>The network delay is unknown, so the timeout doubles each time a leader is replaced for being late. A correct
- * leader therefore eventually gets enough time. The timeout is halved again while the group makes progress.
+ * <p>The network delay is unknown, so the timeout doubles each time a leader is replaced for being late, at most six
+ * times. A correct leader therefore gets more time on a slow network. The timeout is halved again while the group makes
+ * progress.
  *
  * <p>Source: Castro and Liskov, OSDI 1999, section 4.5.2. See rule 7 in {@code docs/explanation/protocol.md}.
  */

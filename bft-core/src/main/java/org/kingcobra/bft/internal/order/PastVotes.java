@@ -9,9 +9,9 @@ import org.kingcobra.bft.internal.message.Vote;
 /**
  * Records, for each membership, which regencies (views) this replica has entered, led or promised to leave.
  *
- * <p>A replica that forgot these facts could vote in an old regency or propose twice, and so behave like a Byzantine
- * one. They therefore remain binding after a restart, and after the replica's state is reset to an earlier checkpoint.
- * See rule 10 in {@code docs/explanation/protocol.md}.
+ * <p>A replica that forgot these commitments could vote in an old regency (view) or propose twice, and so behave like a
+ * Byzantine one. They therefore remain binding after a restart, and after the replica's state is reset to an earlier
+ * checkpoint. See rule 10 in {@code docs/explanation/protocol.md}.
  */
 final class PastVotes {
     private final TreeMap<Long, Vote> stops = new TreeMap<>();

@@ -27,17 +27,17 @@ import org.kingcobra.bft.internal.pool.RequestPool;
  * <ol>
  *   <li>A peer announces a body with HAVE. If the replica needs the body, it records an <i>offer</i>.
  *   <li>The replica waits briefly if the original copy from the client or the leader may still be in transit.
- *   <li>It sends WANT to the peer whose rest ends first. The timeout of this <i>pull</i> grows with the size of the
- *       body.
+ *   <li>It sends WANT to the peer whose rest (back-off period) ends first. The timeout of this <i>pull</i> grows with
+ *       the size of the body.
  *   <li>If the body arrives, that peer rests for twice the duration of the transfer.
  *   <li>If the pull times out, that peer rests for eight times the time waited, and the next peer is asked. The failed
  *       peer is <i>doubted</i> meanwhile.
  * </ol>
  *
- * <p><b>Invariants.</b> A body is requested from one peer at a time, with two exceptions. A pull from a doubted peer
- * does not block a pull from a more reliable peer. A leader requests an overdue client request from all peers that have
- * it. Only a peer's own failures raise its timeout above the leader timeout. This class never accepts a body itself, so
- * its choices affect performance but not safety.
+ * <p><b>Invariants.</b> A body is requested from one peer at a time, with two exceptions. A request (pull) to a peer
+ * that recently timed out does not block a pull from a more reliable peer. A leader requests an overdue client request
+ * from all peers that have it. Only a peer's own failures raise its timeout above the leader timeout. This class never
+ * accepts a body itself, so its choices affect performance but not safety.
  *
  * <p><b>Threads.</b> Only the thread that drives the {@link OrderingReplica} calls it.
  *

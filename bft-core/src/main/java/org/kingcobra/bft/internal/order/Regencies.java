@@ -14,8 +14,8 @@ import org.kingcobra.bft.internal.message.Message.SignedStopData;
 import org.kingcobra.bft.internal.message.Vote;
 
 /**
- * Tracks the regencies (PBFT's views) within one membership. It records which regency is installed, whether that
- * regency has started, and which later regencies the replicas have requested.
+ * Tracks the regencies (PBFT's views) within one membership (set of voters). It records which regency is installed,
+ * whether that regency has started, and which later regencies the replicas have requested.
  */
 final class Regencies {
     private final Membership membership;

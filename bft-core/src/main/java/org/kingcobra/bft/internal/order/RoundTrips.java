@@ -12,8 +12,8 @@ import org.kingcobra.bft.internal.message.Message;
 /**
  * Measures the round-trip time to each peer with PROBE and ECHO messages, so that timeouts adapt to the network.
  *
- * <p>The estimate is the minimum of the recent samples, which filters out queueing delay (Cardwell et al., BBR, ACM
- * Queue 2016). A faulty peer can distort only its own estimate. This class is not thread-safe. See rule 25 in
+ * <p>The round-trip estimate is the minimum of the recent samples, which filters out queueing delay (Cardwell et al.,
+ * BBR, ACM Queue 2016). A faulty peer can distort only its own estimate. This class is not thread-safe. See rule 25 in
  * {@code docs/explanation/protocol.md}.
  */
 public final class RoundTrips {

@@ -12,10 +12,10 @@ import org.kingcobra.bft.internal.message.StopDataBody;
 /**
  * Determines which batches must be proposed again after a leader change, like the set O in PBFT's NEW-VIEW message.
  *
- * <p>The choice is a pure function of a quorum of STOPDATA messages, so every replica recomputes it instead of trusting
- * the leader. For each sequence number it selects the decided batch, or else the lock (prepared certificate) of the
- * highest regency, or else an empty batch. Any two quorums share a correct replica, so no batch that may have been
- * decided is missed.
+ * <p>The choice is a pure function of a quorum of STOPDATA (view change) messages, so every replica recomputes it
+ * instead of trusting the leader. For each sequence number it selects the decided batch, or else the lock (prepared
+ * certificate) of the highest regency, or else an empty batch. Any two quorums share a correct replica, so no batch
+ * that may have been decided is missed.
  *
  * <p>Source: Castro and Liskov, OSDI 1999, section 4.4. See rule 5 in {@code docs/explanation/protocol.md}.
  *

@@ -12,7 +12,7 @@ import org.kingcobra.bft.internal.message.Membership;
  * therefore times its own disk, and reports the result in its ECHO messages. A disk counts as <i>slow</i> only relative
  * to a quorum of Q replicas, so at most n-Q voters can be slow.
  *
- * <p>A faulty replica can falsify only its own latency, and no timer depends on these values. This class is not
+ * <p>A faulty replica can falsify only its own disk latency, and no timer depends on these values. This class is not
  * thread-safe. See {@code docs/explanation/failover.md}.
  */
 public final class SyncTimes {

@@ -1,8 +1,8 @@
 /**
  * Combines consensus, the write-ahead log, execution and state transfer into one complete replica.
  *
- * <p>Start reading at {@link ReplicaNode}, which connects these parts. {@link Boot} restores a replica from its disk,
- * and {@link Startup} decides how a replica on the network joins its group. {@link PendingReads} and
+ * <p>Start reading at {@link ReplicaNode}, which connects the parts of a replica. {@link Boot} restores a replica from
+ * its disk, and {@link Startup} decides how a replica on the network joins its group. {@link PendingReads} and
  * {@link ReplyRouter} serve clients.
  *
  * <p>The classes are deterministic state machines without threads, clocks, sockets or files. A host, called the

@@ -4,7 +4,7 @@
  * <p>{@link ClientCommand} implements {@code kingcobra client}, and {@link GatewayCommand} implements {@code kingcobra
  * gateway}. Text commands arrive from the command line, a TCP connection or a JMS queue. Start reading at
  * {@code TextClient}, which executes all of them, and is blocking and thread-safe. {@link VerifyCommand} checks
- * receipts, and {@link ArbiterCommand} runs an arbiter for the court.
+ * receipts (signed answers), and {@link ArbiterCommand} runs an arbiter for the court, the dispute resolution service.
  *
  * <p>See {@code docs/how-to/use-the-gateway.md}. This package is not a library API.
  */

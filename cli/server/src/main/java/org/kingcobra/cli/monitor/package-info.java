@@ -2,9 +2,9 @@
  * Serves the health checks {@code /livez} and {@code /readyz}, and the metrics endpoint {@code /metrics}, of a server
  * process.
  *
- * <p>Start reading at {@link MonitorServer}, which serves them for a replica. {@link GatewayMonitor} does the same for
- * a gateway, and {@link HttpPort} is the underlying HTTP server. All endpoints are read-only. See
- * {@code docs/how-to/monitor.md}. This package is not a library API.
+ * <p>Start reading at {@link MonitorServer}, which serves the monitoring endpoints for a replica.
+ * {@link GatewayMonitor} does the same for a gateway, and {@link HttpPort} is the underlying HTTP server. All endpoints
+ * are read-only. See {@code docs/how-to/monitor.md}. This package is not a library API.
  */
 @NullMarked
 package org.kingcobra.cli.monitor;

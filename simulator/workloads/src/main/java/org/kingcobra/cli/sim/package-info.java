@@ -4,8 +4,8 @@
  * <p>Start reading at {@link SimCommand}. Its subcommands run random fault schedules, replay or explain one schedule,
  * and search for planted bugs (mutation testing).
  *
- * <p>Schedules run in parallel. Each depends only on the seed and its own number, so the number of threads does not
- * change its result. This package is not a library API.
+ * <p>Schedules, which are simulated runs with faults, execute in parallel. Each depends only on the seed and its own
+ * number, so the number of threads does not change its result. This package is not a library API.
  */
 @NullMarked
 package org.kingcobra.cli.sim;

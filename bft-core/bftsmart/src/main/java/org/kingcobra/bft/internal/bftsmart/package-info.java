@@ -1,9 +1,9 @@
 /**
  * Adapts the published BFT-SMaRt library as an alternative ordering engine, for comparison with the default engine.
  *
- * <p>The library, which comments call the <i>artifact</i>, supplies consensus and leader change. The adapter adds a
- * filter for incoming messages, a request pool, a leader timeout, and a check of each decision before execution. It
- * does not use the library's client, state transfer or open ports. Start reading at {@link BftSmartEngine}, and
+ * <p>The BFT-SMaRt library, which comments call the <i>artifact</i>, supplies consensus and leader change. The adapter
+ * adds a filter for incoming messages, a request pool, a leader timeout, and a check of each decision before execution.
+ * It does not use the library's client, state transfer or open ports. Start reading at {@link BftSmartEngine}, and
  * continue with the filter, {@link Guard}.
  *
  * <p>{@link BftSmartProvider} is discovered through {@link java.util.ServiceLoader}, and only the benchmarks import a

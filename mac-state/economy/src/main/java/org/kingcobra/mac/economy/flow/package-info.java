@@ -5,7 +5,7 @@
  *
  * <ul>
  *   <li>{@link Components} and {@link Cores} find clusters and hubs.
- *   <li>{@link MaximumFlow} and {@link VertexCut} bound the money that can have passed between two parties, and find
+ *   <li>{@link MaximumFlow} and {@link VertexCut} bound the money that can have passed between two accounts, and find
  *       the essential intermediaries.
  *   <li>{@link FlowAnomaly} and {@link GainCycles} find outliers and arbitrage. Their findings are statistical
  *       evidence, not proof.
