@@ -219,7 +219,7 @@ class TypedServiceTest {
     void aCycleOfCallsEndsWithAMessage() {
         assertTrue(assertThrows(IllegalStateException.class, () -> alice.call(new Spin()))
                 .toString()
-                .contains("16 deep"));
+                .contains("nested too deeply: the limit is 16"));
     }
 
     @Test
