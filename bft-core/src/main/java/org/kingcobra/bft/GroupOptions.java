@@ -356,7 +356,7 @@ public final class GroupOptions {
      */
     public static final class EngineSettings {
         /** The default settings. Each {@code with} method documents its default value. */
-        public static final EngineSettings DEFAULT = new EngineSettings(new Draft());
+        public static final EngineSettings DEFAULT = new EngineSettings(new SettingsDraft());
 
         /** The largest forward jump of agreed time, in days, that does not require {@link #withConfirmedTime}. */
         public static final int CLOCK_JUMP_DAYS_MAX = 21;
@@ -370,7 +370,7 @@ public final class GroupOptions {
         private final FormatVersion formatVersion;
         private final Instant confirmedTime;
 
-        private EngineSettings(Draft draft) {
+        private EngineSettings(SettingsDraft draft) {
             leaderTimeout = draft.leaderTimeout;
             leaderTerm = draft.leaderTerm;
             batchEnvelopesMax = draft.batchEnvelopesMax;
@@ -551,14 +551,14 @@ public final class GroupOptions {
                     "confirmedTime", confirmedTime);
         }
 
-        private EngineSettings changed(Consumer<Draft> change) {
-            Draft draft = new Draft(this);
+        private EngineSettings changed(Consumer<SettingsDraft> change) {
+            SettingsDraft draft = new SettingsDraft(this);
             change.accept(draft);
             return new EngineSettings(draft);
         }
 
         /** The mutable values of the next copy, initialized to the defaults. */
-        private static final class Draft {
+        private static final class SettingsDraft {
             private Duration leaderTimeout = Duration.ofSeconds(1);
             private Duration leaderTerm = Duration.ofSeconds(5);
             private int batchEnvelopesMax = 400;
@@ -566,9 +566,9 @@ public final class GroupOptions {
             private FormatVersion formatVersion = FormatVersion.NEWEST;
             private Instant confirmedTime = Instant.EPOCH;
 
-            private Draft() {}
+            private SettingsDraft() {}
 
-            private Draft(EngineSettings original) {
+            private SettingsDraft(EngineSettings original) {
                 leaderTimeout = original.leaderTimeout;
                 leaderTerm = original.leaderTerm;
                 batchEnvelopesMax = original.batchEnvelopesMax;

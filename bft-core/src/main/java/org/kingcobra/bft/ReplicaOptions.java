@@ -320,7 +320,7 @@ public final class ReplicaOptions {
      */
     public static final class ConnectionLimits {
         /** The default limits. Each {@code with} method documents its default value. */
-        public static final ConnectionLimits DEFAULT = new ConnectionLimits(new Draft());
+        public static final ConnectionLimits DEFAULT = new ConnectionLimits(new LimitsDraft());
 
         /** Eight addresses with unfinished handshakes, and the status connections. */
         private static final int HANDSHAKE_QUOTAS = 9;
@@ -330,7 +330,7 @@ public final class ReplicaOptions {
         private final int clientsPerAddress;
         private final int clients;
 
-        private ConnectionLimits(Draft draft) {
+        private ConnectionLimits(LimitsDraft draft) {
             deadline = draft.deadline;
             handshakesPerAddress = draft.handshakesPerAddress;
             clientsPerAddress = draft.clientsPerAddress;
@@ -465,22 +465,22 @@ public final class ReplicaOptions {
                     "clients", clients);
         }
 
-        private ConnectionLimits changed(Consumer<Draft> change) {
-            Draft draft = new Draft(this);
+        private ConnectionLimits changed(Consumer<LimitsDraft> change) {
+            LimitsDraft draft = new LimitsDraft(this);
             change.accept(draft);
             return new ConnectionLimits(draft);
         }
 
         /** The mutable values of the next copy, initialized to the defaults. */
-        private static final class Draft {
+        private static final class LimitsDraft {
             private Duration deadline = Duration.ofSeconds(10);
             private int handshakesPerAddress = 32;
             private int clientsPerAddress = 1_024;
             private int clients = 4_096;
 
-            private Draft() {}
+            private LimitsDraft() {}
 
-            private Draft(ConnectionLimits original) {
+            private LimitsDraft(ConnectionLimits original) {
                 deadline = original.deadline;
                 handshakesPerAddress = original.handshakesPerAddress;
                 clientsPerAddress = original.clientsPerAddress;

@@ -99,7 +99,7 @@ public record Memberships(MembershipChange before, MembershipChange last, List<L
         return Math.addExact(sequence, rules.window());
     }
 
-    /** @param replicaCount the number of replicas and standbys in the genesis */
+    /** Returns the codec for a group whose genesis has this number of replicas and standbys. */
     public static Codec<Memberships> codec(int replicaCount) {
         return Codec.message(
                 MembershipsState.parser(),
