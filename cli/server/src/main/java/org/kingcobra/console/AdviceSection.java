@@ -35,7 +35,7 @@ final class AdviceSection {
                 : Optional.of(new Section(
                         "advice",
                         "Advice",
-                        "Nothing here is an accusation, and nothing here has a consequence. It only helps to choose.",
+                        "Nothing here is an accusation, and nothing here has a consequence. It only helps buyers to choose a seller.",
                         Html.of("<div class='kinds'>{}</div>", cards.stream())));
     }
 
@@ -53,14 +53,15 @@ final class AdviceSection {
                         Html.when(seeds.size() > 3, " and {}", Html.count(seeds.size() - 3L, "other seed"))),
                 court.merit().stream()
                         .filter(score -> !score.isSeed())
-                        .map(score -> Html.of(
-                                "<li class='merit'>{}<span class='score'>{} <span>{}</span></span>{}</li>",
-                                names.of(score.member()),
-                                Html.bar("", Math.round(100 * score.merit()), 100),
-                                Html.share(score.merit()),
-                                Html.when(
-                                        score.isRingSuspect(),
-                                        "<small>Little of its praise can be traced to a seed.</small>")))
+                        .map(
+                                score -> Html.of(
+                                        "<li class='merit'>{}<span class='score'>{} <span>{}</span></span>{}</li>",
+                                        names.of(score.member()),
+                                        Html.bar("", Math.round(100 * score.merit()), 100),
+                                        Html.share(score.merit()),
+                                        Html.when(
+                                                score.isRingSuspect(),
+                                                "<small>Few of its good ratings can be traced to a trusted member (a seed).</small>")))
                         .toList());
     }
 

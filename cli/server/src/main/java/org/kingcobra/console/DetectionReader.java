@@ -113,7 +113,12 @@ final class DetectionReader {
                         Optional.empty(),
                         "no usable reading in the last " + SILENT_ROUNDS + " rounds");
             } else if (record.drift().isDrifting()) {
-                addSensor(Kind.DRIFTING_SENSOR, name, owner, Optional.empty(), "its readings lean to one side");
+                addSensor(
+                        Kind.DRIFTING_SENSOR,
+                        name,
+                        owner,
+                        Optional.empty(),
+                        "its readings are biased in one direction");
             }
         }
     }

@@ -6,8 +6,8 @@ import org.kingcobra.bft.EvidenceClass;
 /** The look and the words of the three kinds of evidence. Each has a colour and a shape of its own. */
 enum EvidenceStyle {
     PROOF("Proof", "Code has verified the evidence."),
-    STATISTICS("Statistics", "A test raised an alarm. It can err, at a stated rate."),
-    TESTIMONY("Testimony", "People settled a case. One case suspends nobody.");
+    STATISTICS("Statistics", "A statistical test raised an alarm, which can be false."),
+    TESTIMONY("Testimony", "A dispute was settled. One loss suspends nobody.");
 
     final String title;
     final String meaning;

@@ -78,7 +78,7 @@ public final class GroupActivity {
                 card(
                         "Rate",
                         "envelopes/s",
-                        "The median of the voters' claims. An envelope holds one or more requests.",
+                        "The median of the values that the voting replicas report. An envelope holds one or more requests.",
                         rates),
                 card(
                         "Latency",

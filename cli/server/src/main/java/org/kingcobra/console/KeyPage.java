@@ -69,7 +69,7 @@ final class KeyPage {
         return new Section(
                 "payments",
                 "Payments",
-                "Newest first. Transfers of single coins are only in their trails.",
+                "Newest first. Transfers of single coins appear only in each coin's audit trail.",
                 Html.of(
                         "{}{}",
                         new MoneySection(names).payments(payments, Optional.of(key)),

@@ -39,7 +39,7 @@ final class MemberSection {
         return new Section(
                 "members",
                 "Members",
-                "Integrity is proofs, test scores and sentences. Availability is how well a member responds, and it"
+                "Integrity covers proofs, statistical scores and verdicts. Availability is how well a member responds, and it"
                         + " accuses nobody. A score below its alarm is no accusation either.",
                 tables);
     }
@@ -145,7 +145,7 @@ final class MemberSection {
                 sentence,
                 member.track().namedFor().stream()
                         .map(offence ->
-                                Html.of("<div>{} named for {}</div>", EvidenceStyle.STATISTICS.badge(), offence)),
+                                Html.of("<div>{} flagged for {}</div>", EvidenceStyle.STATISTICS.badge(), offence)),
                 scores.stream()
                         .map(score -> Html.of(
                                 "<div class='score'>{} <span><bdi>{}</bdi>{}{}: {}\u00a0% of an alarm</span></div>",

@@ -87,7 +87,7 @@ final class PartySections {
                 : Optional.of(new Section(
                         "proposals",
                         "Proposals",
-                        "Each runs at its last approval. A party approves with 'kingcobra govern approve NUMBER'.",
+                        "A proposal executes when it receives its last required approval. A party approves with 'kingcobra govern approve NUMBER'.",
                         Html.folded(
                                 "proposals-more",
                                 sorted,

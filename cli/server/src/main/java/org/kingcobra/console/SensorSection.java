@@ -68,7 +68,7 @@ final class SensorSection {
                 .map(own -> new Section(
                         "channels",
                         "Channels",
-                        "Those that it owns, and those in the overview's charts that it feeds.",
+                        "The channels that this key owns, and those in the overview's charts that it feeds.",
                         table(own)));
     }
 

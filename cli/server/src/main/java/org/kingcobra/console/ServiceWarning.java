@@ -20,7 +20,7 @@ public record ServiceWarning(
     public enum Kind {
         STALE_CHANNEL("Check the sensors and their bridge."),
         TYPE_WITHOUT_SELLERS("Orders are refused: start a seller, or delete the type."),
-        SILENT_ARBITER("Disputes need them: run kingcobra arbiter."),
+        SILENT_ARBITER("Disputes require arbiters: run kingcobra arbiter."),
         SUSPENDED_KEY("See kingcobra client verdicts."),
         ALARMED_MEMBER("This alarm suspends nobody. See kingcobra client verdicts."),
         EQUIVOCATING_SENSOR("Remove the key from its channel."),

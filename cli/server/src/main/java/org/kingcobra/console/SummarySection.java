@@ -53,7 +53,8 @@ final class SummarySection {
         List<String> sentences = new ArrayList<>(sentences());
         long count = named.stream().map(Charged::key).distinct().count();
         if (count > 0) {
-            sentences.add(Html.count(count, "member") + (count == 1 ? " is" : " are") + " named on statistics.");
+            sentences.add(
+                    Html.count(count, "member") + (count == 1 ? " is" : " are") + " flagged by a statistical alarm.");
         }
         return sentences;
     }
@@ -81,7 +82,8 @@ final class SummarySection {
     }
 
     private String suspended(String noun) {
-        return Html.count(alarmed.size(), noun) + (alarmed.size() == 1 ? " is" : " are") + " suspended on statistics.";
+        return Html.count(alarmed.size(), noun) + (alarmed.size() == 1 ? " is" : " are")
+                + " suspended after a statistical alarm.";
     }
 
     Html html() {
@@ -122,7 +124,7 @@ final class SummarySection {
                         .flatMap(court -> Stream.of(
                                 card(
                                         EvidenceStyle.STATISTICS,
-                                        named.isEmpty() ? "suspended" : "suspended or named",
+                                        named.isEmpty() ? "suspended" : "suspended or flagged",
                                         Stream.concat(alarmed.stream(), named.stream())
                                                 .toList()),
                                 card(EvidenceStyle.TESTIMONY, "lost a recent case", losers(court)))));

@@ -248,7 +248,7 @@ final class VerdictSection {
         BigDecimal percent =
                 BigDecimal.valueOf(lastPanel(decision).errorMillionths(), 4).round(new MathContext(3, RoundingMode.UP));
         return "Such a panel errs in at most " + percent.stripTrailingZeros().toPlainString() + " % of its cases, if "
-                + decision.assumptions() + ". This is no probability of guilt.";
+                + decision.assumptions() + ". This is not the probability of guilt.";
     }
 
     private Html votes(Panel panel) {
@@ -279,7 +279,7 @@ final class VerdictSection {
                 && Optional.ofNullable(sentences.get(verdict.accused()))
                         .filter(sentence -> sentence.verdict() == verdict.number())
                         .isEmpty()) {
-            return Html.of("None. This alarm only names the key.");
+            return Html.of("None. This alarm only flags the key.");
         }
         return Optional.ofNullable(sentences.get(verdict.accused()))
                 .map(sentence -> Html.of("The key is suspended until {}.", sentence.until()))

@@ -80,14 +80,14 @@ class ConsolePageTest {
 
         town.prove("forger", "forgery", "it signed two deeds");
         town.cheatUntilAlarmed("cheat");
-        assertHas(page(), "This alarm only names the key.");
+        assertHas(page(), "This alarm only flags the key.");
         town.client("authority").call(new Suspend(ConsoleTown.key("cheat")));
         town.cheat("sloppy", "alice");
         assertHas(between(page(), "cases", "verdicts"), "sloppy", "the seller&#39;s answer");
         town.contest("sloppy");
 
         String page = page();
-        assertHas(page, "1 participant is proven corrupt. 1 other is suspended on statistics.");
+        assertHas(page, "1 participant is proven corrupt. 1 other is suspended after a statistical alarm.");
         assertHas(between(page, "proof", "statistics"), "forger<", "it signed two deeds");
         assertLacks(between(page, "proof", "statistics"), "cheat", "sloppy");
         assertHas(between(page, "statistics", "testimony"), "cheat", "6 of the last 6 observations were bad");

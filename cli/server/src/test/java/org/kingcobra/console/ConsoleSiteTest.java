@@ -194,8 +194,8 @@ class ConsoleSiteTest {
             town.contest("seller " + i);
         }
         harness.advance(MINUTE); // A timer passes the verdict.
-        assertHas(open("/"), "Nobody is convicted or suspended.", "1 member is named on statistics.");
-        assertHas(open(path("c")), "named for wrong votes", "This alarm only names the key.");
+        assertHas(open("/"), "Nobody is convicted or suspended.", "1 member is flagged by a statistical alarm.");
+        assertHas(open(path("c")), "flagged for wrong votes", "This alarm only flags the key.");
     }
 
     @Test

@@ -119,7 +119,7 @@ final class Narrator {
                 .map(verdict -> line(
                         "%s is %s in round %d. %s",
                         member,
-                        record(member).standing() == Standing.SUSPENDED ? "suspended" : "named",
+                        record(member).standing() == Standing.SUSPENDED ? "suspended" : "flagged",
                         Cloud.roundOf(verdict),
                         named(verdict)))
                 .orElseGet(() -> line("%s is not convicted by round %d.", member, population.rounds())));
