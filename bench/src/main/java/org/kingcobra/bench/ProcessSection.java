@@ -35,7 +35,9 @@ import org.kingcobra.bft.model.Identity;
 /** The parts of the table that run four replica processes. Each process gets its services from this class. */
 public final class ProcessSection implements Supplier<List<Mount>> {
     /** The default retries, with enough time for all replicas to restart. */
-    static final ClientOptions UNDER_FAULTS = BenchRun.CLIENT.withTimeout(Duration.ofMinutes(3));
+    static final ClientOptions UNDER_FAULTS = BenchRun.CLIENT
+            .withRetryInterval(ClientOptions.DEFAULT.retryInterval())
+            .withTimeout(Duration.ofMinutes(3));
 
     /**
      * The warm-up for all rows together. Each process compiles its own code, so they need longer than an embedded
