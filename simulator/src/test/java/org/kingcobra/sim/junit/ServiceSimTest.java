@@ -166,7 +166,7 @@ class ServiceSimTest {
                 report,
                 "lockers rented[2] = Locker[id=2, tenant=client 0]",
                 "lockers income = 2",
-                " s: Lapsed[locker=1]");
+                " s: LeaseExpired[locker=1]");
         assertHas(
                 Files.readString(folder.resolve("page.html")),
                 "id=\"violation\" tabindex=\"-1\" autofocus",
@@ -216,7 +216,7 @@ class ServiceSimTest {
         assertHas(
                 failure(sim),
                 "violates service-never-throws",
-                "lockers threw java.lang.ArithmeticException: no refund in the timer Lapsed[locker=1]",
+                "lockers threw java.lang.ArithmeticException: no refund in the timer LeaseExpired[locker=1]",
                 "    at org.kingcobra.sim.junit.ServiceSimTest.lambda$");
         run(sim.expectingException(ArithmeticException.class));
     }
