@@ -62,7 +62,8 @@ public final class ClassPaths {
 
     private static String ofCheckout(Path checkout) throws IOException {
         // Older checkouts have the launcher in bench.
-        Path launcher = checkout.resolve(Files.exists(checkout.resolve("cli/launcher")) ? "cli/launcher" : "bench");
+        Path launcher =
+                checkout.resolve(Files.exists(checkout.resolve("cli/launcher/pom.xml")) ? "cli/launcher" : "bench");
         Path built = launcher.resolve("target/quick");
         return built.resolve("classes")
                 + File.pathSeparator
