@@ -43,7 +43,7 @@ record UserOperation(Constructor<?> constructor) {
 
     private static UsageException cannotLoad(String name, Throwable thrown) {
         return new UsageException(SafeText.line(
-                "cannot load " + name + ": check the name, and name its jars or folders with --class-path ("
+                "cannot load " + name + ": check the name, and specify its jars or folders with --class-path ("
                         + Throwables.getRootCause(thrown) + ")"));
     }
 
