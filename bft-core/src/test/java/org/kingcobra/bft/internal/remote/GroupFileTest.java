@@ -39,7 +39,7 @@ class GroupFileTest {
             value = {
                 "Interval: 32|Interval: 33|cannot be changed",
                 "Interval: 32|Interval: many|whole number",
-                "  authority:|  boss:|group id covers",
+                "  authority:|  boss:|group id does not match the genesis",
                 "]:7400|]|HOST:PORT",
                 "services:|replicas:|duplicate key",
                 "# A KingCobra|colour: red #|unknown fields",

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "party",
         description = {
-            "Generates the private keys and the public card of one party. A party is an organisation that"
+            "Generates the private keys and the public card of one party. A party is an organization that"
                     + " operates a replica, and governs the group together with the other parties. Its card lists"
                     + " its public keys and its address: send it to the others for init, recover or 'govern admit'.",
             "If the folder already contains authority.p12, or authority.pub for a key in an SSH agent,"
