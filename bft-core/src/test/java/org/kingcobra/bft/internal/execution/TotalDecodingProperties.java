@@ -91,10 +91,17 @@ class TotalDecodingProperties {
     @Property(tries = 300)
     void anyPayloadAndTagGetAReply(
             @ForAll int tag, @ForAll @Size(max = 40) byte[] payload, @ForAll("mutations") Mutations mutations) {
-        ServiceHarness harness = ServiceHarness.with(Register.MOUNT);
+        ServiceHarness harness = ServiceHarness.with(Register.MOUNT).expectingFailures();
         harness.execute(ALICE, tag, ByteString.copyFrom(payload));
         harness.execute(REPLICA, CoreCommands.TAG, mutations.of(CoreCommands.clockReading(1_000_000)));
         assertEquals(2, harness.sequence());
+        boolean hitsTheDeliberateBug = tag == Register.TAG && payload.length > 0 && payload[0] == 'x';
+        assertEquals(hitsTheDeliberateBug ? 1 : 0, harness.failures().size());
+    }
+
+    @Example
+    void aPayloadAtWhichTheServiceThrowsGetsAReply() {
+        anyPayloadAndTagGetAReply(Register.TAG, new byte[] {'x'}, new Mutations(List.of()));
     }
 
     @Property(tries = 300)
