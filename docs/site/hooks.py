@@ -14,7 +14,6 @@ ROOT = Path(__file__).resolve().parents[2]
 DOCS = ROOT / "docs"
 STAGE = ROOT / "target/site-pages"
 GENERATED = ROOT / "target/site-generated"  # docs/site/build puts the Javadoc and Mermaid here.
-MERMAID_ONLINE = "https://unpkg.com/mermaid@11.6.0/dist/mermaid.min.js"
 
 CODE_OR_LINK = re.compile(r"^ *```.*?^ *```|`[^`\n]*`|(?<=\]\()(?![a-z]+:)(?P<path>[^)#\s]+)", re.M | re.S)
 SERVED_UNCHANGED = {".png", ".svg", ".html", ".css", ".js", ".csv", ".json"}
@@ -125,6 +124,8 @@ def on_page_content(html, page, **_):
     """Mermaid is large, so only pages with a diagram load it."""
     if 'class="diagram"' not in html:
         return html
+    if not (STAGE / "mermaid.min.js").exists():
+        # This markup selects the theme's own renderer, which downloads Mermaid in the reader's browser.
+        return re.sub(r'(?s)<div class="diagram">(.*?)</div>', r'<pre class="mermaid"><code>\1</code></pre>', html)
     top = "../" * page.url.count("/")
-    mermaid = top + "mermaid.min.js" if (STAGE / "mermaid.min.js").exists() else MERMAID_ONLINE
-    return html + "".join(f'<script defer src="{url}"></script>' for url in (mermaid, top + "site/diagrams.js"))
+    return html + "".join(f'<script defer src="{top}{path}"></script>' for path in ("mermaid.min.js", "site/diagrams.js"))
