@@ -118,7 +118,7 @@ final class CoreRun {
         } catch (MalformedStateException e) {
             violate(AGREEMENT, "an executor cannot restore its own state: " + e.getMessage());
         } catch (UnfitServicesException e) {
-            violate(VERSION_SWITCH, "a version that only one replica has announced is in force: " + e.getMessage());
+            violate(VERSION_SWITCH, "a version that only one replica has announced is active: " + e.getMessage());
         } catch (RuntimeException | BrokenInvariantError e) {
             violate(
                     NO_LIBRARY_BUG,
