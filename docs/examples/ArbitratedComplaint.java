@@ -11,8 +11,8 @@ public class ArbitratedComplaint {
         var twice = RequestSchema.of(1, "twice", Long.class, Long.class).withDisputeWindow(Duration.ofHours(1));
         var key = Identities.generate(); // It is the authority and the buyer.
         var roll = Stream.generate(Identities::generate).limit(5).toList();
-        var rules = CourtRules.usual(key.id(), roll.stream().map(each -> each.id()).toList()).withBond(0).withFeePerSeat(0);
-        try (var group = Replicas.embedded(4, Court.withMarket(rules, LedgerConfiguration.usual(key.id(), 1_000)))) {
+        var rules = CourtRules.defaults(key.id(), roll.stream().map(each -> each.id()).toList()).withBond(0).withFeePerSeat(0);
+        try (var group = Replicas.embedded(4, Court.withMarket(rules, LedgerConfiguration.defaults(key.id(), 1_000)))) {
             roll.forEach(each -> new Arbiter(group.client(each), each, twice.judge((x, y) -> y == 2 * x)).start());
             Client seller = group.client(Identities.generate()), buyer = group.client(key);
             seller.call(new CourtCommands.Join("Sam"));

@@ -25,8 +25,8 @@ public class Hoarder {
 
     public static void main(String[] arguments) {
         ClientId authority = Identities.generate().id();
-        try (ReplicaGroup group = Replicas.embedded(4, Ledger.mount(LedgerConfiguration.usual(authority, 1_000)),
-                Court.mount(CourtRules.usual(authority, List.of())), Services.mount(Hoarder::new))) {
+        try (ReplicaGroup group = Replicas.embedded(4, Ledger.mount(LedgerConfiguration.defaults(authority, 1_000)),
+                Court.mount(CourtRules.defaults(authority, List.of())), Services.mount(Hoarder::new))) {
             Client hoarder = group.client(Identities.generate());
             int seats = 0;
             while (hoarder.submit(new Reserve(seats)).join().isDone()) {

@@ -7,7 +7,7 @@ public class Payment {
         var mint = Identities.generate();
         var alice = Identities.generate();
         var bob = Identities.generate();
-        Mount ledger = Ledger.mount(LedgerConfiguration.usual(mint.id(), 1_000_000)); // the cap on all money
+        Mount ledger = Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000_000)); // the cap on all money
         try (ReplicaGroup group = Replicas.embedded(4, ledger)) {
             group.client(mint).call(new LedgerCommands.Mint(1, 10, alice.id())); // ten coins of 1
             MacClient wallet = new MacClient(group.client(alice));

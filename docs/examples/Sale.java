@@ -7,7 +7,7 @@ public class Sale {
         var mint = Identities.generate();
         var alice = Identities.generate();
         var bob = Identities.generate();
-        try (ReplicaGroup group = Replicas.embedded(4, Ledger.mount(LedgerConfiguration.usual(mint.id(), 1_000)))) {
+        try (ReplicaGroup group = Replicas.embedded(4, Ledger.mount(LedgerConfiguration.defaults(mint.id(), 1_000)))) {
             Client bank = group.client(mint);
             bank.call(new LedgerCommands.Mint(100, 1, alice.id()));
             bank.call(new LedgerCommands.Mint(20, 1, bob.id()));

@@ -61,7 +61,7 @@ public record CourtRules(
     }
 
     /** A bond of 100, a fee of 1 for each seat, an hour for each step, and {@link PanelAssumptions#DEFAULT}. */
-    public static CourtRules usual(ClientId authority, List<ClientId> arbiters) {
+    public static CourtRules defaults(ClientId authority, List<ClientId> arbiters) {
         return new CourtRules(authority, arbiters, 100, 1, Duration.ofHours(1), PanelAssumptions.DEFAULT);
     }
 

@@ -85,10 +85,10 @@ final class CourtFixture {
                 .toList();
         harness = ServiceHarness.with(Stream.concat(
                         Stream.of(
-                                Ledger.mount(LedgerConfiguration.usual(authorityKey, 1_000_000_000)),
+                                Ledger.mount(LedgerConfiguration.defaults(authorityKey, 1_000_000_000)),
                                 FusionService.MOUNT,
                                 RequestService.mount(authorityKey),
-                                court.apply(CourtRules.usual(authorityKey, roll))),
+                                court.apply(CourtRules.defaults(authorityKey, roll))),
                         Stream.of(more))
                 .toArray(Mount[]::new));
         authority = harness.client("authority");

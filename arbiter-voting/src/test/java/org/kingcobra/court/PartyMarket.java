@@ -36,14 +36,14 @@ final class PartyMarket {
 
     PartyMarket(LedgerConfiguration.Budget budget) {
         ClientId mint = CourtFixture.key("judge");
-        LedgerConfiguration defaults = LedgerConfiguration.usual(mint, 1_000_000_000);
+        LedgerConfiguration defaults = LedgerConfiguration.defaults(mint, 1_000_000_000);
         harness = ServiceHarness.ofParties(
                 List.of("judge", "ann", "bob", "eve", "sam"),
                 3,
                 Ledger.mount(new LedgerConfiguration(mint, defaults.supplyCap(), defaults.denominations(), budget)),
                 RequestService.mount(mint),
                 Court.mount(
-                        CourtRules.usual(
+                        CourtRules.defaults(
                                 mint, ARBITERS.stream().map(CourtFixture::key).toList()),
                         new Court.Capacity(MEMBERS, MEMBERS, MEMBERS)),
                 Services.mount(

@@ -108,7 +108,7 @@ class RefusalsTest {
                 Ledger.TAG,
                 Ledger.NAME,
                 service -> new Ledger(
-                        LedgerConfiguration.usual(key("buyer"), PRICE),
+                        LedgerConfiguration.defaults(key("buyer"), PRICE),
                         service.guardedBy(call -> call.require(!isFull.get(), LedgerStatus.LEDGER_FULL))));
         ServiceHarness harness = ServiceHarness.with(ledger, RequestService.mount(key("buyer")));
         harness.advanceTo(1_000_000);

@@ -26,7 +26,7 @@ class AnyAmountTest {
     private MeteredLedger ledger = withCap(CAP);
 
     private static MeteredLedger withCap(long cap) {
-        return new MeteredLedger(LedgerConfiguration.usual(MINT.id(), cap), Journal.PAGE_BYTES);
+        return new MeteredLedger(LedgerConfiguration.defaults(MINT.id(), cap), Journal.PAGE_BYTES);
     }
 
     private void pay(ClientId from, ClientId to, long amount) {

@@ -46,7 +46,7 @@ class BoundedLedgerTest {
     /** The threshold of the alert KingCobraStoreFillsUp. */
     private static final double ALERT = 0.4;
 
-    private static final LedgerConfiguration DEFAULT = LedgerConfiguration.usual(MINT.id(), 1L << 40);
+    private static final LedgerConfiguration DEFAULT = LedgerConfiguration.defaults(MINT.id(), 1L << 40);
 
     /** Small pages make small tile files, so a short history reaches them. */
     private final MeteredLedger ledger = new MeteredLedger(

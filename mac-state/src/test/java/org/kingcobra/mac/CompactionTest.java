@@ -33,7 +33,8 @@ class CompactionTest {
         ALL_COINS_WITH_MANY_KEYS
     }
 
-    private final MeteredLedger ledger = new MeteredLedger(LedgerConfiguration.usual(Cast.MINT.id(), 1L << 40), 4_096);
+    private final MeteredLedger ledger =
+            new MeteredLedger(LedgerConfiguration.defaults(Cast.MINT.id(), 1L << 40), 4_096);
     private final SplittableRandom random = new SplittableRandom(5);
     private final Set<Long> pinned = new TreeSet<>();
 

@@ -35,7 +35,7 @@ class MoneyOfPartiesTest {
     private final ServiceHarness group = ServiceHarness.ofParties(
             List.of("acme", "bolt", "cedar"),
             2,
-            Ledger.mount(LedgerConfiguration.usual(ClientId.AUTHORITY, 1_000)),
+            Ledger.mount(LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000)),
             Services.mount(TAG, "taker", service -> {
                 service.command(
                         Take.class,
@@ -135,7 +135,7 @@ class MoneyOfPartiesTest {
         ServiceHarness owned = ServiceHarness.ofParties(
                 List.of("acme"),
                 1,
-                Ledger.mount(LedgerConfiguration.usual(
+                Ledger.mount(LedgerConfiguration.defaults(
                         ServiceHarness.identity("acme").id(), 1_000)));
         LedgerCommands.MintAmount mint = new LedgerCommands.MintAmount(10, CLERK.id());
         Client old = owned.client("acme");

@@ -41,7 +41,7 @@ import org.kingcobra.mac.ledger.HopKind;
 
 /** A client's own payments by amount, and its statement. */
 class PaymentTest {
-    private static final LedgerConfiguration DEFAULT = LedgerConfiguration.usual(MINT.id(), 1L << 40);
+    private static final LedgerConfiguration DEFAULT = LedgerConfiguration.defaults(MINT.id(), 1L << 40);
     private static final long COMMAND_STEPS = 1 << 21;
 
     private final Cast cast =

@@ -42,7 +42,7 @@ class TiledLedgerIT {
                 .withSettings(GroupOptions.EngineSettings.DEFAULT
                         .withLeaderTimeout(Duration.ofSeconds(30))
                         .withEnvelopeBytesMax(64 << 20));
-        return Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE)));
+        return Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE)));
     }
 
     private List<Path> tiles() throws IOException {

@@ -24,7 +24,6 @@ import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.bft.service.Services;
 import org.kingcobra.mac.Ledger;
 import org.kingcobra.mac.LedgerCommands;
-import org.kingcobra.mac.LedgerConfiguration;
 import org.kingcobra.mac.Money;
 
 /** A group with a typed bank and the ledger. Many threads call it through one client with default options, as in an application server. */
@@ -86,7 +85,7 @@ final class ApplicationGroup implements MeasuredGroup {
                 spec,
                 EngineSettings.DEFAULT,
                 folder,
-                Ledger.mount(LedgerConfiguration.usual(payer.id(), Long.MAX_VALUE)),
+                Ledger.mount(PortableOptions.defaultLedger(payer.id(), Long.MAX_VALUE)),
                 Services.mount(Bank::new));
         IntStream.range(0, spec.replicas()).forEach(id -> new ReplicaMeters(group.metrics(id)).bindTo(meters));
         client = Clients.connect(group.config(), payer);

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.Optional;
 import org.kingcobra.bft.ClientOptions;
 import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.mac.LedgerConfiguration;
 
 /**
  * Builds options for whichever build of the library is on the class path. {@code bench --against} runs this package on
- * an older build, whose options may be records that take milliseconds. Those are called by reflection.
+ * an older build, whose options may have other names, or take milliseconds. Those are called by reflection.
  */
 final class PortableOptions {
     private PortableOptions() {}
@@ -29,6 +31,18 @@ final class PortableOptions {
                     .invoke(options, retryMillis, Math.toIntExact(timeout.toMillis()));
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("the other build has unknown client options", e);
+        }
+    }
+
+    static LedgerConfiguration defaultLedger(ClientId mint, long supplyCap) {
+        try {
+            return (LedgerConfiguration) LedgerConfiguration.class
+                    .getMethod("usual", ClientId.class, long.class)
+                    .invoke(null, mint, supplyCap);
+        } catch (NoSuchMethodException e) {
+            return LedgerConfiguration.defaults(mint, supplyCap);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("the other build has an unknown ledger configuration", e);
         }
     }
 

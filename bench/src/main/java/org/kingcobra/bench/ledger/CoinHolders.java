@@ -53,7 +53,7 @@ public final class CoinHolders {
     }
 
     public static Mount ledger() {
-        return Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE));
+        return Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE));
     }
 
     /** The start of a person's share of the minted coins. */

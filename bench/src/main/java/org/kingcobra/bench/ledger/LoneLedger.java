@@ -41,7 +41,7 @@ public final class LoneLedger {
     private final Journal journal = new Journal();
     private final StateSpace space = new StateSpace(Ledger.NAME, journal);
     private final Dispatcher ledger = (Dispatcher) Services.define(
-            space, service -> new Ledger(LedgerConfiguration.usual(MINT, Long.MAX_VALUE), service));
+            space, service -> new Ledger(LedgerConfiguration.defaults(MINT, Long.MAX_VALUE), service));
     private final RandomTransfers source;
     private final List<Ordered> batch = new ArrayList<>();
     private final int coins;

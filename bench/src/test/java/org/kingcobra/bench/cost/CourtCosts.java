@@ -128,9 +128,9 @@ public final class CourtCosts {
     private static ServiceCosts court(List<ClientId> roll) {
         return new ServiceCosts(
                 "court",
-                Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE)),
+                Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE)),
                 RequestService.mount(MINT.id()),
-                Court.mount(CourtRules.usual(MINT.id(), roll).withBond(0).withFeePerSeat(0)));
+                Court.mount(CourtRules.defaults(MINT.id(), roll).withBond(0).withFeePerSeat(0)));
     }
 
     private static void orders(ServiceHarness replica, Identity buyer, Identity seller) {

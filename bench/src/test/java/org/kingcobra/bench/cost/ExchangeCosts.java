@@ -27,7 +27,7 @@ public final class ExchangeCosts {
 
     public static final ServiceCosts COMMANDS = new ServiceCosts(
                     "exchange",
-                    Ledger.mount(LedgerConfiguration.usual(EVE.id(), 1L << 40)),
+                    Ledger.mount(LedgerConfiguration.defaults(EVE.id(), 1L << 40)),
                     StockExchange.mount(EVE.id()))
             .add("sell, each refused", replica -> {
                 open(replica);

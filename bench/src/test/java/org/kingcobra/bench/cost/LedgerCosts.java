@@ -59,7 +59,7 @@ public final class LedgerCosts {
     private static final long MINUTE_MICROS = 60_000_000;
 
     public static final ServiceCosts COMMANDS = new ServiceCosts(
-                    "ledger", Ledger.mount(LedgerConfiguration.usual(MINT.id(), Long.MAX_VALUE)))
+                    "ledger", Ledger.mount(LedgerConfiguration.defaults(MINT.id(), Long.MAX_VALUE)))
             .add(
                     "transfer",
                     replica -> columns(

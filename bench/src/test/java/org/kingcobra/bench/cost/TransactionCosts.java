@@ -34,7 +34,7 @@ import org.kingcobra.mac.Spend;
 public final class TransactionCosts {
     private static final Identity EVE = Identities.wellKnown("costs eve");
     private static final long DEADLINE_MICROS = 60_000_000;
-    private static final LedgerConfiguration LEDGER = LedgerConfiguration.usual(EVE.id(), Long.MAX_VALUE);
+    private static final LedgerConfiguration LEDGER = LedgerConfiguration.defaults(EVE.id(), Long.MAX_VALUE);
     private static final ProofOfWork WORK = new ProofOfWork(1);
 
     public static final ServiceCosts COMMANDS = new ServiceCosts("ledger", Ledger.mount(LEDGER))

@@ -27,7 +27,7 @@ class PaidInventorySimTest {
     @SimTest(schedules = 40)
     void goodsAndMoneyMoveBothOrNeither(Sim sim) {
         sim.service(service -> new PaidInventory(service, SELLER), PaidInventorySimTest::request)
-                .with(Ledger.mount(LedgerConfiguration.usual(SELLER, 1_000)))
+                .with(Ledger.mount(LedgerConfiguration.defaults(SELLER, 1_000)))
                 .setUp(new Restock("tea", 12))
                 .setUpEachClient(buyer -> new Mint(10, 1, buyer)) // It needs change, and buys only three units.
                 .always((shop, group) -> {

@@ -91,7 +91,7 @@ public final class StandardServices {
                     setting(
                             settings,
                             SUPPLY_CAP,
-                            cap -> Ledger.mount(LedgerConfiguration.usual(authority, Long.parseLong(cap))));
+                            cap -> Ledger.mount(LedgerConfiguration.defaults(authority, Long.parseLong(cap))));
                 case FUSION -> FusionService.MOUNT;
                 case MARKET -> RequestService.mount(authority);
                 case COURT -> Court.mount(courtRules(settings, authority));
@@ -117,7 +117,7 @@ public final class StandardServices {
 
     /** The settings of a new group with this first roll. The group's authority mints, and governs market and court. */
     public static Map<String, String> settings(List<ClientId> arbiters) {
-        CourtRules court = CourtRules.usual(ClientId.AUTHORITY, List.of());
+        CourtRules court = CourtRules.defaults(ClientId.AUTHORITY, List.of());
         return ImmutableMap.<String, String>builder()
                 .put(SUPPLY_CAP, "1000000000000")
                 .put(ROLL, arbiters.stream().map(ClientId::toHex).collect(Collectors.joining(" ")))
@@ -205,8 +205,8 @@ public final class StandardServices {
     }
 
     private static CourtRules courtRules(Map<String, String> settings, ClientId authority) throws UsageException {
-        CourtRules usual = setting(settings, ROLL, text -> CourtRules.usual(authority, keys(text)));
-        CourtRules bonded = setting(settings, BOND, text -> usual.withBond(Long.parseLong(text)));
+        CourtRules defaults = setting(settings, ROLL, text -> CourtRules.defaults(authority, keys(text)));
+        CourtRules bonded = setting(settings, BOND, text -> defaults.withBond(Long.parseLong(text)));
         CourtRules paid = setting(settings, FEE_PER_SEAT, text -> bonded.withFeePerSeat(Long.parseLong(text)));
         return setting(
                 settings, RESPONSE_SECONDS, text -> paid.withResponseTime(Duration.ofSeconds(Integer.parseInt(text))));

@@ -101,10 +101,10 @@ public final class ConsoleTown {
     public static Mount[] mounts() {
         ClientId authority = key("authority");
         return new Mount[] {
-            Ledger.mount(LedgerConfiguration.usual(authority, 1_000_000_000)),
+            Ledger.mount(LedgerConfiguration.defaults(authority, 1_000_000_000)),
             FusionService.MOUNT,
             RequestService.mount(authority),
-            Court.mount(CourtRules.usual(authority, List.of())),
+            Court.mount(CourtRules.defaults(authority, List.of())),
             Services.mount(20, "witness", Witness::new)
         };
     }

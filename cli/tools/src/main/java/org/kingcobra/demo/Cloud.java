@@ -120,10 +120,10 @@ public final class Cloud implements AutoCloseable {
         int corruptPermille = (1_000 * population.with(Conduct.FALSE_VOTER).size() + roll.size() - 1) / roll.size();
         PanelAssumptions defaults = PanelAssumptions.DEFAULT;
         return List.of(
-                Ledger.mount(LedgerConfiguration.usual(authority, SUPPLY_CAP)),
+                Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP)),
                 FusionService.MOUNT,
                 RequestService.mount(authority),
-                Court.mount(CourtRules.usual(authority, roll)
+                Court.mount(CourtRules.defaults(authority, roll)
                         .withBond(MoneyAct.BOND)
                         .withAssumptions(new PanelAssumptions(
                                 Math.max(defaults.corruptPermille(), corruptPermille),

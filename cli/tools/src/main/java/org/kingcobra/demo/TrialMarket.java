@@ -181,7 +181,7 @@ final class TrialMarket {
         numbers = random.below(MILLE);
         ClientId authority = identity(AUTHORITY).id();
         group = ServiceHarness.withOnly(Court.withMarket(
-                CourtRules.usual(authority, List.of()), LedgerConfiguration.usual(authority, Integer.MAX_VALUE)));
+                CourtRules.defaults(authority, List.of()), LedgerConfiguration.defaults(authority, Integer.MAX_VALUE)));
         group.advanceTo(ServiceHost.epochMicros(Duration.ZERO));
         player(AUTHORITY).defines(SQUARES, WINDOW);
     }

@@ -24,7 +24,7 @@ class RevokedTraderTest {
         ServiceHarness group = ServiceHarness.ofParties(
                 List.of("acme", "delta"),
                 2,
-                Ledger.mount(LedgerConfiguration.usual(owner, 1_000)),
+                Ledger.mount(LedgerConfiguration.defaults(owner, 1_000)),
                 StockExchange.mount(owner));
         group.advance(Duration.ofSeconds(1));
         Client acme = group.client("acme");

@@ -63,7 +63,7 @@ class StockExchangeTest {
     private static final Identity ANN = ServiceHarness.identity("ann");
     private static final Identity BOB = ServiceHarness.identity("bob");
     private static final Stock STOCK = new Stock("KC", ISSUER.id(), 1_000, 5, 2);
-    private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.usual(ISSUER.id(), 1_000_000));
+    private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.defaults(ISSUER.id(), 1_000_000));
     private static final long START_MICROS = 1_000_000;
 
     private ServiceHarness replica = ServiceHarness.with(LEDGER, StockExchange.mount(ISSUER.id()));

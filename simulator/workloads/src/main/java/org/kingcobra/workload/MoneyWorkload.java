@@ -67,7 +67,7 @@ public final class MoneyWorkload implements Workload {
         private final AccountModel accounts = new AccountModel();
 
         Trade(ClientId mint, List<ClientId> clients) {
-            this.configuration = LedgerConfiguration.usual(mint, SUPPLY_CAP);
+            this.configuration = LedgerConfiguration.defaults(mint, SUPPLY_CAP);
             this.clients = clients;
             this.model = new CoinModel(mint);
         }

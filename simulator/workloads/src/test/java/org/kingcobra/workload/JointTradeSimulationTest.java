@@ -161,7 +161,8 @@ class JointTradeSimulationTest {
         @Override
         public List<Mount> mounts() {
             return List.of(
-                    Ledger.mount(LedgerConfiguration.usual(setting.clients().get(0), 1_000)), EventNetService.mount());
+                    Ledger.mount(LedgerConfiguration.defaults(setting.clients().get(0), 1_000)),
+                    EventNetService.mount());
         }
 
         @Override

@@ -44,7 +44,7 @@ class MoneyInvariantsTest {
     private static final ClientId CAROL = ServiceHarness.identity("carol").id();
 
     private final ServiceHarness harness =
-            ServiceHarness.with(Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)));
+            ServiceHarness.with(Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000)));
     private final CoinModel model = new CoinModel(MINT.id());
     private final Violations findings = new Violations();
     private final AccountModel accounts = new AccountModel();

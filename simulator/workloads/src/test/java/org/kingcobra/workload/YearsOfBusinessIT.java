@@ -86,10 +86,10 @@ class YearsOfBusinessIT {
                 GroupOptions.DEFAULT
                         .withFolder(folder, Durability.ASYNC)
                         .withManualClock(() -> Instant.EPOCH.plus(nowMicros.get(), ChronoUnit.MICROS)),
-                Ledger.mount(LedgerConfiguration.usual(root, 1_000_000_000_000L)),
+                Ledger.mount(LedgerConfiguration.defaults(root, 1_000_000_000_000L)),
                 FusionService.MOUNT,
                 RequestService.mount(root),
-                Court.mount(CourtRules.usual(root, Lists.transform(arbiters, YearsOfBusinessIT::key))),
+                Court.mount(CourtRules.defaults(root, Lists.transform(arbiters, YearsOfBusinessIT::key))),
                 StockExchange.mount(root),
                 IdempotencyService.mount(),
                 Services.mount(BANK, "bank", YearsOfBusinessIT::bank));

@@ -44,7 +44,7 @@ import org.kingcobra.mac.Spend;
 class ProofReportTest {
     private static final ClientId BOB = ServiceHarness.identity("bob").id();
     private static final ClientId ALICE = ServiceHarness.identity("alice").id();
-    private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.usual(BOB, 1_000));
+    private static final Mount LEDGER = Ledger.mount(LedgerConfiguration.defaults(BOB, 1_000));
 
     record Convict(String subject) implements Command<Boolean> {}
 
@@ -227,7 +227,7 @@ class ProofReportTest {
 
     @Test
     void verdictIsExplainedInWordsThatCannotActOnTheTerminal() {
-        Mount court = Court.mount(CourtRules.usual(BOB, List.of()));
+        Mount court = Court.mount(CourtRules.defaults(BOB, List.of()));
         ServiceHarness harness = ServiceHarness.with(LEDGER, court, Services.mount("warden", service -> {
             service.command(Convict.class, (convict, call) -> {
                 Offence.named("littering").prove(call, BOB, convict.subject(), ByteString.EMPTY);

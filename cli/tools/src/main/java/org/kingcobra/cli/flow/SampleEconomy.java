@@ -70,7 +70,7 @@ final class SampleEconomy {
         try (ReplicaGroup group = Replicas.embedded(
                 4,
                 Ledger.mount(
-                        LedgerConfiguration.usual(Identities.wellKnown(MINT).id(), 1_000_000)))) {
+                        LedgerConfiguration.defaults(Identities.wellKnown(MINT).id(), 1_000_000)))) {
             SampleEconomy town = new SampleEconomy(group, seed);
             town.fund();
             IntStream.range(0, MONTHS).forEach(town::trade);

@@ -52,7 +52,7 @@ class LedgerExportTest {
         try (ReplicaGroup group = Replicas.embedded(
                 4,
                 GroupOptions.DEFAULT.withFolder(home, Durability.ASYNC),
-                Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000_000)))) {
+                Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000_000)))) {
             Client mint = group.client(MINT);
             mint.call(new Mint(100, 40, MINT.id()));
             assertTrue(mint.submit(Ledger.TAG, LedgerCommands.transfer(List.of(new Spend(new CoinId(1), 0, BOB))))

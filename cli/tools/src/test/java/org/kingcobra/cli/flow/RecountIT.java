@@ -91,7 +91,7 @@ class RecountIT {
         try (ReplicaGroup group = Replicas.embedded(
                 4,
                 GroupOptions.DEFAULT.withFolder(home, Durability.ASYNC),
-                Ledger.mount(LedgerConfiguration.usual(id(mintParty), 1L << 40)))) {
+                Ledger.mount(LedgerConfiguration.defaults(id(mintParty), 1L << 40)))) {
             List<Client> clients = parties.stream().map(group::client).toList();
             transfer(clients);
             checkTrails(new MacClient(clients.get(hubParty)));

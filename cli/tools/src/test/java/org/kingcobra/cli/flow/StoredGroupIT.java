@@ -51,7 +51,7 @@ public class StoredGroupIT {
     }
 
     private static List<Mount> mounts() {
-        return List.of(Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)), new Mount(FEES, "fees", space -> {
+        return List.of(Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000)), new Mount(FEES, "fees", space -> {
             ReplicatedCell<Long> last = space.cell("last", Codec.LONG, 0L);
             return (command, context) -> {
                 last.set(last.get() + 1);
@@ -95,14 +95,14 @@ public class StoredGroupIT {
         StoredGroup stored = new StoredGroup(folder);
         assertThrows(
                 MalformedStateException.class,
-                () -> stored.restore(List.of(Ledger.mount(LedgerConfiguration.usual(ALICE.id(), 1_000)))));
+                () -> stored.restore(List.of(Ledger.mount(LedgerConfiguration.defaults(ALICE.id(), 1_000)))));
     }
 
     @Test
     void aTileFileIsTakenFromAnyReplicaThatHasItIntact() throws IOException {
         GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
         try (ReplicaGroup group =
-                Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), 330_000)))) {
+                Replicas.embedded(4, options, Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 330_000)))) {
             Client mint = group.client(MINT);
             IntStream.range(0, 300).forEach(i -> mint.call(new Mint(1, 1_100, ALICE.id())));
             // An answer needs two replicas only, and one that lags has no tile file yet.
@@ -145,7 +145,7 @@ public class StoredGroupIT {
     void aCoinThatAnotherKeyGetsAsChangeIsNoGapAndNoVolume() {
         GroupOptions options = GroupOptions.DEFAULT.withFolder(folder, Durability.ASYNC);
         try (ReplicaGroup group =
-                Replicas.embedded(1, options, Ledger.mount(LedgerConfiguration.usual(MINT.id(), 9)))) {
+                Replicas.embedded(1, options, Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 9)))) {
             Client mint = group.client(MINT);
             Client bob = group.client(Identities.wellKnown("bob"));
             mint.call(new Mint(2, 1, MINT.id()));

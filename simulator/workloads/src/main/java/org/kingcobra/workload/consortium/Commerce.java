@@ -81,7 +81,7 @@ final class Commerce {
 
     /** The rules of a group allow no heap as small as this, so the ledger's mount sets it. */
     static List<Mount> mounts(int escrows) {
-        LedgerConfiguration ample = LedgerConfiguration.usual(ClientId.AUTHORITY, 1_000_000_000);
+        LedgerConfiguration ample = LedgerConfiguration.defaults(ClientId.AUTHORITY, 1_000_000_000);
         LedgerConfiguration.Budget budget = ample.budget();
         LedgerConfiguration money = new LedgerConfiguration(
                 ample.mint(),
@@ -95,7 +95,7 @@ final class Commerce {
                     return new Ledger(money, service);
                 }),
                 RequestService.mount(ClientId.AUTHORITY),
-                Court.mount(CourtRules.usual(ClientId.AUTHORITY, List.of(ARBITER.id()))));
+                Court.mount(CourtRules.defaults(ClientId.AUTHORITY, List.of(ARBITER.id()))));
     }
 
     private Identity permit(String party, Identity key) {

@@ -28,7 +28,7 @@ record LedgerSetup(LedgerConfiguration configuration, List<String> parties, long
                         cap,
                         random.pick(List.of(
                                 List.of(1L, 5L, 25L, 100L),
-                                LedgerConfiguration.usual(MINT.id(), cap).denominations())),
+                                LedgerConfiguration.defaults(MINT.id(), cap).denominations())),
                         new LedgerConfiguration.Budget(
                                 random.pick(List.of(16, 16, 250)),
                                 random.pick(List.of(30, 120, 600)) * SECOND_MICROS,

@@ -64,10 +64,10 @@ final class MarketSession implements Session {
         long responseMicros =
                 Longs.constrainToRange(READINGS_PER_STEP * calendar.readingMicros(), 1_000, MarketLimits.DAY_MICROS);
         return ImmutableList.of(
-                Ledger.mount(LedgerConfiguration.usual(authority, SUPPLY_CAP)),
+                Ledger.mount(LedgerConfiguration.defaults(authority, SUPPLY_CAP)),
                 FusionService.MOUNT,
                 RequestService.mount(authority),
-                Court.mount(CourtRules.usual(authority, setting.clients())
+                Court.mount(CourtRules.defaults(authority, setting.clients())
                         .withBond(BOND)
                         .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))));
     }

@@ -61,10 +61,10 @@ class MarketInvariantsTest {
     private static final RequestedOperation REFUSED = spend(99, 0, BOB);
 
     private final ServiceHarness harness = ServiceHarness.with(
-            Ledger.mount(LedgerConfiguration.usual(MINT.id(), 1_000)),
+            Ledger.mount(LedgerConfiguration.defaults(MINT.id(), 1_000)),
             FusionService.MOUNT,
             RequestService.mount(MINT.id()),
-            Court.mount(CourtRules.usual(MINT.id(), List.of())));
+            Court.mount(CourtRules.defaults(MINT.id(), List.of())));
     private final MarketModel model = new MarketModel(new ActivityCounts());
     private final Violations findings = new Violations();
     private MarketInvariants invariants = invariants(Set.of());
