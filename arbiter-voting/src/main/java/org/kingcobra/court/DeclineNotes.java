@@ -13,7 +13,7 @@ import org.kingcobra.request.ServiceRequest.RequestState;
  * Adds an advisory note to a seller that repeatedly declines one buyer while it serves others.
  *
  * <p>The note causes no sanction, because that buyer's orders may be junk. The Boyer-Moore majority vote algorithm
- * finds the most declined buyer, so only one entry per member is stored.
+ * finds the buyer with the majority of the seller's declines, if there is one, so only one entry per member is stored.
  */
 final class DeclineNotes {
     private static final int DECLINES = 12;

@@ -37,10 +37,11 @@ import org.kingcobra.request.RequestService;
  *   <li>The seller concedes, or contests the claim with a nonce of its own.
  *   <li>The buyer reveals its nonce, or loses the case. The two nonces seed the random selection of the panel.
  *   <li>Five arbiters commit to (<i>seal</i>) their votes, and then reveal them.
- *   <li>The loser may appeal once, to a larger panel that is sized for an error probability of at most 0.1 %.
+ *   <li>The loser may appeal once, if the appeal panel would be larger. That panel is sized for an error probability of
+ *       at most 0.1 %, or else consists of all eligible arbiters.
  * </ol>
  *
- * <p>If a litigant supplies no nonce or the seller does not respond, no fair selection is possible. All enrolled
+ * <p>If a litigant supplies no nonce or the seller does not respond, no fair selection is possible. All eligible
  * arbiters then vote, without appeal. The same applies to a question that a service submits.
  */
 final class Procedure {

@@ -76,8 +76,8 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--window-millis",
             paramLabel = "M",
-            description =
-                    "the length of each measurement window and of the warm-up, in milliseconds (default: 4000, or 800 with --quick)")
+            description = "the length of each measurement window and of the warm-up, in milliseconds"
+                    + " (default: 4000 after a warm-up of 5000; with --quick, 800 after 1000)")
     private @Nullable Integer windowMillis;
 
     @Option(

@@ -31,9 +31,9 @@ import org.kingcobra.bft.schema.RecordCodec;
  * }
  * }</pre>
  *
- * <p><b>Ordering.</b> Each command executes exactly once, even if the client has to resend it. Commands submitted close
- * together may share an <i>envelope</i> (one signed message), and then execute in submission order. No other order is
- * guaranteed. If one command depends on another, wait for the first answer before you send the second.
+ * <p><b>Ordering.</b> An answered command has executed exactly once, even if the client has to resend it. Commands
+ * submitted close together may share an <i>envelope</i> (one signed message), and then execute in submission order. No
+ * other order is guaranteed. If one command depends on another, wait for the first answer before you send the second.
  *
  * <p><b>Timeouts.</b> Every call completes within the client's {@linkplain ClientOptions#withTimeout timeout}. After a
  * timeout, an interrupt or {@link #close}, the type of the exception tells you whether a command can still execute.
@@ -395,7 +395,8 @@ public interface Client extends AutoCloseable {
      *
      * @param <R> the type of the answer
      * @param operation the id from {@link IndeterminateOutcomeException#operation}
-     * @param command the command of the failed call; it is used only to decode the answer
+     * @param command the command of the failed call; it is used only to decode the answer, and is not checked. A
+     *     different command can yield a wrong value, or fail the future with an {@link IllegalStateException}
      * @return a future that completes with the answer, or exceptionally with a {@link ClientException}
      * @throws IllegalArgumentException if the id is not that of a recent indeterminate operation of this client object
      * @throws ClientException if the client is closed or the group has stopped

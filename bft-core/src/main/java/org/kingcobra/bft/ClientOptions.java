@@ -128,8 +128,8 @@ public final class ClientOptions {
 
     /**
      * Sets how long the client waits before it first resends an unanswered envelope (a signed message of operations).
-     * The default is 1 second. The interval doubles with each retry (exponential backoff). Resending never executes a
-     * command twice.
+     * The default is 1 second. The interval doubles with each retry (exponential backoff), up to eight times this
+     * value. The first wait can be longer while much data is in flight. Resending never executes a command twice.
      *
      * @param interval the initial interval, from 1 ms to 24 days; rounded down to milliseconds
      * @return a copy with the new value

@@ -115,6 +115,7 @@ public record GroupConfig(
          *
          * @param heapBytes the smallest Java heap that any replica will have, in bytes
          * @return limits that fit this heap
+         * @throws IllegalArgumentException if the heap is smaller than 128 MiB
          */
         public static Rules forHeap(long heapBytes) {
             return Replicas.network().rules(heapBytes);

@@ -196,7 +196,7 @@ public final class GroupOptions {
 
     /**
      * Sets how often replicas report their clocks while the group is busy. The group derives the agreed time, which
-     * services see, from these reports. The default is 200 ms.
+     * services see, from these reports. The default is 200 ms. A nonzero period below 50 ms acts as 50 ms.
      *
      * @param period the interval, from 1 ms to 24 days and rounded down to milliseconds; or zero to report only on
      *     {@link ReplicaGroup#syncClocks}
@@ -486,7 +486,7 @@ public final class GroupOptions {
          * Sets the size, in bytes, of the largest envelope (signed client message) that replicas accept. The default is
          * 4 MiB.
          *
-         * @param bytes the size, at least 1,024
+         * @param bytes the size, at least 1,024. A value above 4 MiB does not allow larger commands
          * @return a copy with the new value
          * @throws IllegalArgumentException if the value is out of range
          */

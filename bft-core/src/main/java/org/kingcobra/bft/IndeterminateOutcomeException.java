@@ -8,7 +8,8 @@ import org.apiguardian.api.API;
  *
  * <p>Do not send the command again as a new call, because it could then execute twice. Pass {@link #operation} to
  * {@link Client#retry(OperationId, Command)}, which executes it at most once. If the command has a request id, repeat
- * it with the same id instead.
+ * it with the same id instead. {@code retry} cannot help once the client is closed or the group has forgotten the
+ * command. Without a request id, you must then read the state to learn the outcome.
  */
 @API(status = API.Status.STABLE)
 public final class IndeterminateOutcomeException extends ClientException {

@@ -13,8 +13,9 @@
  *   <li>Replicas mount {@link Ledger} with a {@link LedgerConfiguration}.
  * </ul>
  *
- * <p>The service is deterministic, and every command is atomic. {@link MacClient} is thread-safe. See
- * {@code docs/how-to/take-payments.md} for usage, and {@code docs/explanation/ledger.md} for the design.
+ * <p>The service is deterministic, and every command is atomic. Only the transfers of a transfer batch succeed or fail
+ * independently. {@link MacClient} is thread-safe. See {@code docs/how-to/take-payments.md} for usage, and
+ * {@code docs/explanation/ledger.md} for the design.
  */
 @NullMarked
 @Namespace("mac")

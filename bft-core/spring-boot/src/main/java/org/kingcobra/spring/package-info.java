@@ -7,8 +7,8 @@
  *
  * <ul>
  *   <li>{@link KingCobraProperties} lists the properties under {@code kingcobra}.
- *   <li>{@link KingCobraAutoConfiguration} creates the beans. A bean of your own replaces the starter's bean of the
- *       same type.
+ *   <li>{@link KingCobraAutoConfiguration} creates the beans. In most cases, your bean replaces the starter's bean of
+ *       the same type.
  *   <li>{@link SqlProjection} copies a service's events into a SQL database, exactly once and in order.
  * </ul>
  */

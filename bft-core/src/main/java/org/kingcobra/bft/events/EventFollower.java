@@ -268,8 +268,8 @@ public final class EventFollower<E> implements AutoCloseable {
     }
 
     /**
-     * Moves this follower to the end of the stream, skipping all existing events. The next page is empty, and contains
-     * that position.
+     * Moves this follower to the end of the stream when the next page is read, skipping all events published until
+     * then. The next page is empty, and contains that position.
      */
     public void seekToNewest() {
         seek(Start.NEWEST, Position.START);

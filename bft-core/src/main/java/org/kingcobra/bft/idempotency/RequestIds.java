@@ -36,10 +36,11 @@ import org.kingcobra.bft.internal.util.CallScope;
  * }</pre>
  *
  * <p>A refusal that the service declares with {@code Definition.temporaryRefusals} is not remembered, so a retry is
- * evaluated again.
+ * evaluated again. The same applies to the library's own refusals, such as {@code STORAGE_QUOTA_EXHAUSTED}, but not to
+ * {@code SERVICE_FAILED}.
  *
- * <p>The group must mount {@link IdempotencyService}, which remembers each id for 24 hours by default. After that
- * period, a retry may execute the command again.
+ * <p>The group must mount {@link IdempotencyService}, which remembers each id for at least 24 hours by default. After
+ * that period, a retry may execute the command again.
  *
  * <p>This class is stateless, and is thread-safe if the client is.
  */

@@ -14,8 +14,8 @@ import org.kingcobra.fusion.FusionScratch;
 import org.kingcobra.fusion.SensorReport;
 
 /**
- * The stored form of a closed round. A round can have many overlap regions, so only its readings are stored, and the
- * regions are recomputed on demand. The stored readings also serve to check a {@link SignedReading} for equivocation.
+ * The stored form of a closed round. A round can have many overlap regions, so they are not stored, but recomputed from
+ * the readings on demand. The stored readings also serve to check a {@link SignedReading} for equivocation.
  *
  * @param round the round without its regions
  * @param sensors how many the channel had

@@ -294,7 +294,8 @@ public final class ServiceSim<S> {
     }
 
     /**
-     * Adds a check of the final state, which runs after all clients have finished and all timers have become due.
+     * Adds a check of the final state, which runs after all clients have finished and all one-time timers have become
+     * due. The clock advances at most 300 times, so timers that keep setting new ones may still be pending.
      *
      * @param check inspects the service without modifying it, and throws to fail the test
      * @return this test

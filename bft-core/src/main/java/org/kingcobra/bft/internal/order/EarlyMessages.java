@@ -15,9 +15,9 @@ import org.kingcobra.bft.membership.Configuration;
 /**
  * Buffers messages for a regency (view) or a membership that has not started at this replica yet.
  *
- * <p>Replicas finish a leader change at different times, so a fast peer's votes can arrive too early. Dropping them
- * would stall the group until they are retransmitted. They are handled again once their regency (view) or membership
- * starts. This is safe, because the network could have delayed them just as long.
+ * <p>Replicas finish a leader change at different times, so a fast peer's STOPDATA or proposal can arrive too early.
+ * Dropping them would stall the group until they are retransmitted. They are handled again once their regency (view) or
+ * membership starts. This is safe, because the network could have delayed them just as long.
  */
 final class EarlyMessages {
     /** The capacity for each peer. Beyond it, the peer's oldest messages are dropped. */

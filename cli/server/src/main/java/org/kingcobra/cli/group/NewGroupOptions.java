@@ -56,7 +56,7 @@ final class NewGroupOptions {
             names = "--envelope-kb",
             paramLabel = "N",
             description = "with --heap-mb: the maximum size of a client's signed message (envelope), in KiB; lower it"
-                    + " for low-bandwidth networks (default: 1024)")
+                    + " for low-bandwidth networks (default: 512 for each GiB of heap, up to 4096)")
     private Optional<Integer> envelopeKibibytes = Optional.empty();
 
     /** Whether an option gives the number of replicas or their addresses. */

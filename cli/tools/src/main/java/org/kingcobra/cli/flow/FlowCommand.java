@@ -89,7 +89,7 @@ public final class FlowCommand implements Callable<Integer> {
     @Option(
             names = "--tax-hub",
             paramLabel = "PARTY",
-            description = "look for untaxed (colored) money; PARTY is the tax collector")
+            description = "look for unpaid tax (colored money); PARTY is the tax collector")
     private Optional<String> hub = Optional.empty();
 
     @Option(names = "--tax-rate", paramLabel = "R", description = "the tax rate on stored money, from 0 to 1")

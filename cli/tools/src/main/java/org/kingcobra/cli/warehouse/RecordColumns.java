@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 import org.kingcobra.bft.schema.ApiSchema;
 
 /**
- * The Parquet columns of one type, which it fills from the JSON of {@link JsonDecoder}. A record gives a column for each field, such
- * as {@code value_id_number}. Lists, sets, maps, unions and records that contain themselves stay JSON.
+ * The Parquet columns of one type, which it fills from the JSON of {@code JsonDecoder}. A record gives a column for
+ * each field, such as {@code value_id_number}. Lists, sets, maps, unions and records that contain themselves stay JSON.
  */
 final class RecordColumns {
     static final String TEXT = "optional binary %s (STRING);";

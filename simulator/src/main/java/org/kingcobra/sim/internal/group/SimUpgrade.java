@@ -88,7 +88,7 @@ final class SimUpgrade implements Observer, OperatorScript {
         }
         order.forEach(replicaId -> install(replicaId, true));
         steps.add(new Step(
-                "the new versions to be in force",
+                "the new versions to become active",
                 executor -> isComplete(executor) || (isHeldUp() && !order(executor))));
         pollLater();
     }

@@ -48,7 +48,7 @@ final class ScheduleOptions {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            description = "the clients' workload (default: chosen at random for each schedule)")
+            description = "the clients' workload (default: varies from schedule to schedule)")
     private @Nullable String workload;
 
     @Option(

@@ -65,7 +65,7 @@ final class SimPlantedCommand implements Callable<Integer> {
     @Option(
             names = "--workload",
             paramLabel = "NAME",
-            description = "run only this workload (default: chosen at random for each schedule)")
+            description = "run only this workload (default: varies from schedule to schedule)")
     private @Nullable String workload;
 
     @Option(

@@ -343,7 +343,7 @@ final class ConsortiumRun implements AutoCloseable {
             Breach.unless(
                     oracle.version() == release,
                     VERSION_SWITCH,
-                    "version %s is in force before all have announced it",
+                    "version %s is active before all have announced it",
                     oracle.version());
             restart(left.remove(random.below(left.size())), next);
         }
