@@ -245,6 +245,19 @@ class RestartScenariosTest {
         }
     }
 
+    /**
+     * Replica 4 logs a record while it installs a fetched state. The write fails, so its log deletes unused pages.
+     */
+    @Test
+    void aReplicaThatFreesDiskSpaceKeepsTheStateThatItIsInstalling() {
+        String replay = "v2:8:-4404870472867863958:counter:4.6.64.1048576.4.500000.250000.2500000+1000.0.1+term1000000"
+                + ":4.16.16.2500000:7500000:within.spare4:links,0-ever,500,1000,50000,0,10000+byz,1,0-ever,HOARDER"
+                + "+oneway,1892469-2074555,0.1.3,1.2.3+crash,4,3197721+restart,4,3892802,SYNCED_PREFIX"
+                + "+disk,4,3892802-3893946,HUNG+disk,4,3893975-4080398,FAILING";
+
+        assertEquals(List.of(), Simulation.run(Scenario.parse(replay)).violations());
+    }
+
     /** Replica 1 wakes up in a membership whose leader has left the group since. It sees that link close. */
     @Test
     void aReplicaThatSleptThroughTheRemovalOfItsLeaderHasAReasonToLeaveIt() {

@@ -795,8 +795,8 @@ public final class ReplicaNode {
     private void install(Snapshot state) {
         long sequence = state.sequence();
         if (sequence <= executor.sequence() && !(order.isDiverged() && sequence >= order.stableSequence())) {
-            events.add(new Event.UpToDate()); // Decisions have overtaken the transfer, or the later ones are no longer
-            // kept.
+            // Decisions have overtaken the transfer, or the later ones are no longer kept.
+            events.add(new Event.UpToDate());
             return;
         }
         BatchExecutor transferred =
@@ -805,11 +805,12 @@ public final class ReplicaNode {
         if (fork.isPresent()) {
             throw new ForkException(fork.getAsLong(), executor.sequence());
         }
+        // This marks the fetched pages as used. It must precede any write, because a failed write deletes unused pages.
+        checkpoints.restored(state);
         answers.restored(sequence, lastAnswered());
         executor = transferred;
         onStateChanged();
 
-        checkpoints.restored(state);
         scheduleAfter(state);
         barrier.takeOver(CheckpointStates.snapshot(state));
         io.restored(executor);
