@@ -69,6 +69,9 @@ final class FaultyLinks implements AutoCloseable {
                     .setDaemon(true)
                     .build());
 
+    /** The first exception that a behaviour threw. */
+    private volatile @Nullable Throwable failure;
+
     FaultyLinks(
             List<Identity> identities,
             EngineSettings engine,
@@ -115,16 +118,37 @@ final class FaultyLinks implements AutoCloseable {
     }
 
     private void onThread(Runnable action) {
+        schedule(0, action);
+    }
+
+    private void schedule(long delayMicros, Runnable action) {
         try {
-            thread.execute(action);
+            var unused = thread.schedule(() -> run(action), delayMicros, TimeUnit.MICROSECONDS);
         } catch (RejectedExecutionException e) {
             return; // The group has ended.
         }
     }
 
+    @SuppressWarnings("IllegalCatch") // The executor would hide the exception in a future that nobody reads.
+    private void run(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException | Error e) {
+            if (failure == null) {
+                failure = e;
+            }
+        }
+    }
+
+    /** Stops all behaviours, and throws an {@link IllegalStateException} if one of them had failed. */
     @Override
     public void close() {
+        Throwable cause = failure; // Read first, because the shutdown interrupts a running behaviour.
         thread.shutdownNow();
+        if (cause != null) {
+            throw new IllegalStateException(
+                    "a Byzantine behaviour threw an exception, so some faults were not injected: see the cause", cause);
+        }
     }
 
     /** The group's links, with an interceptor for the messages from and to each Byzantine replica. */
@@ -386,7 +410,7 @@ final class FaultyLinks implements AutoCloseable {
 
         @Override
         public void after(long delayMicros, Runnable action) {
-            var unused = thread.schedule(action, delayMicros, TimeUnit.MICROSECONDS);
+            schedule(delayMicros, action);
         }
     }
 }

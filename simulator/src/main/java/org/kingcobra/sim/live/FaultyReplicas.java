@@ -66,9 +66,15 @@ public final class FaultyReplicas implements AutoCloseable {
         return links.acted();
     }
 
+    /**
+     * Stops the behaviours and closes the group.
+     *
+     * @throws IllegalStateException if a behaviour threw an exception, so that some faults were not injected
+     */
     @Override
     public void close() {
-        links.close();
-        group.close();
+        try (group) {
+            links.close();
+        }
     }
 }

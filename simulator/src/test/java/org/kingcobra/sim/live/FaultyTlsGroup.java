@@ -66,8 +66,11 @@ final class FaultyTlsGroup extends LoopbackGroup {
 
     @Override
     public void close() {
-        faults.close();
-        super.close();
+        try {
+            faults.close();
+        } finally {
+            super.close();
+        }
     }
 
     private final class BySender implements Links {

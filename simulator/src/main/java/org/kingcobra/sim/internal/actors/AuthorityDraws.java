@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.kingcobra.bft.Conviction;
+import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.ServiceStatus;
 import org.kingcobra.bft.internal.execution.BatchExecutor;
 import org.kingcobra.bft.internal.wire.AuthorityCommandProto;
@@ -22,7 +23,10 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.GroupSize;
 import org.kingcobra.sim.random.RandomStream;
 
-/** Generates the commands of the authority, with every verb. Most fit the group, and the others have one flaw. */
+/**
+ * Generates the commands of the authority. Most fit the group, and the others have one flaw. For {@code REQUEST} and
+ * {@code FREE_STORAGE}, the result is an empty command.
+ */
 final class AuthorityDraws {
     private static final int VOTERS_TYPICAL_MAX = 7;
 
@@ -147,6 +151,12 @@ final class AuthorityDraws {
     }
 
     private UpgradeProto upgrade(BatchExecutor group) {
+        if (group.services().isEmpty()) {
+            return UpgradeProto.newBuilder()
+                    .setTag(Mount.FIRST_TAG)
+                    .setVersion(random.below(3))
+                    .build();
+        }
         ServiceStatus service = random.pick(group.services());
         return UpgradeProto.newBuilder()
                 .setTag(service.tag() + (onceIn(12) ? 1 : 0))

@@ -1,0 +1,38 @@
+package org.kingcobra.sim.live;
+
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.kingcobra.bft.GroupOptions.EngineSettings;
+import org.kingcobra.bft.Identities;
+import org.kingcobra.bft.model.Genesis;
+import org.kingcobra.bft.model.Identity;
+import org.kingcobra.sim.fault.Behaviour;
+
+class FaultyLinksTest {
+    /** A test would otherwise pass against a replica that has stopped misbehaving. */
+    @Test
+    @Timeout(60)
+    void anExceptionInABehaviourReachesTheTest() throws InterruptedException {
+        List<Identity> keys = Stream.generate(Identities::generate).limit(4).toList();
+        Genesis genesis =
+                new Genesis(Identities.nonce(), keys.stream().map(Identity::id).toList());
+        RuntimeException bug = new IllegalArgumentException("a bug");
+        // Both behaviours run on one thread, so the first has failed when the second begins.
+        CountDownLatch begun = new CountDownLatch(2);
+        FaultyLinks links = new FaultyLinks(keys, EngineSettings.DEFAULT, () -> genesis, genesis::groupId, replica -> {
+            begun.countDown();
+            throw bug;
+        });
+        links.begin(0, Behaviour.CORE_COMMANDS);
+        links.begin(1, Behaviour.CORE_COMMANDS);
+        begun.await();
+
+        assertSame(bug, assertThrows(IllegalStateException.class, links::close).getCause());
+    }
+}
