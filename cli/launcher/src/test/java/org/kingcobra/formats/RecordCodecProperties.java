@@ -245,7 +245,7 @@ class RecordCodecProperties {
         }
     }
 
-    /** On JDK 18 and later, this requires the JVM option {@code test.jvm.reflection} from the root POM. */
+    /** On JDK 18 and later, this requires the JVM option {@code test.jvm.reflection} from this module's POM. */
     static long allocatedBytes(BooleanSupplier work) {
         com.sun.management.ThreadMXBean threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
