@@ -50,6 +50,16 @@ class TopicSubscriptionTest {
         assertEquals(List.of(5L, 6L), numbers());
     }
 
+    /** The fault bound is tight: a subscriber cannot distinguish f+1 colluding replicas from correct ones. */
+    @Test
+    void oneFaultyReplicaCannotForgeAnEventButTwoCan() {
+        tellAll(1, "one");
+        tell(2, 2, "forged");
+        assertEquals(List.of(1L), numbers());
+        tell(3, 2, "forged");
+        assertEquals("forged", heard.get(1).payload().toStringUtf8());
+    }
+
     @Test
     void anEventThatCameEarlyWaitsForTheOneBefore() {
         tellAll(1, "one");
