@@ -256,6 +256,9 @@ public final class LoadRun {
                     line.append(", " + HtmlReport.cell(lap.count(ending)) + " " + ending);
                 }
             }
+            if (Math.round(seconds) > Math.ceil(plan.duration().toMillis() / 1e3)) {
+                line.append(" (waiting for the last operations)");
+            }
             err.println(line);
             lapSeconds = seconds;
         }
