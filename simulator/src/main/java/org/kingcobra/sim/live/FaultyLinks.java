@@ -1,5 +1,7 @@
 package org.kingcobra.sim.live;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
 import com.google.protobuf.ByteString;
 import java.util.List;
@@ -100,6 +102,11 @@ final class FaultyLinks implements AutoCloseable {
     }
 
     void begin(int replica, Behaviour behaviour) {
+        checkArgument(
+                replica >= 0 && replica < identities.size(),
+                "expected a replica that the group started with (0 to %s), got %s",
+                identities.size() - 1,
+                replica);
         FaultyEndpoint endpoint = endpoints.computeIfAbsent(replica, FaultyEndpoint::new);
         onThread(() -> endpoint.faulty.begin(behaviour));
     }
@@ -143,7 +150,8 @@ final class FaultyLinks implements AutoCloseable {
     /** Stops all behaviours, and throws an {@link IllegalStateException} if one of them had failed. */
     @Override
     public void close() {
-        Throwable cause = failure; // Read first, because the shutdown interrupts a running behaviour.
+        // The shutdown interrupts a running behaviour, so only an earlier failure counts.
+        Throwable cause = thread.isShutdown() ? null : failure;
         thread.shutdownNow();
         if (cause != null) {
             throw new IllegalStateException(

@@ -51,7 +51,11 @@ public final class FaultyReplicas implements AutoCloseable {
         return group;
     }
 
-    /** Adds a behaviour to those that the replica already has. */
+    /**
+     * Adds a behaviour to those that the replica already has.
+     *
+     * @throws IllegalArgumentException if the group did not start with this replica
+     */
     public void begin(int replica, Behaviour behaviour) {
         links.begin(replica, behaviour);
     }

@@ -2,6 +2,7 @@ package org.kingcobra.sim.live;
 
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -15,13 +16,23 @@ import org.kingcobra.bft.model.Identity;
 import org.kingcobra.sim.fault.Behaviour;
 
 class FaultyLinksTest {
+    private final List<Identity> keys =
+            Stream.generate(Identities::generate).limit(4).toList();
+    private final Genesis genesis =
+            new Genesis(Identities.nonce(), keys.stream().map(Identity::id).toList());
+
+    @Test
+    void aReplicaWithoutAKnownKeyIsRejected() {
+        try (FaultyLinks links =
+                new FaultyLinks(keys, EngineSettings.DEFAULT, () -> genesis, genesis::groupId, replica -> fail())) {
+            assertThrows(IllegalArgumentException.class, () -> links.begin(4, Behaviour.SILENT));
+        }
+    }
+
     /** A test would otherwise pass against a replica that has stopped misbehaving. */
     @Test
     @Timeout(60)
     void anExceptionInABehaviourReachesTheTest() throws InterruptedException {
-        List<Identity> keys = Stream.generate(Identities::generate).limit(4).toList();
-        Genesis genesis =
-                new Genesis(Identities.nonce(), keys.stream().map(Identity::id).toList());
         RuntimeException bug = new IllegalArgumentException("a bug");
         // Both behaviours run on one thread, so the first has failed when the second begins.
         CountDownLatch begun = new CountDownLatch(2);
@@ -34,5 +45,6 @@ class FaultyLinksTest {
         begun.await();
 
         assertSame(bug, assertThrows(IllegalStateException.class, links::close).getCause());
+        links.close(); // A second call has no effect.
     }
 }
