@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kingcobra.bft.internal.order.OrderSettings;
 import org.kingcobra.sim.Simulation;
+import org.kingcobra.sim.check.InvariantId;
 import org.kingcobra.sim.fault.ClientFaultKind;
 import org.kingcobra.sim.fault.DiskOutcome;
 import org.kingcobra.sim.fault.Fault;
@@ -113,6 +114,23 @@ class WorkloadsTest {
                         + found);
 
         assertEquals(List.of(), Simulation.run(scenario).violations());
+    }
+
+    /** The scenario names 100 operations. The market's clients send many more, and each batch holds one envelope. */
+    @Test
+    @Tag("full")
+    void followUpOperationsOnASlowNetworkAreLiveUnlessTheGroupStalls() {
+        String market = "v2:4:-716951042092370853:market:1.4.1.1048576.256.1000000.500000.5000000+100.0.0+term2000000"
+                + ":1.100.4.170731+instances3:7000000:";
+        String network = ".clock4800000.@rtt=300:links,0-ever,0,300,10000,100000,1000";
+        Scenario slow = Scenario.parse(market + "within" + network);
+        Scenario stalled =
+                Scenario.parse(market + "beyond" + network + "+byz,0,6900000-ever,SILENT+byz,1,6900000-ever,SILENT");
+
+        assertEquals(
+                InvariantId.LIVENESS,
+                Simulation.run(stalled).violations().get(0).invariant());
+        assertEquals(List.of(), Simulation.run(slow).violations());
     }
 
     @Test

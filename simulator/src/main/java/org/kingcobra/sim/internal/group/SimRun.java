@@ -2,10 +2,12 @@ package org.kingcobra.sim.internal.group;
 
 import static org.kingcobra.sim.check.InvariantId.LIVENESS;
 
+import com.google.common.primitives.Longs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.kingcobra.sim.check.Observer;
+import org.kingcobra.sim.check.SimEvent.Answered;
 import org.kingcobra.sim.check.Violation;
 import org.kingcobra.sim.internal.check.FaultFreePeriod;
 import org.kingcobra.sim.report.Mark;
@@ -30,10 +32,14 @@ public final class SimRun {
     /** Five one-way delays for a write, one to forward it, and two to fetch its batch. */
     private static final int ROUND_TRIPS_PER_OPERATION = 4;
 
+    /** Limits the extra time for follow-up operations, so that a run ends even if its clients never finish. */
+    private static final int FOLLOW_UP_OPERATIONS_MAX = 10_000;
+
     private final Scenario scenario;
     private final SimGroup group;
     private final RunChecks checks;
     private final FaultInjector injector;
+    private long answeredOperations;
 
     public SimRun(Scenario scenario, Workload workload) {
         ClientLoad load = scenario.load();
@@ -59,6 +65,11 @@ public final class SimRun {
         group.observe(checks);
         group.observe(new MarkObserver(group));
         group.observe(observer);
+        group.observe(event -> {
+            if (event instanceof Answered answered) {
+                answeredOperations += answered.replies().size();
+            }
+        });
         injector.schedule(scenario.plan().faults());
         SimOperator operator = new SimOperator(group);
         if (scenario.deployment().spareReplicas() > 0) {
@@ -76,8 +87,11 @@ public final class SimRun {
         group.settle(scenario.healAtMicros());
         injector.heal();
         group.sendFinalRequest();
-        long deadline = deadlineMicros();
-        group.runOn(deadline);
+        long deadline = 0;
+        while (deadline < deadlineMicros()) {
+            deadline = deadlineMicros();
+            group.runOn(deadline);
+        }
         for (OperatorScript script : scripts) {
             if (group.isDone() && script.awaited().isPresent()) {
                 deadline = finish(script);
@@ -112,11 +126,14 @@ public final class SimRun {
     /**
      * The time that a geography adds. All operations may be left, and may be ordered one by one in full envelopes. Each
      * envelope may cross the slowest link once for each replica on its way from the client, and as often from the leader.
+     *
+     * <p>A workload may send more operations than the scenario plans, such as the reply to a request. These count only
+     * once they are answered, so a stalled group gains no time.
      */
     private long travelMicros() {
         Geography geography = scenario.deployment().geography();
-        long operations = 1 + (long) scenario.load().clients() * scenario.load().operationsPerClient();
-        return operations
+        long planned = 1 + (long) scenario.load().clients() * scenario.load().operationsPerClient();
+        return Longs.constrainToRange(answeredOperations, planned, planned + FOLLOW_UP_OPERATIONS_MAX)
                 * (ROUND_TRIPS_PER_OPERATION * geography.roundTripMicrosMax()
                         + geography.transferMicrosMax(2L * scenario.replicas() * SimClient.ENVELOPE_BYTES_MAX));
     }
