@@ -1,8 +1,10 @@
 package org.kingcobra.court;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Context.StandingRegistry;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Mount;
@@ -31,8 +33,8 @@ import org.kingcobra.request.TypeId;
 /**
  * The replicated service that settles disputes between clients, and sanctions clients that misbehave.
  *
- * <p>The court handles the {@link CourtCommands}, and the charges that other services file through {@link Offence}. It
- * requires the ledger, and integrates with the market and sensor fusion if they are mounted. Four principles guide its
+ * <p>The court handles the {@link CourtCommands}, the {@link Disputes} of other services, and their charges of an
+ * {@link Offence}. It requires the ledger, and integrates with the market and sensor fusion if they are mounted. Four principles guide its
  * decisions:
  *
  * <ol>
@@ -44,6 +46,7 @@ import org.kingcobra.request.TypeId;
  *       partners and never causes a sanction.
  * </ol>
  */
+@API(status = API.Status.STABLE)
 public final class Court implements StandingRegistry, MarketCourt {
     /**
      * The court's tag. It is higher than those of the ledger, fusion and the market, so the court receives their
@@ -57,8 +60,9 @@ public final class Court implements StandingRegistry, MarketCourt {
     private static final int STEPS_PER_RECORD = 768;
 
     /** The {@link CourtLimits} that tests make smaller. */
-    record Capacity(int members, int arbiters, int questions) {
-        static final Capacity DEFAULT = new Capacity(CourtLimits.MEMBERS, CourtLimits.ARBITERS, CourtLimits.QUESTIONS);
+    record Capacity(int members, int arbiters, int disputes) {
+        static final Capacity DEFAULT =
+                new Capacity(CourtLimits.MEMBERS, CourtLimits.ARBITERS, CourtLimits.SERVICE_DISPUTES);
     }
 
     private final CourtRules rules;
@@ -77,7 +81,8 @@ public final class Court implements StandingRegistry, MarketCourt {
         service.setting("limits", capacity);
         // The CourtLimits and the buyers' quotas in the market bound the maps. A quota here could prevent a defence.
         service.capacity(Long.MAX_VALUE);
-        service.temporaryRefusals(CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL);
+        service.temporaryRefusals(
+                CourtStatus.AGREED_TIME_UNKNOWN, CourtStatus.COURT_FULL, CourtStatus.NOT_ENOUGH_ARBITERS);
         service.retainEvents(CourtLimits.EVENTS, CourtLimits.EVENT_BYTES);
         treasury = new Treasury(service);
         members = new Members(service, rules, treasury, capacity);
@@ -88,15 +93,13 @@ public final class Court implements StandingRegistry, MarketCourt {
         scores = new Scores(service, verdicts::alarm);
         fees = new Fees(service, rules.feePerSeat(), treasury);
         notes = new PriceNotes(service, members);
-        CaseList cases = new CaseList(service, rules.responseTime());
+
         TradeSamples samples = new TradeSamples(service, members);
         DisputeWindows windows = new DisputeWindows(service, availabilities, scores, warranties, samples);
-        Procedure procedure = new Procedure(
-                service,
-                rules,
-                new Procedure.Parts(members, samples, records, scores, verdicts, windows, fees),
-                cases,
-                capacity.questions());
+        TradeDisputes trades = new TradeDisputes(service, windows, samples, records, fees);
+        ServiceDisputes disputes = new ServiceDisputes(service, members, records, fees, capacity.disputes());
+        var unusedProcedure =
+                new Procedure(service, rules, new Procedure.Parts(members, verdicts, fees, trades, disputes));
         var unusedDeclines = new DeclineNotes(service, members, notes);
         var unusedCitations = new Citations(service, members);
         var unusedTree = new ReportingLines(service, members, availabilities);
@@ -106,7 +109,7 @@ public final class Court implements StandingRegistry, MarketCourt {
         forServices.action(
                 Offence.Observe.class,
                 (seen, call) -> scores.observe(new ScoreKey(seen.key(), seen.offence()), seen.isBad(), call));
-        forServices.command(Offence.Ask.class, procedure::ask);
+
         service.on(DoubleSpendAttempted.class, this::onDoubleSpend);
         service.on(SensorAccused.class, this::onSensorAccused);
         declareQueries(service);
@@ -143,6 +146,7 @@ public final class Court implements StandingRegistry, MarketCourt {
     }
 
     /** The mounts of a ledger, a market and a court, which share the court's authority. */
+    @API(status = API.Status.EXPERIMENTAL)
     public static Mount[] withMarket(CourtRules rules, LedgerConfiguration money) {
         return new Mount[] {Ledger.mount(money), RequestService.mount(rules.authority()), mount(rules)};
     }
@@ -203,26 +207,37 @@ public final class Court implements StandingRegistry, MarketCourt {
     }
 
     @Override
+    @API(status = API.Status.INTERNAL)
     public Standing standing(ClientId key) {
         return members.standing(key);
     }
 
     @Override
+    @API(status = API.Status.INTERNAL)
     public int routingWeight(ClientId seller) {
         return availabilities.routingWeight(seller);
     }
 
     @Override
+    @API(status = API.Status.INTERNAL)
     public long disputeFee() {
         return CourtRules.SEATS * rules.feePerSeat();
     }
 
     @Override
+    @API(status = API.Status.INTERNAL)
+    public Duration maxCaseDuration() {
+        return CourtRules.maxCaseDuration(rules.responseTime());
+    }
+
+    @Override
+    @API(status = API.Status.INTERNAL)
     public boolean covers(ClientId seller, ClientId buyer, TypeId type, long warranty, Invocation call) {
         return warranties.covers(seller, buyer, type, warranty, call);
     }
 
     /** The record of a key, which need not be a member. */
+    @API(status = API.Status.INTERNAL)
     public MemberRecord record(ClientId key) {
         return new MemberRecord(
                 key,
@@ -238,6 +253,7 @@ public final class Court implements StandingRegistry, MarketCourt {
     }
 
     /** All bonds, fees and unpaid debts. The court's {@link Money#account} holds at least this much. It reads all of them. */
+    @API(status = API.Status.INTERNAL)
     public long liabilities() {
         return members.held() + fees.held() + treasury.owed();
     }

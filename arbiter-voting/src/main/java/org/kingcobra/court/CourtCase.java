@@ -1,41 +1,54 @@
 package org.kingcobra.court;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.request.RequestId;
 
 /**
- * A dispute, or a service's question, that the court has not decided yet. Its {@link Verdict} will have the same number
- * as the case.
+ * A dispute that the court has not decided yet. Its {@link Verdict} will have the same number as the case.
  *
- * @param request the disputed request; empty for a service's question
+ * @param request the disputed request of the market; empty for another service's dispute
  * @param deadline when the phase ends at the latest, in agreed time
- * @param lot the inputs known so far that seed the random selection of the panel: the buyer's commitment, the seller's
- *     nonce and the buyer's nonce
+ * @param responseTime the time for each step
+ * @param endsBy when the case ends at the latest, even if outages of the group have delayed its steps
+ * @param lot the inputs known so far that seed the random selection of the panel: one party's commitment, the other
+ *     party's input, and the nonce that opens the commitment
  * @param panels the case's panels: none before the selection, and two during an appeal
  */
+@API(status = API.Status.STABLE)
 public record CourtCase(
         long number,
         Matter matter,
         Optional<RequestId> request,
         Phase phase,
         Instant deadline,
+        Duration responseTime,
+        Instant endsBy,
         List<Digest> lot,
         List<Panel> panels) {
     private static final ByteString COMMITMENT_DOMAIN = ByteString.copyFromUtf8("kingcobra dispute nonce 1");
 
+    /** A case ends this long before the stated bound, so that its verdict comes before an escrow's deadline at that bound. */
+    private static final Duration MARGIN = Duration.ofHours(1);
+
+    private static final int COMPLETE_LOT = 3;
+
     /** The step that a case waits for. */
     public enum Phase {
-        /** The seller concedes or contests. */
+        /** The accused concedes or contests. */
         ANSWER,
-        /** The buyer reveals its nonce. */
+        /** The claimant sends its nonce. */
         NONCE,
+        /** The accused reveals its nonce. This phase is skipped if the claimant has committed to its nonce first. */
+        ACCUSED_NONCE,
         /** The arbiters seal their votes. */
         SEAL,
         /** The arbiters reveal their votes. */
@@ -44,7 +57,20 @@ public record CourtCase(
         APPEAL
     }
 
-    /** The hash that a buyer sends with a dispute. It reveals the nonce after the seller has chosen its own. */
+    static CourtCase of(Claim claim, Duration responseTime, Instant now) {
+        return new CourtCase(
+                claim.number(),
+                claim.matter(),
+                claim.request(),
+                Phase.ANSWER,
+                now,
+                responseTime,
+                now.plus(CourtRules.maxCaseDuration(responseTime)).minus(MARGIN),
+                claim.commitment().stream().toList(),
+                List.of());
+    }
+
+    /** The hash by which a party commits to a secret nonce. It reveals the nonce after the other party has chosen its own. */
     public static Digest commitment(Digest nonce) {
         return Digest.hasher().addSized(COMMITMENT_DOMAIN).add(nonce).digest();
     }
@@ -64,13 +90,18 @@ public record CourtCase(
     /** The keys whose step is due. */
     public List<ClientId> awaited() {
         return switch (phase) {
-            case ANSWER -> List.of(matter.accused());
+            case ANSWER, ACCUSED_NONCE -> List.of(matter.accused());
             case NONCE -> List.of(matter.claimant());
             case SEAL -> arbiters(ballot -> ballot.seal().isEmpty());
             case REVEAL ->
                 arbiters(ballot -> ballot.seal().isPresent() && ballot.vote().isEmpty());
             case APPEAL -> List.of(outcome().isForClaimant() ? matter.accused() : matter.claimant());
         };
+    }
+
+    /** Whether the nonce that is due must open the commitment at the start of the {@link #lot}. */
+    public boolean awaitsCommittedNonce() {
+        return (phase == Phase.NONCE || phase == Phase.ACCUSED_NONCE) && lot.size() == COMPLETE_LOT - 1;
     }
 
     /** The result of the last panel. */
@@ -82,7 +113,7 @@ public record CourtCase(
 
     /** Whether both parties have seeded the draw. Otherwise one of them could choose its panel, so the whole roll sits. */
     boolean isByLot() {
-        return lot.size() > 1;
+        return lot.size() == COMPLETE_LOT;
     }
 
     private List<ClientId> arbiters(Predicate<Panel.Ballot> condition) {
@@ -93,7 +124,7 @@ public record CourtCase(
     }
 
     CourtCase in(Phase next, Instant nextDeadline) {
-        return new CourtCase(number, matter, request, next, nextDeadline, lot, panels);
+        return new CourtCase(number, matter, request, next, nextDeadline, responseTime, endsBy, lot, panels);
     }
 
     CourtCase withNonce(Digest nonce) {
@@ -103,6 +134,8 @@ public record CourtCase(
                 request,
                 phase,
                 deadline,
+                responseTime,
+                endsBy,
                 Stream.concat(lot.stream(), Stream.of(nonce)).toList(),
                 panels);
     }
@@ -117,6 +150,8 @@ public record CourtCase(
                 request,
                 phase,
                 deadline,
+                responseTime,
+                endsBy,
                 lot,
                 Stream.concat(panels.stream().limit(round), Stream.of(panel)).toList());
     }

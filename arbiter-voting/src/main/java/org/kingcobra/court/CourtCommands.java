@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.advice.ReportingTree;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
@@ -17,9 +18,10 @@ import org.kingcobra.request.RequestId;
 
 /**
  * The commands, queries and events of the {@link Court}. Send the requests with {@link Client#call}; a refusal carries
- * a {@link CourtStatus}. The classes in {@code org.kingcobra.court.client} automate the steps of a case for arbiters,
- * buyers and sellers.
+ * a {@link CourtStatus}. The classes in {@code org.kingcobra.court.client} automate the steps of a case for arbiters
+ * and parties.
  */
+@API(status = API.Status.STABLE)
 public final class CourtCommands {
     private CourtCommands() {}
 
@@ -74,38 +76,49 @@ public final class CourtCommands {
      * The buyer opens a case, pays the fee, and gets the case's number. The claim is poor goods after a reply, and denial
      * after an expiry.
      *
-     * @param commitment {@link CourtCase#commitment} of a secret nonce, for a panel by lot. Without it the whole roll sits,
-     *     and the buyer has no further step
+     * @param commitment {@link CourtCase#commitment} of a secret nonce. It saves the seller a step, but the buyer loses
+     *     unless it reveals the nonce
      */
     public record Dispute(RequestId request, Optional<Digest> commitment) implements Command<Long> {
-        /** Disputes before the whole roll. */
+        /** Disputes without a commitment. The case reaches a verdict even if the buyer takes no further step. */
         public Dispute(RequestId request) {
             this(request, Optional.empty());
         }
 
-        /** Disputes before a panel by lot. */
+        /** Disputes with a commitment. */
         public Dispute(RequestId request, Digest commitment) {
             this(request, Optional.of(commitment));
         }
     }
 
-    /** The seller gives in to a dispute, or the loser of a first panel waives the appeal. */
+    /** The party whose turn it is gives in: the accused concedes, the claimant withdraws, or the loser waives the appeal. */
     public record Concede(long caseNumber) implements Command<Done> {}
 
     /**
-     * The seller asks for a panel, which its warranty pays if it loses. A seller that does not answer in time contests without a nonce.
+     * The accused asks for a panel, which needs no coins. An accused that does not answer in time contests without a commitment.
      *
-     * @param nonce unpredictable for the buyer. Without it the whole roll sits
-     * @param appealIfAbsent whether the court appeals for a seller that loses, and then lets the time to appeal pass
+     * @param commitment {@link CourtCase#commitment} of a secret nonce, for a random panel. Without it all arbiters vote
+     * @param appealIfAbsent whether the court appeals for a seller on the market that loses, and then lets the time to appeal
+     *     pass. Any other accused has no warranty to pay for that, and must send {@link Appeal} itself
      */
-    public record Contest(long caseNumber, Optional<Digest> nonce, boolean appealIfAbsent) implements Command<Done> {
-        /** Contests with a nonce. */
-        public Contest(long caseNumber, Digest nonce, boolean appealIfAbsent) {
-            this(caseNumber, Optional.of(nonce), appealIfAbsent);
+    public record Contest(long caseNumber, Optional<Digest> commitment, boolean appealIfAbsent)
+            implements Command<Done> {
+        /** Contests before all arbiters. They vote at once, and there is no appeal. */
+        public Contest(long caseNumber) {
+            this(caseNumber, Optional.empty(), /* appealIfAbsent= */ false);
+        }
+
+        /** Contests before a random panel. {@code Litigant.contest} sends this, and keeps the nonce for you. */
+        public Contest(long caseNumber, Digest commitment, boolean appealIfAbsent) {
+            this(caseNumber, Optional.of(commitment), appealIfAbsent);
         }
     }
 
-    /** The buyer reveals its nonce, and the panel is selected. */
+    /**
+     * A party sends its nonce for the selection of the panel.
+     *
+     * @param nonce the nonce that the party has committed to; otherwise any that the other party could not predict
+     */
     public record RevealNonce(long caseNumber, Digest nonce) implements Command<Done> {}
 
     /**
@@ -123,6 +136,7 @@ public final class CourtCommands {
     public record Appeal(long caseNumber) implements Command<Done> {}
 
     /** A member rates a key from -10 to 10, in place of its earlier rating. A rating of 0 withdraws that. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record Cite(ClientId key, int rating) implements Command<Done> {
         public static final int RATING_MAX = 10;
 
@@ -137,18 +151,22 @@ public final class CourtCommands {
     }
 
     /** A stored {@link Cite}. Readers compute merit from these. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record StoredCitation(ClientId from, ClientId to, int rating, Instant at) {}
 
     /** Asks for the court's settings. */
     public record LookUpRules() implements Query<CourtRules> {}
 
     /** Asks for the record of any key. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record LookUpMember(ClientId key) implements Query<MemberRecord> {}
 
     /** Asks for at most {@link CourtLimits#LISTED_MEMBERS} members, by key. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record ListMembers(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
 
     /** Asks for at most {@link CourtLimits#LISTED_MEMBERS} suspended keys, by key. They need not be members. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record ListSuspended(Optional<ClientId> after) implements Query<List<MemberRecord>> {}
 
     /** Asks for an open case. */
@@ -170,9 +188,11 @@ public final class CourtCommands {
     public record ListLifts() implements Query<List<Lifted>> {}
 
     /** Asks for at most {@link CourtLimits#LISTED_CITATIONS} citations, by their keys. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record ListCitations(Optional<StoredCitation> after) implements Query<List<StoredCitation>> {}
 
     /** Asks for the members by their positions in the {@link ReportingTree}. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record LookUpTree() implements Query<List<ClientId>> {}
 
     /** The event that a case waits for a key. Its subject is {@link #subject} of that key. */
@@ -186,6 +206,7 @@ public final class CourtCommands {
     public record TradeSettled(RequestId request, long price, boolean isPaidToSeller, long warrantyLost) {}
 
     /** The event that a child in the reporting tree has a verdict against it. Its subject is {@link #subject} of the parent. */
+    @API(status = API.Status.EXPERIMENTAL)
     public record ChildReported(ClientId child, long verdict, String offence, EvidenceClass evidenceClass) {}
 
     /** The subject of the events for one key. */

@@ -13,8 +13,8 @@ public final class CourtLimits {
     /** The most arbiters on the roll. */
     public static final int ARBITERS = 512;
 
-    /** The most open questions of services. Disputes do not count. */
-    public static final int QUESTIONS = 2_048;
+    /** The most disputes of services whose verdict is not delivered yet. The market's disputes do not count. */
+    public static final int SERVICE_DISPUTES = 32_768;
 
     /** The newest events that followers can read, within {@link #EVENT_BYTES}. */
     public static final int EVENTS = 100_000;

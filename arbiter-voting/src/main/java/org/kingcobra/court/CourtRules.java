@@ -2,9 +2,13 @@ package org.kingcobra.court;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Comparators;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.request.MarketLimits;
 
 /**
  * The settings of a {@link Court}. They are part of the group's configuration, so they are identical on all replicas
@@ -15,9 +19,11 @@ import org.kingcobra.bft.model.ClientId;
  * @param arbiters the initial list (<i>roll</i>) of arbiters
  * @param bond the minimum deposit that a member must lock, in the ledger's unit of value
  * @param feePerSeat the fee that a litigant pays for each arbiter on a panel
- * @param responseTime how long a litigant or a panel of arbiters has for each step of a case; at most a day
+ * @param responseTime how long a litigant or a panel of arbiters has for each step of a case; at most 30 days.
+ *     A service may give its {@link Disputes} more time
  * @param assumptions the model that determines a panel's error probability and the size of an appeal panel
  */
+@API(status = API.Status.STABLE)
 public record CourtRules(
         ClientId authority,
         List<ClientId> arbiters,
@@ -31,11 +37,25 @@ public record CourtRules(
     /** How long a sentence lasts, unless an {@link Offence} says otherwise. */
     public static final Duration SUSPENSION = Duration.ofDays(30);
 
-    /** How long a bond stays locked after its member has asked to leave. It outlasts every trade and case. */
+    /** How long a bond stays locked at least after its member has asked to leave. */
     public static final Duration NOTICE = Duration.ofDays(30);
 
     /** How long one buyer, or one order, counts only once against a seller, and how long an alarm names it. */
     public static final Duration MEMORY = Duration.ofDays(30);
+
+    static final Duration RESPONSE_TIME_MIN = Duration.ofMillis(1);
+
+    /** The escrows of the longest case then last less than the year that the ledger allows by default. */
+    private static final Duration RESPONSE_TIME_MAX = Duration.ofDays(30);
+
+    /** The answer, two nonces, the appeal, and the sealing and revealing of two panels. */
+    private static final int STEPS_MAX = 8;
+
+    /** How long outages of the group may delay a case. */
+    private static final Duration OUTAGES_MAX = Duration.ofDays(7);
+
+    /** The longest time frame of an order, and the longest dispute window. */
+    private static final Duration TRADE_MAX = Duration.of(2 * MarketLimits.TIME_FRAME_MICROS_MAX, ChronoUnit.MICROS);
 
     private static final long AMOUNT_MAX = 1L << 40;
 
@@ -43,7 +63,7 @@ public record CourtRules(
      * Checks the values.
      *
      * @throws IllegalArgumentException if there are more than {@link CourtLimits#ARBITERS} arbiters, an amount is not
-     *     from 0 to 2^40, or the response time is not from a millisecond to a day
+     *     from 0 to 2^40, or the response time is not from a millisecond to 30 days
      */
     public CourtRules {
         arbiters = List.copyOf(arbiters);
@@ -54,10 +74,29 @@ public record CourtRules(
                 arbiters.size());
         checkArgument(bond >= 0 && bond <= AMOUNT_MAX, "expected a bond of 0 to 2^40, got %s", bond);
         checkArgument(feePerSeat >= 0 && feePerSeat <= AMOUNT_MAX, "expected a fee of 0 to 2^40, got %s", feePerSeat);
+        checkResponseTime(responseTime);
+    }
+
+    static void checkResponseTime(Duration time) {
         checkArgument(
-                responseTime.toMillis() > 0 && responseTime.compareTo(Duration.ofDays(1)) <= 0,
-                "expected a response time from a millisecond to a day, got %s",
-                responseTime);
+                time.compareTo(RESPONSE_TIME_MIN) >= 0 && time.compareTo(RESPONSE_TIME_MAX) <= 0,
+                "expected a response time from a millisecond to 30 days, got %s",
+                time);
+    }
+
+    /** No case with this time for each step lasts as long as the result. */
+    static Duration maxCaseDuration(Duration responseTime) {
+        return responseTime.multipliedBy(STEPS_MAX).plus(OUTAGES_MAX);
+    }
+
+    /** The time for each step of a dispute whose service asks for at least the given time. */
+    Duration responseTimeFor(Duration least) {
+        return Comparators.max(responseTime, least);
+    }
+
+    /** How long a leaving member's bond stays locked. It backs warranties, so it must outlast every trade and its case. */
+    Duration notice() {
+        return Comparators.max(NOTICE, TRADE_MAX.plus(maxCaseDuration(responseTime)));
     }
 
     /** A bond of 100, a fee of 1 for each seat, an hour for each step, and {@link PanelAssumptions#DEFAULT}. */
@@ -75,7 +114,7 @@ public record CourtRules(
         return new CourtRules(authority, arbiters, bond, amount, responseTime, assumptions);
     }
 
-    /** The same rules with another time for each step of a case, from a millisecond to a day. */
+    /** The same rules with another time for each step of a case, from a millisecond to 30 days. */
     public CourtRules withResponseTime(Duration time) {
         return new CourtRules(authority, arbiters, bond, feePerSeat, time, assumptions);
     }

@@ -1,13 +1,16 @@
 package org.kingcobra.court;
 
+import org.apiguardian.api.API;
+
 /**
  * Why the court refused a request. A refusal for lack of money has the name of the ledger's status, such as
  * {@code INSUFFICIENT_FUNDS}.
  */
+@API(status = API.Status.STABLE)
 public enum CourtStatus {
     /** Only {@link CourtRules#authority} may send this command. */
     NOT_THE_AUTHORITY,
-    /** A client has sent a charge. Only a service may bring one, through {@link Offence}. */
+    /** A client has sent a charge. Only a service may bring one, through {@link Disputes} or {@link Offence}. */
     ONLY_FOR_SERVICES,
     /** The group has not agreed on a time yet, and the command starts a deadline. */
     AGREED_TIME_UNKNOWN,
@@ -24,12 +27,20 @@ public enum CourtStatus {
     /** The key is not on the roll. */
     NOT_AN_ARBITER,
     /**
-     * The court has as many members, arbiters or questions as {@link CourtLimits} allows, or this account holds as many
+     * The court has as many members, arbiters or disputes as {@link CourtLimits} allows, or this account holds as many
      * as remain free.
      */
     COURT_FULL,
     /** The request has no dispute window, or that has ended. An expired request must also have been overtaken. */
     NOT_DISPUTABLE,
+    /** No arbiter can judge the dispute, because the roll holds only its parties and suspended keys, or is empty. */
+    NOT_ENOUGH_ARBITERS,
+    /** The service already has an open dispute about this record. */
+    ALREADY_DISPUTED,
+    /** The claimant and the accused are the same key. */
+    ACCUSES_ITSELF,
+    /** The question of a dispute is blank or too long, or its evidence is too large. */
+    CLAIM_MALFORMED,
     /** No such case is open. It may have a verdict. */
     CASE_UNKNOWN,
     /** Another key has to take this step. */

@@ -6,6 +6,7 @@ import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
 import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.request.RequestService;
 
 /**
  * Manages the arbitration fees of open cases. The winner's fees are refunded, and the loser's fees pay the arbiters who
@@ -35,21 +36,30 @@ final class Fees {
         deposits = service.map("fees", Payer.class, Deposit.class);
     }
 
-    /** Takes a fee from the claimant, who is the command's client. */
-    void collect(CourtCase open, int seats, Invocation call) {
-        treasury.collect(feePerSeat * seats, "fee for case " + open.number(), call);
-        addPaid(open, seats);
+    /** Takes the claimant's fee for the first panel. The buyer of a reply has it in escrow already. */
+    void collectFirst(CourtCase open, Invocation call) {
+        if (open.matter().reply().isPresent()) {
+            RequestService.payFee(open.request().orElseThrow(), call);
+            addPaid(open, CourtRules.SEATS, call.client());
+        } else {
+            collect(open, CourtRules.SEATS, call);
+        }
     }
 
-    /** Books a fee of the claimant that the treasury has got. */
-    void addPaid(CourtCase open, int seats) {
+    /** Takes a fee from the party that is the command's client. */
+    void collect(CourtCase open, int seats, Invocation call) {
+        treasury.collect(feePerSeat * seats, "fee for case " + open.number(), call);
+        addPaid(open, seats, call.client());
+    }
+
+    private void addPaid(CourtCase open, int seats, ClientId party) {
         deposits.update(
-                new Payer(open.number(), open.matter().claimant()),
+                new Payer(open.number(), party),
                 Deposit.NONE,
                 old -> new Deposit(old.paid + feePerSeat * seats, old.credit));
     }
 
-    /** A seller's fees come out of a lost warranty, so it can afford every defence. */
+    /** The accused owes these fees only out of a warranty that it loses, so it can always afford to contest. */
     void putOnCredit(CourtCase open, int seats) {
         deposits.update(
                 new Payer(open.number(), open.matter().accused()),
@@ -58,11 +68,32 @@ final class Fees {
     }
 
     /**
-     * The claimant pays the part of the first fee that a warranty lacks. Otherwise two keys could keep the roll busy
+     * Pays the arbiters from the loser's fees, and refunds the rest.
+     *
+     * @param warranty the warranty that the accused has lost, which is in the treasury
+     */
+    void settle(CourtCase open, Verdict.Outcome outcome, long warranty, Invocation call) {
+        Matter matter = open.matter();
+        long shortfall = outcome == Verdict.Outcome.UPHELD ? takeShortfall(open, warranty) : 0;
+        if (outcome != Verdict.Outcome.UNDECIDED) {
+            payVoters(
+                    open,
+                    outcome,
+                    outcome.isForClaimant() ? matter.accused() : matter.claimant(),
+                    warranty + shortfall,
+                    call);
+        }
+        refund(open, matter.claimant(), call);
+        refund(open, matter.accused(), call);
+    }
+
+    /**
+     * The claimant pays the part of the first fee that the accused has not covered. Otherwise two keys could keep the roll busy
      * for nothing.
      */
-    long takeShortfall(CourtCase open, long warranty) {
-        long lack = Math.max(0, feePerSeat * CourtRules.SEATS - warranty);
+    private long takeShortfall(CourtCase open, long warranty) {
+        long paid = deposits.getOrDefault(new Payer(open.number(), open.matter().accused()), Deposit.NONE).paid;
+        long lack = Math.max(0, feePerSeat * CourtRules.SEATS - warranty - paid);
         deposits.update(
                 new Payer(open.number(), open.matter().claimant()),
                 Deposit.NONE,
@@ -70,7 +101,7 @@ final class Fees {
         return lack;
     }
 
-    void refund(CourtCase open, ClientId party, Invocation call) {
+    private void refund(CourtCase open, ClientId party, Invocation call) {
         treasury.pay(party, take(open, party).paid, call);
     }
 
@@ -78,7 +109,7 @@ final class Fees {
      * Shares a party's fees among those who voted for the outcome, with any remainder for the last panel first. Without
      * voters they are burnt, as is the rest of a lost warranty.
      */
-    void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId party, long warranty, Invocation call) {
+    private void payVoters(CourtCase open, Verdict.Outcome outcome, ClientId party, long warranty, Invocation call) {
         Deposit deposit = take(open, party);
         long total = deposit.paid + Math.min(deposit.credit, warranty);
         List<ClientId> voters = Lists.reverse(open.panels()).stream()

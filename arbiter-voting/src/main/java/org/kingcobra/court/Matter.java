@@ -2,6 +2,7 @@ package org.kingcobra.court;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.request.TypeId;
 
@@ -9,12 +10,13 @@ import org.kingcobra.request.TypeId;
  * The question that an arbiter must decide in a case, together with all the evidence. The texts and bytes come from
  * clients, so treat them as untrusted input.
  *
- * @param offence {@link #POOR_GOODS}, {@link #DENIAL}, or the name of a service's {@link Offence}
+ * @param offence {@link #POOR_GOODS}, {@link #DENIAL}, or the offence of a service's {@link Disputes}
  * @param subject the name of the request type, or the service's question
- * @param type the request type of a dispute
+ * @param type the request type, if the dispute is about a trade on the market
  * @param request the body of the request, or the service's evidence
  * @param reply the goods, if the claim is that they are poor
  */
+@API(status = API.Status.STABLE)
 public record Matter(
         String offence,
         ClientId claimant,
@@ -28,4 +30,9 @@ public record Matter(
 
     /** The claim that a seller let a proper request expire while it served others. */
     public static final String DENIAL = "denial";
+
+    /** The evidence of a service, or the body of a request, as UTF-8 text. Malformed bytes become U+FFFD. */
+    public String evidenceText() {
+        return request.toStringUtf8();
+    }
 }

@@ -18,7 +18,7 @@ import org.kingcobra.bft.service.Invocation;
  *
  * <p>A service reports an offender to the court with a single call from one of its handlers. It receives the result
  * through {@code service.on(Verdict.class, ...)}, and can check {@link Invocation#standing} to refuse suspended
- * clients.
+ * clients. For a question that only arbiters can answer, use {@link Disputes}.
  *
  * <pre>{@code
  * static final Offence HOARDING = Offence.named("hoarding");
@@ -96,14 +96,15 @@ public record Offence(String name, Cusum test, Duration suspension) {
     }
 
     /**
-     * Puts a question to the whole roll, whose answer is one observation. The command's client pays the fee for each seat.
+     * Opens a dispute as {@link Disputes#open} does, for a service that needs no handler for the verdict. The command's
+     * client is the claimant. The verdict is no observation, and suspends nobody.
      *
      * @param question at most 512 characters. An arbiter upholds it if the key has committed the offence
      * @param evidence at most {@link CourtLimits#EVIDENCE_BYTES}
      * @return the number of the case and of its verdict
      */
     public long ask(Invocation call, ClientId key, String question, ByteString evidence) {
-        return call.call(new Ask(this, key, question, evidence));
+        return call.call(new Ask(name, key, question, evidence, Duration.ZERO));
     }
 
     /** The loss that a proven offence has caused its victim, in the ledger's unit of value. */
@@ -127,14 +128,6 @@ public record Offence(String name, Cusum test, Duration suspension) {
         }
     }
 
-    record Ask(Offence offence, ClientId key, String question, ByteString evidence) implements Command<Long> {
-        Ask {
-            CourtLimits.checkText("a question", question);
-            checkArgument(
-                    evidence.size() <= CourtLimits.EVIDENCE_BYTES,
-                    "expected evidence of at most %s bytes, got %s",
-                    CourtLimits.EVIDENCE_BYTES,
-                    evidence.size());
-        }
-    }
+    record Ask(String offence, ClientId accused, String question, ByteString evidence, Duration responseTime)
+            implements Command<Long> {}
 }

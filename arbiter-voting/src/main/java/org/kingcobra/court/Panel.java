@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 
@@ -16,6 +17,7 @@ import org.kingcobra.bft.model.Digest;
  *     rounded up
  * @param ballots the arbiters' ballots, in the order of their selection
  */
+@API(status = API.Status.STABLE)
 public record Panel(int rollSize, int errorMillionths, List<Ballot> ballots) {
     private static final ByteString SEAL_DOMAIN = ByteString.copyFromUtf8("kingcobra sealed vote 1");
     private static final ByteString LOT_DOMAIN = ByteString.copyFromUtf8("kingcobra panel lot 1");

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.math.BigIntegerMath;
 import java.math.BigInteger;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.Rational;
 
 /**
@@ -16,6 +17,7 @@ import org.kingcobra.bft.model.Rational;
  *     rounded down
  * @param honestErrorPermille the probability that an honest vote is wrong, in thousandths, below 500
  */
+@API(status = API.Status.STABLE)
 public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
     /** A quarter of the roll is corrupt, and 5 % of the honest votes are wrong. */
     public static final PanelAssumptions DEFAULT = new PanelAssumptions(250, 50);
@@ -48,6 +50,7 @@ public record PanelAssumptions(int corruptPermille, int honestErrorPermille) {
      *
      * @throws IllegalArgumentException unless the seats are from 0 to the size of the roll
      */
+    @API(status = API.Status.EXPERIMENTAL)
     public Rational error(int rollSize, int seats) {
         checkArgument(seats >= 0 && seats <= rollSize, "expected 0 to %s seats, got %s", rollSize, seats);
         int corrupt = rollSize * corruptPermille / MILLE;

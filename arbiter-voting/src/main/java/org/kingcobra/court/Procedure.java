@@ -1,14 +1,11 @@
 package org.kingcobra.court;
 
-import java.util.List;
 import java.util.Optional;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Standing;
-import org.kingcobra.bft.model.ClientId;
 import org.kingcobra.bft.model.Digest;
 import org.kingcobra.bft.service.Definition;
 import org.kingcobra.bft.service.Invocation;
-import org.kingcobra.bft.service.ServiceIndex;
 import org.kingcobra.bft.service.ServiceMap;
 import org.kingcobra.court.CourtCase.Phase;
 import org.kingcobra.court.CourtCommands.Appeal;
@@ -18,153 +15,107 @@ import org.kingcobra.court.CourtCommands.Dispute;
 import org.kingcobra.court.CourtCommands.RevealNonce;
 import org.kingcobra.court.CourtCommands.RevealVote;
 import org.kingcobra.court.CourtCommands.SealVote;
-import org.kingcobra.court.DisputeWindows.Trade;
 import org.kingcobra.court.Panel.Ballot;
-import org.kingcobra.court.Scores.Observation;
 import org.kingcobra.court.Verdict.Outcome;
-import org.kingcobra.request.RequestId;
-import org.kingcobra.request.RequestService;
 
 /**
- * The state machine that takes a case from the dispute to the verdict.
+ * The state machine that takes a case from the dispute to the verdict, for the market and for every other service.
  *
  * <p>Neither litigant may be able to choose the panel, and no arbiter may copy another's vote. Both the panel selection
  * and the vote therefore use a commit-reveal scheme. Each phase ends when all its participants have acted, or at its
  * deadline:
  *
  * <ol>
- *   <li>The buyer opens the dispute, pays a fee and commits to a secret nonce.
- *   <li>The seller concedes, or contests the claim with a nonce of its own.
- *   <li>The buyer reveals its nonce, or loses the case. The two nonces seed the random selection of the panel.
+ *   <li>The claimant opens the dispute and pays a fee. A buyer may already commit to a secret nonce.
+ *   <li>The accused concedes, or contests the claim and commits to a secret nonce.
+ *   <li>The claimant sends its nonce. If it has committed to one, it must reveal that, or it loses the case. Otherwise it
+ *       moves last and could try many nonces, so the accused then reveals its own. These inputs seed the selection.
  *   <li>Five arbiters commit to (<i>seal</i>) their votes, and then reveal them.
  *   <li>The loser may appeal once, if the appeal panel would be larger. That panel is sized for an error probability of
  *       at most 0.1 %, or else consists of all eligible arbiters.
  * </ol>
  *
- * <p>If a litigant supplies no nonce or the seller does not respond, no fair selection is possible. All eligible
- * arbiters then vote, without appeal. The same applies to a question that a service submits.
+ * <p>If a party misses any other step before the selection, no fair selection is possible. All eligible arbiters then
+ * vote, without appeal. Either party can get that vote by doing nothing, so withholding a nonce gains no second draw.
  */
 final class Procedure {
     /** The parts of the court that a case touches. */
-    record Parts(
-            Members members,
-            TradeSamples samples,
-            TrackRecords records,
-            Scores scores,
-            Verdicts verdicts,
-            DisputeWindows windows,
-            Fees fees) {}
-
-    private record Question(Offence offence, ClientId account) {}
+    record Parts(Members members, Verdicts verdicts, Fees fees, TradeDisputes trades, ServiceDisputes services) {}
 
     private final CourtRules rules;
     private final Parts court;
     private final CaseList cases;
     private final Fees fees;
-    private final int questionsMax;
     private final Panels panels;
-    private final ServiceMap<Long, Trade> trades;
-    private final ServiceMap<Long, Question> questions;
-    private final ServiceIndex<ClientId, Long, Question> questionsByAccount;
-
     private final ServiceMap<Long, Done> appealsIfAbsent;
 
-    Procedure(Definition service, CourtRules rules, Parts court, CaseList cases, int questionsMax) {
+    Procedure(Definition service, CourtRules rules, Parts court) {
         this.rules = rules;
         this.court = court;
-        this.cases = cases;
         this.fees = court.fees;
-        this.questionsMax = questionsMax;
+        cases = new CaseList(service);
         panels = new Panels(service, rules.assumptions(), court.members);
-        trades = service.map("disputed-trades", Long.class, Trade.class);
-        questions = service.map("questions", Long.class, Question.class);
-        questionsByAccount = questions.index("questions-by-account", ClientId.class, Question::account);
         appealsIfAbsent = service.map("appeals-if-absent", Long.class, Done.class);
-        service.command(Dispute.class, this::dispute);
+        service.command(Dispute.class, (dispute, call) -> open(court.trades.claim(dispute, call), call));
+        service.onlyForServices(CourtStatus.ONLY_FOR_SERVICES)
+                .command(Offence.Ask.class, (ask, call) -> open(court.services.claim(ask, call), call));
         service.action(Concede.class, this::concede);
         service.action(Contest.class, this::contest);
         service.action(RevealNonce.class, this::revealNonce);
         service.action(SealVote.class, this::sealVote);
         service.action(RevealVote.class, this::revealVote);
         service.action(Appeal.class, this::appeal);
-        service.timer(CaseList.PhaseEnd.class, (end, call) -> endPhase(cases.get(end.caseNumber()), call));
+        service.timer(CaseList.PhaseEnd.class, (end, call) -> onDeadline(cases.get(end.caseNumber()), call));
     }
 
-    private long dispute(Dispute dispute, Invocation call) {
-        DisputeWindows.Window window = court.windows.takeAsBuyer(dispute.request(), call);
-        CourtCase open = newCase(window.matter(), Optional.of(dispute.request()), dispute.commitment(), call);
-        if (window.matter().reply().isPresent()) {
-            RequestService.payFee(dispute.request(), call);
-            fees.addPaid(open, CourtRules.SEATS);
-        } else {
-            fees.collect(open, CourtRules.SEATS, call);
-        }
-        trades.put(open.number(), window.trade());
+    /** Every case begins here, whether the market or another service brings it. */
+    private long open(Claim claim, Invocation call) {
+        call.require(
+                panels.rollSize(claim.matter()) > 0, CourtStatus.NOT_ENOUGH_ARBITERS, CourtReason.NO_ARBITER.with());
+        CourtCase open = CourtCase.of(claim, rules.responseTimeFor(claim.responseTime()), call.now());
+        fees.collectFirst(open, call);
         cases.begin(open, Phase.ANSWER, call);
         return open.number();
     }
 
-    long ask(Offence.Ask ask, Invocation call) {
-        call.require(call.nowMicros() > 0, CourtStatus.AGREED_TIME_UNKNOWN);
-        ClientId account = court.members.account(call.client());
-        call.require(
-                questionsByAccount.withKey(account).size() < questionsMax - questions.size(), CourtStatus.COURT_FULL);
-        Matter matter = new Matter(
-                ask.offence().name(),
-                call.client(),
-                ask.key(),
-                ask.question(),
-                Optional.empty(),
-                ask.evidence(),
-                Optional.empty());
-        CourtCase open = newCase(
-                matter, Optional.empty(), Optional.of(Digest.of(call.ordered().payload())), call);
-        int seats = panels.rollSize(matter);
-        fees.collect(open, seats, call);
-        questions.put(open.number(), new Question(ask.offence(), account));
-        convene(open, seats, call);
-        return open.number();
-    }
-
-    private static CourtCase newCase(
-            Matter matter, Optional<RequestId> request, Optional<Digest> commitment, Invocation call) {
-        return new CourtCase(
-                call.nextId(),
-                matter,
-                request,
-                Phase.ANSWER,
-                call.now(),
-                commitment.stream().toList(),
-                List.of());
-    }
-
     private void concede(Concede concede, Invocation call) {
-        CourtCase open = cases.takeTurn(concede.caseNumber(), call, Phase.ANSWER, Phase.APPEAL);
-        close(open, open.phase() == Phase.ANSWER ? Outcome.CONCEDED : open.outcome(), call);
+        CourtCase open = cases.takeTurn(
+                concede.caseNumber(), call, Phase.ANSWER, Phase.NONCE, Phase.ACCUSED_NONCE, Phase.APPEAL);
+        Outcome outcome = switch (open.phase()) {
+            case NONCE -> Outcome.ABANDONED;
+            case APPEAL -> open.outcome();
+            default -> Outcome.CONCEDED;
+        };
+        close(open, outcome, call);
     }
 
+    /** If all arbiters fit on the first panel, the parties need not begin a draw. */
     private void contest(Contest contest, Invocation call) {
         CourtCase open = cases.takeTurn(contest.caseNumber(), call, Phase.ANSWER);
-        if (open.lot().isEmpty() || contest.nonce().isEmpty()) {
+        fees.putOnCredit(open, CourtRules.SEATS);
+        if (contest.commitment().isEmpty()
+                || (open.lot().isEmpty() && panels.rollSize(open.matter()) <= CourtRules.SEATS)) {
             conveneWholeRoll(open, call);
             return;
         }
-        fees.putOnCredit(open, CourtRules.SEATS);
-        if (contest.appealIfAbsent()) {
+        if (contest.appealIfAbsent() && open.request().isPresent()) {
             appealsIfAbsent.put(open.number(), Done.DONE);
         }
-        cases.begin(open.withNonce(contest.nonce().get()), Phase.NONCE, call);
+        cases.begin(open.withNonce(contest.commitment().get()), Phase.NONCE, call);
     }
 
     private void conveneWholeRoll(CourtCase open, Invocation call) {
-        fees.putOnCredit(open, CourtRules.SEATS);
         convene(open, panels.rollSize(open.matter()), call);
     }
 
     private void revealNonce(RevealNonce reveal, Invocation call) {
-        CourtCase open = cases.takeTurn(reveal.caseNumber(), call, Phase.NONCE);
-        call.require(CourtCase.commitment(reveal.nonce()).equals(open.lot().get(0)), CourtStatus.SEAL_MISMATCH);
-        convene(open.withNonce(reveal.nonce()), CourtRules.SEATS, call);
+        CourtCase open = cases.takeTurn(reveal.caseNumber(), call, Phase.NONCE, Phase.ACCUSED_NONCE);
+        if (open.awaitsCommittedNonce()) {
+            call.require(CourtCase.commitment(reveal.nonce()).equals(open.lot().get(0)), CourtStatus.SEAL_MISMATCH);
+            convene(open.withNonce(reveal.nonce()), CourtRules.SEATS, call);
+        } else {
+            cases.begin(open.withNonce(reveal.nonce()), Phase.ACCUSED_NONCE, call);
+        }
     }
 
     private void convene(CourtCase open, int seats, Invocation call) {
@@ -205,9 +156,10 @@ final class Procedure {
         conveneAppeal(cases.takeTurn(appeal.caseNumber(), call, Phase.APPEAL), call);
     }
 
+    /** Only a seller appeals on credit. Any other appellant has sent this command, and pays. */
     private void conveneAppeal(CourtCase open, Invocation call) {
         int seats = panels.appealSeats(open.matter());
-        if (open.outcome().isForClaimant()) {
+        if (open.outcome().isForClaimant() && open.request().isPresent()) {
             fees.putOnCredit(open, seats);
         } else {
             fees.collect(open, seats, call);
@@ -215,10 +167,29 @@ final class Procedure {
         convene(open, seats, call);
     }
 
+    /** Outages extend the phases, but not the case, because its verdict must come before its escrow expires. */
+    private void onDeadline(CourtCase open, Invocation call) {
+        if (open.deadline().isBefore(open.endsBy())) {
+            endPhase(open, call);
+        } else {
+            close(open, open.panels().isEmpty() ? Outcome.UNDECIDED : open.outcome(), call);
+        }
+    }
+
     private void endPhase(CourtCase open, Invocation call) {
         switch (open.phase()) {
-            case ANSWER -> conveneWholeRoll(open, call);
-            case NONCE -> close(open, Outcome.ABANDONED, call);
+            case ANSWER -> {
+                fees.putOnCredit(open, CourtRules.SEATS);
+                conveneWholeRoll(open, call);
+            }
+            case NONCE -> {
+                if (open.awaitsCommittedNonce()) {
+                    close(open, Outcome.ABANDONED, call);
+                } else {
+                    conveneWholeRoll(open, call);
+                }
+            }
+            case ACCUSED_NONCE -> conveneWholeRoll(open, call);
             case SEAL -> endSealing(open, call);
             case REVEAL -> count(open, call);
             case APPEAL -> endTimeToAppeal(open, call);
@@ -262,47 +233,18 @@ final class Procedure {
 
         Verdict.Decision decision =
                 new Verdict.Decision(matter, open.request(), outcome, open.lot(), open.panels(), rules.assumptions());
-        court.verdicts.decided(
-                new Verdict(
-                        open.number(),
-                        call.now(),
-                        matter.accused(),
-                        matter.offence(),
-                        Optional.of(matter.claimant()),
-                        decision),
-                call);
-
-        Optional<Trade> trade = trades.remove(open.number());
-        long warranty = trade.map(disputed -> court.windows.settle(disputed, matter, Optional.of(outcome), call))
-                .orElse(0L);
-        settleFees(open, outcome, warranty, call);
-        if (trade.map(disputed -> court.samples.addCase(matter, disputed.price(), outcome.isForClaimant(), call))
-                .orElse(true)) {
-            court.records.panelsEnded(open.panels(), outcome, call);
+        Verdict verdict = new Verdict(
+                open.number(),
+                call.now(),
+                matter.accused(),
+                matter.offence(),
+                Optional.of(matter.claimant()),
+                decision);
+        court.verdicts.decided(verdict, call);
+        if (open.request().isPresent()) {
+            court.trades.settle(open, outcome, call);
+        } else {
+            court.services.settle(open, verdict, call);
         }
-        if (trade.filter(disputed -> disputed.price() > 0).isPresent()) {
-            court.records.claimEnded(matter.claimant(), outcome, call);
-        }
-
-        Observation observation = Observation.of(outcome);
-        questions
-                .remove(open.number())
-                .map(Question::offence)
-                .filter(offence -> observation != Observation.NONE)
-                .ifPresent(offence -> court.scores.observe(
-                        new Scores.ScoreKey(matter.accused(), offence), observation == Observation.BAD, call));
-    }
-
-    /** The asker of a question pays for any answer, so that the arbiters gain nothing by either. */
-    private void settleFees(CourtCase open, Outcome outcome, long warranty, Invocation call) {
-        Matter matter = open.matter();
-        boolean sellerPays = outcome.isForClaimant() && open.request().isPresent();
-        long shortfall = sellerPays && outcome == Outcome.UPHELD ? fees.takeShortfall(open, warranty) : 0;
-        if (outcome != Outcome.UNDECIDED) {
-            fees.payVoters(
-                    open, outcome, sellerPays ? matter.accused() : matter.claimant(), warranty + shortfall, call);
-        }
-        fees.refund(open, matter.claimant(), call);
-        fees.refund(open, matter.accused(), call);
     }
 }

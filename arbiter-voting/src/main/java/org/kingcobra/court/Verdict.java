@@ -7,6 +7,7 @@ import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.EvidenceClass;
 import org.kingcobra.bft.Statuses;
 import org.kingcobra.bft.model.ClientId;
@@ -24,6 +25,7 @@ import org.kingcobra.request.RequestId;
  * @param victim the key that was wronged, or that brought the claim
  * @param ground exactly one kind of evidence
  */
+@API(status = API.Status.STABLE)
 public record Verdict(
         long number, Instant at, ClientId accused, String offence, Optional<ClientId> victim, Ground ground) {
     /** A payer has signed a slip for a coin, and has given the coin to somebody else. */
@@ -88,7 +90,7 @@ public record Verdict(
     }
 
     /**
-     * A case has ended. That decides who gets the price, and may be one observation for the test. It suspends nobody.
+     * A case has ended. It suspends nobody. On the market, it decides who gets the price, and may be one observation.
      *
      * @param lot the seed of the draws, as in {@link CourtCase#lot}
      * @param panels the last one has decided; none if the case ended before a draw
@@ -104,7 +106,7 @@ public record Verdict(
 
     /** How a case has ended. */
     public enum Outcome {
-        /** The seller has conceded before a panel sat. */
+        /** The accused has conceded before a panel sat. */
         CONCEDED,
         /** Most seats have abstained from the goods. Their seller has offered a type that cannot be judged, and loses. Nothing is observed. */
         UNJUDGED,
@@ -112,9 +114,9 @@ public record Verdict(
         UPHELD,
         /** A majority of the seats has rejected the claim. */
         REJECTED,
-        /** The buyer has not revealed its nonce. */
+        /** The claimant has withdrawn, or has not revealed the nonce that it committed to. */
         ABANDONED,
-        /** Neither side has a majority of the seats. The fees go back, the seller is paid, and nothing is observed. */
+        /** Neither side has a majority of the seats. The claim fails, the fees go back, and nothing is observed. */
         UNDECIDED;
 
         /** Whether the claimant has won. */
@@ -160,6 +162,11 @@ public record Verdict(
         return ground instanceof Decision decision ? Optional.of(decision.outcome) : Optional.empty();
     }
 
+    /** Whether this verdict ends a case that the claimant has won. It is false for an undecided case, a proof or an alarm. */
+    public boolean isForClaimant() {
+        return outcome().filter(Outcome::isForClaimant).isPresent();
+    }
+
     /** The evidence and its error, in plain sentences. A release may reword them, so a service must not store them. */
     public String explanation() {
         if (ground instanceof Proof proof) {
@@ -182,10 +189,14 @@ public record Verdict(
                 + switch (decision.outcome) {
                     case CONCEDED -> "is conceded.";
                     case UNJUDGED -> "stands, because most arbiters cannot judge what the seller has offered.";
-                    case ABANDONED -> "fails, because the buyer has not revealed its nonce.";
+                    case ABANDONED -> "fails, because the claimant has withdrawn it or has not revealed its nonce.";
                     case UPHELD -> "is upheld" + votes(decision) + error(decision);
                     case REJECTED -> "is rejected" + votes(decision) + error(decision);
-                    case UNDECIDED -> "is undecided" + votes(decision);
+                    case UNDECIDED ->
+                        "is undecided"
+                                + (decision.panels.isEmpty()
+                                        ? ": its time ran out before a panel sat."
+                                        : votes(decision));
                 };
     }
 

@@ -22,9 +22,6 @@ public final class MarketLimits {
     /** The longest time frame, which also applies to an offer without one. So money is never held indefinitely. */
     public static final long TIME_FRAME_MICROS_MAX = 7 * DAY_MICROS;
 
-    /** A price stays in escrow this long after its dispute window, for the case. The ledger then refunds it. */
-    public static final long CASE_MICROS_MAX = 14 * DAY_MICROS;
-
     /** In a full table, only a client with more at stake can displace an entry that was used within this time. */
     public static final long GRACE_MICROS = DAY_MICROS;
 

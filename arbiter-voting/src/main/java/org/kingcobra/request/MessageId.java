@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apiguardian.api.API;
 
 /**
  * A unique message id, which consists of the sending node, the time at which that node started, and a counter.
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
  * @param bootEpochMillis when the node booted, in milliseconds since 1970; unique among the node's boots
  * @param counter from 1
  */
+@API(status = API.Status.STABLE)
 public record MessageId(int node, long bootEpochMillis, long counter) implements Comparable<MessageId> {
     public static final long BOOT_EPOCH_MILLIS_MAX = (1L << 48) - 1;
     public static final long COUNTER_MAX = (1L << 42) - 1;

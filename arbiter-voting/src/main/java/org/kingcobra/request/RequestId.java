@@ -1,11 +1,13 @@
 package org.kingcobra.request;
 
+import org.apiguardian.api.API;
 import org.kingcobra.bft.model.ClientId;
 
 /**
  * Identifies a request permanently, by its buyer and one of the buyer's message ids. Buyers sign their requests, so no
  * client can use another's id.
  */
+@API(status = API.Status.STABLE)
 public record RequestId(ClientId buyer, MessageId message) implements Comparable<RequestId> {
     @Override
     public int compareTo(RequestId other) {

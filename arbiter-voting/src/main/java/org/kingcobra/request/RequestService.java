@@ -1,6 +1,7 @@
 package org.kingcobra.request;
 
 import com.google.protobuf.ByteString;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kingcobra.bft.Answer.Done;
@@ -156,6 +157,9 @@ public final class RequestService {
 
         /** The amount that a buyer pays for a dispute. */
         long disputeFee();
+
+        /** No case lasts this long. */
+        Duration maxCaseDuration();
 
         /** Whether a seller can lock one more warranty for this buyer now. */
         boolean covers(ClientId seller, ClientId buyer, TypeId type, long warranty, Invocation call);

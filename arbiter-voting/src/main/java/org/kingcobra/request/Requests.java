@@ -121,16 +121,24 @@ final class Requests {
     private ServiceRequest requestOf(
             RequestId id, PurchaseOrder order, ServiceOffer offer, Digest content, Invocation call) {
         long frameMicros = order.timeFrameMicros() == 0 ? offer.leastTimeFrameMicros() : order.timeFrameMicros();
+        long deadlineMicros = Math.addExact(call.nowMicros(), frameMicros);
+        TypeTerms signed = signedTerms(order, call);
+        long disputeMicros = signed.isDisputable()
+                ? signed.disputeWindowMicros()
+                        + TimeUnit.MICROSECONDS.convert(
+                                call.service(RequestService.MarketCourt.class).maxCaseDuration())
+                : 0;
         RequestTerms terms = new RequestTerms(
                 order.type(),
                 offer.provider(),
                 offer.price(),
                 call.nowMicros(),
-                Math.addExact(call.nowMicros(), frameMicros),
+                deadlineMicros,
                 content,
                 call.nextId(),
-                signedTerms(order, call),
-                offer.warranty());
+                signed,
+                offer.warranty(),
+                deadlineMicros + disputeMicros + MarketLimits.DAY_MICROS);
         return new ServiceRequest(id, terms, order.body(), Settlement.OPEN);
     }
 

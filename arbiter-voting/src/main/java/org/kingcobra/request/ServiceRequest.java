@@ -69,6 +69,8 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
      * @param number a later request has a higher one
      * @param typeTerms the terms of the type when the request was published
      * @param warranty the amount that the provider locks with its reply
+     * @param escrowEndMicros agreed time at which the ledger returns all that is still locked. The trade and its case end
+     *     before that
      */
     public record RequestTerms(
             TypeId type,
@@ -79,7 +81,8 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
             Digest content,
             long number,
             TypeTerms typeTerms,
-            long warranty) {
+            long warranty,
+            long escrowEndMicros) {
         /**
          * Checks the values.
          *
@@ -92,16 +95,6 @@ public record ServiceRequest(RequestId id, RequestTerms terms, ByteString body, 
                     "expected a deadline after %s, got %s",
                     publishedAtMicros,
                     deadlineMicros);
-        }
-
-        /**
-         * The agreed time at which the ledger returns all that is still locked. Only a long stop of the group lets that
-         * happen.
-         */
-        public long escrowEndMicros() {
-            long disputeMicros =
-                    typeTerms.isDisputable() ? typeTerms.disputeWindowMicros() + MarketLimits.CASE_MICROS_MAX : 0;
-            return deadlineMicros + disputeMicros + MarketLimits.DAY_MICROS;
         }
     }
 

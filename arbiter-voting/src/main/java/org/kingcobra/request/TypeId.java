@@ -2,11 +2,14 @@ package org.kingcobra.request;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import org.apiguardian.api.API;
+
 /**
  * Identifies a request type.
  *
  * @param number from 1
  */
+@API(status = API.Status.STABLE)
 public record TypeId(int number) implements Comparable<TypeId> {
     /**
      * Checks the values.

@@ -93,6 +93,7 @@ class AdviceTest {
         court.pass(Duration.ofDays(1));
         assertEquals(List.of(reliable.key, idle.key), buyer.client.call(new LookUpTree()));
 
+        court.enrolHonest(0);
         long number = court.party("buyer", 100).dispute(buyer.buy(idle, POOR));
         idle.client.call(new Concede(number));
         assertEquals(List.of(new ChildReported(idle.key, number, Matter.POOR_GOODS, EvidenceClass.TESTIMONY)), heard);

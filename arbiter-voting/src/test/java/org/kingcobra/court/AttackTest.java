@@ -136,39 +136,40 @@ class AttackTest {
         assertEquals("other", court.openCase(buyer.dispute(request)).matter().subject());
     }
 
-    record AccuseOneself() implements Command<Long> {}
+    record Accuse() implements Command<Long> {}
 
-    private static final class Confessional {
-        Confessional(Definition service) {
+    private static final class Park {
+        Park(Definition service) {
             service.command(
-                    AccuseOneself.class,
-                    (unused, call) -> Offence.named("littering").ask(call, call.client(), "Is this litter?", GOOD));
+                    Accuse.class,
+                    (unused, call) ->
+                            Offence.named("littering").ask(call, CourtFixture.key("suspect"), "Is this litter?", GOOD));
         }
     }
 
     /** Keys cost nothing, so free questions would keep the whole roll busy, and crowd out other questions. */
     @Test
-    void questionAboutOneselfIsNotFree() {
-        CourtFixture court = withRoll(5, 0, Services.mount(Confessional::new));
-        assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, court.party("stranger", 0).client, new AccuseOneself());
+    void disputeOfAServiceIsNotFree() {
+        CourtFixture court = withRoll(5, 0, Services.mount(Park::new));
+        assertRefused(LedgerStatus.INSUFFICIENT_FUNDS, court.party("stranger", 0).client, new Accuse());
     }
 
     /** A seller's own buyer gets its fees back, so such disputes cost nothing. */
     @Test
-    void disputesDoNotCrowdOutQuestions() {
+    void disputesOfTheMarketDoNotCrowdOutThoseOfServices() {
         CourtFixture court = new CourtFixture(
                 Collections.nCopies(5, HONEST),
                 rules -> Court.mount(rules, new Court.Capacity(100, 100, 2)),
-                Services.mount(Confessional::new));
+                Services.mount(Park::new));
         Party seller = court.seller("seller", 100);
         Party puppet = court.party("puppet", 100);
         IntStream.range(0, 2).forEach(trade -> puppet.dispute(puppet.buy(seller, GOOD)));
 
         Party asker = court.party("asker", 100);
-        asker.client.call(new AccuseOneself());
-        assertRefused(CourtStatus.COURT_FULL, asker.client, new AccuseOneself());
-        puppet.client.call(new AccuseOneself());
-        assertRefused(CourtStatus.COURT_FULL, court.party("third", 100).client, new AccuseOneself());
+        asker.client.call(new Accuse());
+        assertRefused(CourtStatus.COURT_FULL, asker.client, new Accuse());
+        puppet.client.call(new Accuse());
+        assertRefused(CourtStatus.COURT_FULL, court.party("third", 100).client, new Accuse());
     }
 
     @Test

@@ -165,7 +165,38 @@ class DisputeTest {
         buyer.stop();
         long number = buyer.client.call(new Dispute(buyer.buy(seller, GOOD)));
         court.run();
+        court.pass(RESPONSE);
+        court.run();
         assertEquals(List.of(Outcome.REJECTED, 95L), List.of(court.outcome(number), buyer.balance()));
+    }
+
+    @Test
+    void disputeWithoutArbitersIsRefusedAndTheWindowStaysOpen() {
+        RequestId request = buyer.buy(seller, POOR);
+        IntStream.range(0, 5).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
+        assertRefused(CourtStatus.NOT_ENOUGH_ARBITERS, buyer.client, new Dispute(request));
+
+        court.pass(WINDOW);
+        assertEquals(List.of(100L, 110L), List.of(buyer.balance(), seller.balance()));
+    }
+
+    @Test
+    void escrowAndBondOutlastACaseWhoseStepsTakeWeeks() {
+        Duration step = Duration.ofDays(21);
+        CourtFixture slow =
+                new CourtFixture(Collections.nCopies(5, HONEST), rules -> Court.mount(rules.withResponseTime(step)));
+        Party cheat = slow.seller("seller", 0, 200);
+        Party victim = slow.party("buyer", 100);
+        long number = victim.dispute(victim.buy(cheat, POOR));
+        cheat.client.call(new CourtCommands.Leave());
+        slow.pass(step);
+        slow.pass(step.minusDays(1));
+        assertEquals(List.of(95L, 0L), List.of(victim.balance(), cheat.balance()));
+
+        slow.run();
+        assertEquals(
+                List.of(Outcome.UPHELD, 110L, 180L),
+                List.of(slow.outcome(number), victim.balance(), cheat.record().bond()));
     }
 
     @Test

@@ -95,13 +95,15 @@ class OffenceTest {
     }
 
     @Test
-    void theWholeRollAnswersAQuestionAtTheCostOfTheAsker() {
-        long number = warden.client.call(new Suspect(suspect.key, "Is this litter?"));
-        assertEquals(9, court.openCase(number).panel().seats());
-        court.run();
-        assertEquals(
-                List.of(Outcome.UPHELD, 91L, 58),
-                List.of(court.outcome(number), warden.balance(), suspect.points("littering")));
+    void upheldQuestionsAreNoObservationsAndSuspendNobody() {
+        for (int i = 0; i < 6; i++) {
+            long number = warden.client.call(new Suspect(suspect.key, "Is this litter?"));
+            suspect.client.call(new CourtCommands.Contest(number));
+            court.run();
+            assertEquals(Outcome.UPHELD, court.outcome(number));
+        }
+
+        assertEquals(List.of(Standing.GOOD, 0), List.of(suspect.record().standing(), suspect.points("littering")));
     }
 
     @Test
@@ -112,6 +114,8 @@ class OffenceTest {
                 warden.client,
                 new Offence.Prove(LITTERING, suspect.key, "trust me", POOR, Optional.empty()));
         assertRefused(
-                CourtStatus.ONLY_FOR_SERVICES, warden.client, new Offence.Ask(LITTERING, suspect.key, "Well?", POOR));
+                CourtStatus.ONLY_FOR_SERVICES,
+                warden.client,
+                new Offence.Ask("littering", suspect.key, "Well?", POOR, Duration.ZERO));
     }
 }

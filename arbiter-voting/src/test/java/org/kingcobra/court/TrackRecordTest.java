@@ -27,13 +27,21 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Client;
+import org.kingcobra.bft.Command;
 import org.kingcobra.bft.Standing;
 import org.kingcobra.bft.model.Cusum;
 import org.kingcobra.bft.model.Rational;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.CourtFixture.Party;
 import org.kingcobra.court.MemberRecord.TrackRecord;
+import org.kingcobra.court.client.Judge;
 import org.kingcobra.request.RequestId;
 
 /** The records of arbiters and complainants. */
@@ -79,9 +87,75 @@ class TrackRecordTest {
         assertEquals(1, track("arbiter 1").votesAgainst());
     }
 
-    /** Each of 39 people judged 108 pictures (Welinder and others, NIPS 2010). Each picture is a case before the whole roll. */
+    /** Hears a case for each row of votes. Returns the alarms against arbiters. */
+    private static List<Verdict> alarmsAfter(List<List<Boolean>> cases) {
+        List<Judge> judges = IntStream.range(0, cases.get(0).size())
+                .<Judge>mapToObj(i -> matter ->
+                        cases.get(Integer.parseInt(matter.evidenceText())).get(i)
+                                ? Panel.Vote.UPHOLD
+                                : Panel.Vote.REJECT)
+                .toList();
+        CourtFixture hearing =
+                new CourtFixture(judges, rules -> Court.mount(rules.withFeePerSeat(0)), Services.mount(Desk::new));
+        Client accused = hearing.harness.client("accused");
+        for (int job = 0; job < cases.size(); job++) {
+            accused.call(new CourtCommands.Contest(hearing.authority.call(new Complain(job))));
+            hearing.run();
+        }
+        return hearing.convictions();
+    }
+
+    record Complain(int job) implements Command<Long> {}
+
+    private static final class Desk {
+        Desk(Definition service) {
+            Disputes<Integer> claims =
+                    Disputes.declare(service, "poor work", Integer.class, (job, verdict, call) -> {});
+            service.command(
+                    Complain.class,
+                    (complaint, call) ->
+                            claims.open(call, complaint.job, key("accused"), "Poor?", Integer.toString(complaint.job)));
+        }
+    }
+
+    /** Every second claim is just, and each careful arbiter errs in one case of eleven. */
     @Test
-    void theRecordNamesFewRealJudges() throws IOException {
+    void arbitersThatAlwaysVoteForOneSideAreNamed() {
+        List<Verdict> alarms = alarmsAfter(IntStream.range(0, 52)
+                .mapToObj(job -> IntStream.range(0, 7)
+                        .mapToObj(i -> i < 2 ? i == 0 : (job % 2 == 0) != (job % 11 == i))
+                        .toList())
+                .toList());
+
+        assertEquals(
+                List.of(key("arbiter 1"), key("arbiter 0")),
+                alarms.stream().map(Verdict::accused).toList());
+        assertTrue(
+                alarms.get(0)
+                        .explanation()
+                        .startsWith(
+                                "Statistical alarm for wrong votes: it voted to reject 25 of 25 claims that were upheld."),
+                alarms.get(0)::explanation);
+    }
+
+    /** Voters 4, 6 and 14 say yes to at least 90 of the 108 pictures, and are wrong more often than right. */
+    @Test
+    @Tag("nightly")
+    void voterThatAlwaysSaysYesIsNamedAmongRealJudges() throws IOException {
+        List<Verdict> alarms = alarmsAfter(realVotes().stream()
+                .map(votes -> Stream.concat(Stream.of(true), new TreeMap<>(votes).values().stream())
+                        .toList())
+                .toList());
+
+        List<Integer> named = IntStream.range(0, 40)
+                .filter(i -> alarms.stream().anyMatch(alarm -> alarm.accused().equals(key("arbiter " + i))))
+                .boxed()
+                .toList();
+        assertEquals(List.of(0, 4, 6, 14), named);
+    }
+
+    /** Each of 39 people judged 108 pictures (Welinder and others, NIPS 2010). Each picture is a case before the whole roll. */
+    private static List<Map<Integer, Boolean>> realVotes() throws IOException {
         Path file = Path.of("../../shared/data/votes-bluebirds.csv");
         Assumptions.assumeTrue(Files.exists(file), "skipped: the real votes are not at " + file);
         Table<Integer, Integer, Boolean> votes = TreeBasedTable.create();
@@ -92,8 +166,12 @@ class TrackRecordTest {
                     Integer.valueOf(cells.get(1)),
                     cells.get(2).equals("1"));
         }
-        List<Map<Integer, Boolean>> cases =
-                votes.rowMap().values().stream().map(Map::copyOf).toList();
+        return votes.rowMap().values().stream().map(Map::copyOf).toList();
+    }
+
+    @Test
+    void theRecordNamesFewRealJudges() throws IOException {
+        List<Map<Integer, Boolean>> cases = realVotes();
         List<String> table = new ArrayList<>();
         for (int percent : new int[] {5, 25, 50}) {
             Cusum test = percent == 50
@@ -118,10 +196,11 @@ class TrackRecordTest {
     }
 
     private static int named(List<Map<Integer, Boolean>> cases, Cusum test) {
-        Map<Integer, Integer> scores = new TreeMap<>();
+        Table<Boolean, Integer, Integer> scoresByVerdict = TreeBasedTable.create();
         Set<Integer> named = new TreeSet<>();
         for (Map<Integer, Boolean> votes : cases) {
             boolean verdict = 2 * Collections.frequency(votes.values(), true) > votes.size();
+            Map<Integer, Integer> scores = scoresByVerdict.row(verdict);
             votes.forEach(
                     (judge, vote) -> scores.put(judge, test.next(scores.getOrDefault(judge, 0), vote != verdict)));
             named.addAll(Maps.filterValues(scores, test::isAlarm).keySet());

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
 import org.kingcobra.bft.Command;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * Client.Subscription running = new Arbiter(client, identity, matter -> Vote.REJECT).start();
  * }</pre>
  */
+@API(status = API.Status.STABLE)
 public final class Arbiter {
     private static final Logger LOG = LoggerFactory.getLogger(Arbiter.class);
 
@@ -99,7 +101,7 @@ public final class Arbiter {
                                 .equals(Optional.of(Panel.seal(client.id(), vote, salt))))
                         .findFirst()
                         .map(vote -> new RevealVote(open.number(), vote, salt));
-            case ANSWER, NONCE, APPEAL -> Optional.empty();
+            case ANSWER, NONCE, ACCUSED_NONCE, APPEAL -> Optional.empty();
         };
     }
 }

@@ -1,5 +1,6 @@
 package org.kingcobra.court.client;
 
+import org.apiguardian.api.API;
 import org.kingcobra.court.Matter;
 import org.kingcobra.court.Panel.Vote;
 
@@ -9,6 +10,7 @@ import org.kingcobra.court.Panel.Vote;
  * {@code RequestSchema.judge} makes one from a function of the order and the goods.
  */
 @FunctionalInterface
+@API(status = API.Status.STABLE)
 public interface Judge {
     /** Upholds the claim against the accused, rejects it, or abstains from a matter that this judge does not know. */
     Vote judge(Matter matter);

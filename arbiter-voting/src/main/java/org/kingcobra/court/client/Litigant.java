@@ -5,7 +5,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.apiguardian.api.API;
 import org.kingcobra.bft.Answer;
 import org.kingcobra.bft.Answer.Done;
 import org.kingcobra.bft.Client;
@@ -29,13 +31,16 @@ import org.kingcobra.request.TypeId;
 import org.kingcobra.request.internal.Poller;
 
 /**
- * The program of a buyer or a seller in disputes. By default it contests each dispute, and appeals each case that it loses.
+ * The program of a claimant or an accused in disputes. By default it contests each dispute, and appeals each case that it loses.
  * It stores nothing, so it can restart at any time. {@code TypedMarket.serve} runs one for its seller.
+ * A party that decides each step by hand calls {@link #contest} and {@link #proceed}, and sends {@link Concede} or
+ * {@link Appeal} itself.
  *
  * <pre>{@code
  * Verdict verdict = new Litigant(client, identity).disputeUntilVerdict(purchase.request().id()).join().orThrow();
  * }</pre>
  */
+@API(status = API.Status.STABLE)
 public final class Litigant {
     private final Client client;
     private final Digest secret;
@@ -47,7 +52,7 @@ public final class Litigant {
         /** Never concedes, and always appeals. */
         Policy DEFAULT = new Policy() {};
 
-        /** Whether a seller gives the price back without a panel. It loses the warranty as it would before one. */
+        /** Whether the accused gives in without a panel. A seller loses the warranty as it would before one. */
         default boolean concedes(CourtCase open) {
             return false;
         }
@@ -90,8 +95,10 @@ public final class Litigant {
     }
 
     /**
-     * Defends the client as a seller of one type, until the subscription is closed. A seller's nonces need no key.
+     * Defends the client as a seller of one type, until the subscription is closed. Its nonces last as long as this
+     * process, so after a restart all arbiters may vote in place of a random panel.
      */
+    @API(status = API.Status.INTERNAL)
     public static Client.Subscription defend(Client client, TypeId type, Policy policy, Executor pollTimer) {
         Predicate<Matter> isOwn =
                 matter -> matter.accused().equals(client.id()) && matter.type().equals(Optional.of(type));
@@ -118,10 +125,31 @@ public final class Litigant {
         return client.submit(new Dispute(request, CourtCase.commitment(buyerNonce(request))));
     }
 
-    /** The command that contests a dispute. */
+    /** Contests a dispute as its accused. With more than five arbiters, the parties then {@link #proceed} to a random panel. */
+    public CompletableFuture<Answer<Done>> contest(long caseNumber) {
+        return submit(caseNumber, this::contestCommand);
+    }
+
+    /**
+     * Sends this party's nonce for the random panel, when the case waits for it. The claimant's turn comes first. It refuses
+     * with {@code WRONG_PHASE} or {@code NOT_YOUR_TURN} at other times.
+     */
+    public CompletableFuture<Answer<Done>> proceed(long caseNumber) {
+        return submit(caseNumber, this::nonceCommand);
+    }
+
+    private CompletableFuture<Answer<Done>> submit(long caseNumber, Function<CourtCase, Command<Done>> step) {
+        return client.submit(new LookUpCase(caseNumber))
+                .thenCompose(found -> found.value()
+                        .map(open -> client.submit(step.apply(open)))
+                        .orElseGet(() -> CompletableFuture.completedFuture(
+                                Answer.refused(found.status(), found.explanation()))));
+    }
+
+    /** The command that {@link #contest} sends. */
     public Contest contestCommand(CourtCase open) {
         return new Contest(
-                open.number(), Digest.hasher().add(secret).add(open.seed()).digest(), policy.appeals(open));
+                open.number(), CourtCase.commitment(nonce(open)), open.request().isPresent() && policy.appeals(open));
     }
 
     /** As {@link #dispute}, and takes the client's turns until the case has a verdict. That can take several response times. */
@@ -156,6 +184,21 @@ public final class Litigant {
         });
     }
 
+    private RevealNonce nonceCommand(CourtCase open) {
+        boolean isBuyerCommitted = open.phase() == CourtCase.Phase.NONCE && open.awaitsCommittedNonce();
+        return new RevealNonce(
+                open.number(), isBuyerCommitted ? buyerNonce(open.request().orElseThrow()) : nonce(open));
+    }
+
+    /** The time tells apart the cases of different groups, so a nonce that one of them has seen is never used again. */
+    private Digest nonce(CourtCase open) {
+        return Digest.hasher()
+                .add(secret)
+                .add(open.number())
+                .add(open.endsBy().toEpochMilli())
+                .digest();
+    }
+
     private Digest buyerNonce(RequestId request) {
         return Digest.hasher()
                 .add(secret)
@@ -167,8 +210,7 @@ public final class Litigant {
         long number = open.number();
         return switch (open.phase()) {
             case ANSWER -> Optional.of(policy.concedes(open) ? new Concede(number) : contestCommand(open));
-            case NONCE ->
-                Optional.of(new RevealNonce(number, buyerNonce(open.request().orElseThrow())));
+            case NONCE, ACCUSED_NONCE -> Optional.of(nonceCommand(open));
             case APPEAL -> Optional.of(policy.appeals(open) ? new Appeal(number) : new Concede(number));
             case SEAL, REVEAL -> Optional.empty();
         };

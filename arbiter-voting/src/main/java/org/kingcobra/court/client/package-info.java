@@ -2,7 +2,7 @@
  * Client programs that take part in the court's cases automatically, so that no deadline is missed.
  *
  * <p>To act as an arbiter, implement {@link Judge} and run it with an {@link Arbiter}, which commits to each vote and
- * later reveals it. Buyers and sellers use {@link Litigant} to open, contest and appeal disputes. {@link CourtReader}
+ * later reveals it. Claimants and accused use {@link Litigant} to open, contest and appeal disputes. {@link CourtReader}
  * pages through the court's records. Start with {@code docs/how-to/arbitrate.md}.
  *
  * <p>These classes run in client processes, so a judge need not be deterministic, and may even ask a person. The court

@@ -84,8 +84,9 @@ final class CaseSection {
 
     static String step(CourtCase open) {
         return switch (open.phase()) {
-            case ANSWER -> "the seller's answer";
-            case NONCE -> "the buyer's nonce";
+            case ANSWER -> "the answer of the accused";
+            case NONCE -> "the claimant's nonce";
+            case ACCUSED_NONCE -> "the nonce of the accused";
             case SEAL -> arbiters(open) + " to vote";
             case REVEAL -> arbiters(open) + " to reveal a vote";
             case APPEAL -> "the loser's appeal";

@@ -183,9 +183,9 @@ final class VerdictSection {
         }
         Verdict.Decision decision = (Verdict.Decision) verdict.ground();
         return switch (decision.outcome()) {
-            case CONCEDED -> "conceded by the seller";
+            case CONCEDED -> "conceded by the accused";
             case UNJUDGED -> "claim stands: most arbiters cannot judge this type";
-            case ABANDONED -> "abandoned by the buyer";
+            case ABANDONED -> "abandoned by the claimant";
             case UPHELD -> "claim upheld" + tally(decision, Panel.Vote.UPHOLD);
             case REJECTED -> "claim rejected" + tally(decision, Panel.Vote.REJECT);
             case UNDECIDED -> "undecided: neither side had a majority";

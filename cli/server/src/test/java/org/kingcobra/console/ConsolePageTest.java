@@ -83,7 +83,7 @@ class ConsolePageTest {
         assertHas(page(), "This alarm only flags the key.");
         town.client("authority").call(new Suspend(ConsoleTown.key("cheat")));
         town.cheat("sloppy", "alice");
-        assertHas(between(page(), "cases", "verdicts"), "sloppy", "the seller&#39;s answer");
+        assertHas(between(page(), "cases", "verdicts"), "sloppy", "the answer of the accused");
         town.contest("sloppy");
 
         String page = page();

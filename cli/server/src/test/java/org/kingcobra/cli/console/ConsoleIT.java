@@ -280,7 +280,7 @@ class ConsoleIT {
         awaitPage(".steps [aria-current=step]", "answer");
         browser.findElement(By.id("query")).sendKeys("half a na");
         town.client("seller").call(new Concede(number));
-        awaitPage("#subject dl", "conceded by the seller");
+        awaitPage("#subject dl", "conceded by the accused");
         assertEquals("half a na", script("return document.activeElement.value"));
     }
 
@@ -302,7 +302,7 @@ class ConsoleIT {
     private void checkStaleness() throws InterruptedException {
         group.crash(0, 1, 2, 3);
         awaitText(".stale #banner", "The group does not answer.");
-        awaitText("#subject dl", "conceded by the seller");
+        awaitText("#subject dl", "conceded by the accused");
         click(".brand a");
         awaitText("h1", "1 replica and 7 participants are proven corrupt.");
         awaitText(".stale #banner", "The group does not answer.");

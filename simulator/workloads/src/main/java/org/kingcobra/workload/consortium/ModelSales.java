@@ -42,6 +42,9 @@ final class ModelSales {
 
     private static final long FEE = 5;
 
+    /** Eight steps, and a week for outages. */
+    private static final long CASE_MICROS_MAX = 8 * HOUR_MICROS + 7 * DAY_MICROS;
+
     enum SaleStage {
         ORDERED,
         DELIVERED,
@@ -83,7 +86,8 @@ final class ModelSales {
         /** The ledger then returns all coins, whatever the stage. */
         long escrowEndMicros() {
             return assignment.deadlineMicros()
-                    + (isDisputable(assignment.order().type()) ? WINDOW_MICROS + 15 * DAY_MICROS : DAY_MICROS);
+                    + (isDisputable(assignment.order().type()) ? WINDOW_MICROS + CASE_MICROS_MAX : 0)
+                    + DAY_MICROS;
         }
     }
 

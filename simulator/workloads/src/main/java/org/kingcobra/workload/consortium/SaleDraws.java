@@ -158,7 +158,7 @@ record SaleDraws(Merchants merchants, List<Identity> traders, RandomStream rando
         }
     }
 
-    /** Time often stops at a deadline or just before it. After a long outage, a case outlasts its escrows. */
+    /** Time often stops at a deadline or just before it. A long outage ends a case before its escrows. */
     private void advance() {
         long nowMicros = market().nowMicros.get();
         // The model does not know that one advance of time refunds only so many escrows.

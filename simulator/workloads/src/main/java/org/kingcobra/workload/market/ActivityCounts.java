@@ -20,7 +20,9 @@ final class ActivityCounts {
         CONVICTIONS,
         /** Convictions by the sequential test. */
         ALARMS,
-        APPEALS
+        APPEALS,
+        /** Verdicts that the handler of a service has got. */
+        SERVICE_VERDICTS
     }
 
     private final EnumMap<Kind, Long> counts = new EnumMap<>(Kind.class);

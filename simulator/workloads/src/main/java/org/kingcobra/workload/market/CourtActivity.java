@@ -1,5 +1,6 @@
 package org.kingcobra.workload.market;
 
+import com.google.protobuf.ByteString;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kingcobra.bft.Answer;
@@ -23,11 +24,13 @@ import org.kingcobra.workload.market.Participant.Role;
 /**
  * A member of the court. It runs the shipped {@link Arbiter} and {@link Litigant} when it hears that its turn is due, and
  * sometimes in case that event was lost. A corrupt arbiter votes wrongly, and tries to reveal a vote that it has not sealed.
+ * Members also complain about each other at the {@link ClaimDesk}.
  */
 final class CourtActivity implements Activity {
     private static final int ONE_IN_POLLS = 8;
     private static final long BOND = 12;
     private static final int ONE_IN_CITATIONS = 16;
+    private static final int ONE_IN_COMPLAINTS = 12;
 
     private final Role role;
     private final Client client;
@@ -60,7 +63,7 @@ final class CourtActivity implements Activity {
     }
 
     private static boolean isPoor(Matter matter) {
-        return !matter.reply().equals(Optional.of(TradeActivity.GOOD));
+        return !matter.reply().orElse(matter.request()).equals(TradeActivity.GOOD);
     }
 
     private Vote judge(Matter matter) {
@@ -83,6 +86,10 @@ final class CourtActivity implements Activity {
         }
         if (random.below(role.isCheat() ? 4 : ONE_IN_CITATIONS) == 0) {
             role.expect(client.submit(new Cite(role.other(random), 1)));
+        }
+        if (random.below(ONE_IN_COMPLAINTS) == 0) {
+            ByteString work = random.below(2) == 0 ? TradeActivity.GOOD : ByteString.EMPTY;
+            role.expect(client.submit(new ClaimDesk.Complain(role.other(random), work)));
         }
     }
 

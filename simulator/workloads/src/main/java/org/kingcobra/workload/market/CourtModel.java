@@ -118,6 +118,10 @@ final class CourtModel {
     /** The replies whose batch may have convicted their buyer. */
     private final ListMultimap<ClientId, Trade> newReplies = ArrayListMultimap.create();
 
+    /** The claimant of each dispute of the {@link ClaimDesk}, until its handler gets the verdict. */
+    private final Map<Long, ClientId> claimants = new TreeMap<>();
+
+    private final Map<Long, Verdict> undelivered = new TreeMap<>();
     private long newestRequest;
 
     CourtModel(ActivityCounts tally) {
@@ -145,6 +149,11 @@ final class CourtModel {
         NamedRequest.decode(payload, Dispute.class).ifPresent(dispute -> {
             openCases.add(NamedRequest.answer(dispute, reply).orThrow());
             trade(dispute.request()).ifPresent(trade -> trade.isDisputed = true);
+        });
+        NamedRequest.decode(payload, ClaimDesk.Complain.class).ifPresent(complaint -> {
+            long number = NamedRequest.answer(complaint, reply).orThrow();
+            openCases.add(number);
+            claimants.put(number, signer);
         });
         NamedRequest.decode(payload, RevealVote.class)
                 .ifPresent(reveal -> openedSeals.add(new OpenedSeal(
@@ -187,6 +196,9 @@ final class CourtModel {
     void heard(Verdict verdict) {
         if (verdict.ground() instanceof Verdict.Decision decision) {
             decided(verdict.number(), decision);
+            if (claimants.containsKey(verdict.number())) {
+                undelivered.put(verdict.number(), verdict);
+            }
             return;
         } else if (!verdict.suspends()) {
             if (List.of(Matter.POOR_GOODS, Matter.DENIAL).contains(verdict.offence())) {
@@ -201,6 +213,22 @@ final class CourtModel {
         } else {
             tally.count(Kind.ALARMS);
         }
+    }
+
+    /** A handler gets each verdict of its own service once, and acts for the claimant. */
+    void heard(ClaimDesk.ClaimSettled event) {
+        Verdict verdict = undelivered.remove(event.caseNumber());
+        if (!event.client().equals(claimants.remove(event.caseNumber()))
+                || verdict == null
+                || !verdict.outcome().equals(Optional.of(event.outcome()))) {
+            broken("a service gets " + event + ", and its undelivered verdict is " + verdict);
+        }
+        tally.count(Kind.SERVICE_VERDICTS);
+    }
+
+    /** The prices that the {@link ClaimDesk} must still hold. None may expire before its verdict is delivered. */
+    long escrowedForClaims() {
+        return claimants.size() * ClaimDesk.PRICE;
     }
 
     private void decided(long number, Verdict.Decision decision) {
@@ -274,6 +302,9 @@ final class CourtModel {
             broken("the court's account holds " + held + ", and the court owes " + court.liabilities());
         }
         openCases.forEach(number -> checkDeadline(number, executor));
+        undelivered.values().stream()
+                .filter(verdict -> micros(verdict.at()) < executor.agreedTimeMicros())
+                .forEach(verdict -> broken("verdict " + verdict.number() + " has not reached its service"));
         newReplies.clear();
         ListMultimap<ClientId, Trade> waiting = ArrayListMultimap.create();
         for (Iterator<Trade> oldest = trades.values().iterator(); oldest.hasNext(); ) {

@@ -141,10 +141,11 @@ final class MarketInvariants implements Check {
             }
         }
         long promised = known.model().open().values().stream()
-                .map(Deal::coins)
-                .flatMap(List::stream)
-                .mapToLong(ledger::value)
-                .sum();
+                        .map(Deal::coins)
+                        .flatMap(List::stream)
+                        .mapToLong(ledger::value)
+                        .sum()
+                + known.model().court().escrowedForClaims();
         Range<Long> ofTrades = known.model()
                 .routing()
                 .escrowed(known.model().nowMicros(), event.executor().service(Court.class));
@@ -205,6 +206,8 @@ final class MarketInvariants implements Check {
             event(leaf, MarketEvents.RequestClosed.class).ifPresent(known.model()::heard);
         } else if (topic.startsWith(NamedRequest.topic(TradeSettled.class, ""))) {
             event(leaf, TradeSettled.class).ifPresent(known.model()::heard);
+        } else if (topic.equals(NamedRequest.topic(ClaimDesk.ClaimSettled.class, ""))) {
+            event(leaf, ClaimDesk.ClaimSettled.class).ifPresent(known.model().court()::heard);
         }
     }
 

@@ -228,6 +228,7 @@ final class MarketModel implements Model {
                             goods -> replied(NamedRequest.answer(goods, reply).orThrow()));
             NamedRequest.decode(payload, CourtCommands.Dispute.class)
                     .ifPresent(dispute -> routing.disputed(dispute.request()));
+            NamedRequest.decode(payload, ClaimDesk.Complain.class).ifPresent(complaint -> payersByAmount.add(signer));
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.kingcobra.bft.Mount;
 import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Services;
 import org.kingcobra.court.Court;
 import org.kingcobra.court.CourtRules;
 import org.kingcobra.fusion.service.FusionService;
@@ -30,7 +31,7 @@ import org.kingcobra.workload.market.Participant.Mail;
 import org.kingcobra.workload.market.Participant.Role;
 import org.kingcobra.workload.market.Participant.Thrown;
 
-/** One run of ledger, fusion, market and court. The first client is mint and authority, and all clients are arbiters. */
+/** One run of ledger, fusion, market, court and a service with disputes. The first client is mint and authority, and all clients are arbiters. */
 final class MarketSession implements Session {
     private static final long SUPPLY_CAP = 1_000_000;
     private static final long BOND = 3;
@@ -69,7 +70,8 @@ final class MarketSession implements Session {
                 RequestService.mount(authority),
                 Court.mount(CourtRules.defaults(authority, setting.clients())
                         .withBond(BOND)
-                        .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))));
+                        .withResponseTime(Duration.of(responseMicros, ChronoUnit.MICROS))),
+                Services.mount("claims", ClaimDesk::new));
     }
 
     @Override

@@ -34,6 +34,7 @@ class CourtWorkloadTest {
 
     private static boolean hasReachedAll(ActivityCounts tally) {
         return tally.outcomes().containsAll(EnumSet.of(Outcome.CONCEDED, Outcome.UPHELD, Outcome.REJECTED))
-                && Stream.of(Kind.APPEALS, Kind.ALARMS, Kind.CONVICTIONS).allMatch(kind -> tally.of(kind) > 0);
+                && Stream.of(Kind.APPEALS, Kind.SERVICE_VERDICTS, Kind.ALARMS, Kind.CONVICTIONS)
+                        .allMatch(kind -> tally.of(kind) > 0);
     }
 }

@@ -1,0 +1,178 @@
+package org.kingcobra.court;
+
+import com.google.common.base.CharMatcher;
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Optional;
+import org.apiguardian.api.API;
+import org.kingcobra.bft.RefusedException;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceIndex;
+import org.kingcobra.bft.service.ServiceMap;
+
+/**
+ * The disputes of one kind that your service brings before the {@link Court}. Use it for a question that code cannot
+ * answer, such as whether goods were spoiled.
+ *
+ * <pre>{@code
+ * Disputes<Long> claims = Disputes.declare(service, "spoiled goods", Long.class, (id, verdict, call) -> {
+ *     EscrowId price = shipments.remove(id).orElseThrow().escrow();
+ *     call.call(verdict.isForClaimant() ? new Money.Refund(price) : new Money.Release(price));
+ * });
+ * service.command(Claim.class, (claim, call) ->
+ *         claims.open(call, claim.id(), carrierOf(claim.id()), "Were the goods spoiled?", claim.report()));
+ * }</pre>
+ *
+ * <p>The accused concedes or contests, a panel of arbiters votes, and the loser may appeal. Each step has a deadline, so
+ * every dispute ends within {@link #maxDuration}. A verdict changes neither party's score or standing.
+ *
+ * <p>The court does not know your records. Check that the client may dispute one before you call {@link #open}. See
+ * docs/how-to/arbitrate.md.
+ *
+ * @param <K> the type of the keys by which the service finds its disputed records
+ */
+@API(status = API.Status.STABLE)
+public final class Disputes<K> {
+    private static final CharMatcher NOT_IN_MAP_NAMES = CharMatcher.inRange('a', 'z')
+            .or(CharMatcher.inRange('A', 'Z'))
+            .or(CharMatcher.inRange('0', '9'))
+            .negate();
+
+    /**
+     * Receives the final verdicts of a service's disputes.
+     *
+     * @param <K> the type of the service's keys
+     */
+    @FunctionalInterface
+    public interface Handler<K> {
+        /**
+         * Runs once for each dispute, whatever its outcome, when the agreed time next advances after the verdict. If it
+         * refuses or throws, its changes are rolled back, the failure is logged, and it runs again later.
+         *
+         * @param key the key that was passed to {@link Disputes#open}
+         * @param verdict the verdict, whose number is that of the case
+         * @param call its client is the claimant
+         */
+        void onVerdict(K key, Verdict verdict, Invocation call);
+    }
+
+    /** The event that carries a verdict to its service. It is not public, so no service can forge or block it. */
+    record Decided(Verdict verdict) {}
+
+    private final String offence;
+    private final Duration responseTime;
+    private final ServiceMap<Long, K> keysByCase;
+    private final ServiceIndex<K, Long, K> casesByKey;
+
+    private Disputes(Definition service, String offence, Class<K> keys, Duration responseTime) {
+        CourtLimits.checkName("the name of an offence", offence);
+        CourtRules.checkResponseTime(responseTime);
+        String name = "disputes-" + NOT_IN_MAP_NAMES.replaceFrom(offence, '-');
+        this.offence = offence;
+        this.responseTime = service.setting("response time of " + name, responseTime);
+        keysByCase = service.map(name, Long.class, keys);
+        casesByKey = keysByCase.index(name + "-by-key", keys, key -> key);
+        service.requires(Offence.Ask.class);
+    }
+
+    /**
+     * Declares a kind of dispute, in the constructor of a service. Each step has the court's response time.
+     *
+     * @param <K> the type of the service's keys
+     * @param service the service, whose group must have a court
+     * @param offence tells arbiters what kind of claim they judge, in at most 64 characters. It also names stored data,
+     *     so keep it in later releases
+     * @param keys any class that can be the key of a {@link ServiceMap}
+     * @param handler receives the verdicts of these disputes, and no others
+     * @return the disputes, for use in the service's handlers
+     * @throws IllegalArgumentException if the offence is blank, too long, or already declared in this service
+     */
+    public static <K> Disputes<K> declare(Definition service, String offence, Class<K> keys, Handler<K> handler) {
+        return declare(service, offence, keys, CourtRules.RESPONSE_TIME_MIN, handler);
+    }
+
+    /**
+     * Declares a kind of dispute whose steps need more time than the court's, for example because people decide.
+     *
+     * @param <K> the type of the service's keys
+     * @param service the service, whose group must have a court
+     * @param offence tells arbiters what kind of claim they judge, in at most 64 characters
+     * @param keys any class that can be the key of a {@link ServiceMap}
+     * @param responseTime the least time for each step, up to 30 days. If {@link CourtRules#responseTime} is longer, that
+     *     applies, so a service cannot rush the accused or the arbiters
+     * @param handler receives the verdicts of these disputes, and no others
+     * @return the disputes, for use in the service's handlers
+     * @throws IllegalArgumentException if the time is out of range, or the offence is blank, too long or already declared
+     */
+    public static <K> Disputes<K> declare(
+            Definition service, String offence, Class<K> keys, Duration responseTime, Handler<K> handler) {
+        Disputes<K> disputes = new Disputes<>(service, offence, keys, responseTime);
+        service.on(
+                Decided.class,
+                (decided, call) -> disputes.keysByCase
+                        .remove(decided.verdict.number())
+                        .ifPresent(key -> handler.onVerdict(key, decided.verdict, call)));
+        return disputes;
+    }
+
+    /**
+     * Opens a dispute. The claimant is {@link Invocation#client}, who pays the fee for five seats. Neither party needs to
+     * be a member of the court.
+     *
+     * @param call the command of the claimant, or a timer that such a command has set
+     * @param key identifies the disputed record, and is passed to the handler
+     * @param accused the key that may concede or contest
+     * @param question 1 to 512 characters. An arbiter upholds the claim if the answer is yes
+     * @param evidence at most 16 KiB, which every client can read
+     * @return the number of the case, which the parties need for their steps
+     * @throws RefusedException with {@link CourtStatus#ALREADY_DISPUTED}, {@link CourtStatus#NOT_ENOUGH_ARBITERS},
+     *     {@link CourtStatus#ACCUSES_ITSELF}, {@link CourtStatus#CLAIM_MALFORMED} or {@link CourtStatus#COURT_FULL}, or
+     *     with the ledger's refusal of the fee
+     */
+    public long open(Invocation call, K key, ClientId accused, String question, ByteString evidence) {
+        caseOf(key).ifPresent(number -> {
+            throw new RefusedException(CourtStatus.ALREADY_DISPUTED, CourtReason.CASE_OPEN.with(number));
+        });
+        long number = call.call(new Offence.Ask(offence, accused, question, evidence, responseTime));
+        keysByCase.put(number, key);
+        return number;
+    }
+
+    /**
+     * Opens a dispute like {@link #open(Invocation, Object, ClientId, String, ByteString)}, with a text as evidence.
+     *
+     * @param call the command of the claimant, or a timer that such a command has set
+     * @param key identifies the disputed record, and is passed to the handler
+     * @param accused the key that may concede or contest
+     * @param question 1 to 512 characters. An arbiter upholds the claim if the answer is yes
+     * @param evidence at most 16 KiB in UTF-8. Arbiters read it with {@link Matter#evidenceText}
+     * @return the number of the case
+     */
+    public long open(Invocation call, K key, ClientId accused, String question, String evidence) {
+        return open(call, key, accused, question, ByteString.copyFromUtf8(evidence));
+    }
+
+    /**
+     * Looks up the dispute about a record.
+     *
+     * @param key the key that was passed to {@link #open}
+     * @return the number of the case, until the handler gets its verdict
+     */
+    public Optional<Long> caseOf(K key) {
+        return casesByKey.withKey(key).keys().findFirst();
+    }
+
+    /**
+     * Returns the longest time from {@link #open} until the handler runs. Add it to the timeout of an escrow that the
+     * verdict settles. The bound also holds across an outage of the group.
+     *
+     * @param call the current invocation
+     * @return eight response times, and a week for outages
+     */
+    public Duration maxDuration(Invocation call) {
+        return CourtRules.maxCaseDuration(
+                call.call(new CourtCommands.LookUpRules()).responseTimeFor(responseTime));
+    }
+}

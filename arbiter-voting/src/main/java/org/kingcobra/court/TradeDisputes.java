@@ -1,0 +1,46 @@
+package org.kingcobra.court;
+
+import java.time.Duration;
+import java.util.Optional;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.Invocation;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.court.CourtCommands.Dispute;
+import org.kingcobra.court.DisputeWindows.Trade;
+import org.kingcobra.court.Verdict.Outcome;
+
+/** Turns a buyer's dispute into a {@link Claim}, and applies its verdict to the trade. */
+final class TradeDisputes {
+    private final DisputeWindows windows;
+    private final TradeSamples samples;
+    private final TrackRecords records;
+    private final Fees fees;
+    private final ServiceMap<Long, Trade> trades;
+
+    TradeDisputes(Definition service, DisputeWindows windows, TradeSamples samples, TrackRecords records, Fees fees) {
+        this.windows = windows;
+        this.samples = samples;
+        this.records = records;
+        this.fees = fees;
+        trades = service.map("disputed-trades", Long.class, Trade.class);
+    }
+
+    Claim claim(Dispute dispute, Invocation call) {
+        DisputeWindows.Window window = windows.takeAsBuyer(dispute.request(), call);
+        long number = call.nextId();
+        trades.put(number, window.trade());
+        return new Claim(number, window.matter(), Optional.of(dispute.request()), dispute.commitment(), Duration.ZERO);
+    }
+
+    void settle(CourtCase open, Outcome outcome, Invocation call) {
+        Matter matter = open.matter();
+        Trade trade = trades.remove(open.number()).orElseThrow();
+        fees.settle(open, outcome, windows.settle(trade, matter, Optional.of(outcome), call), call);
+        if (samples.addCase(matter, trade.price(), outcome.isForClaimant(), call)) {
+            records.panelsEnded(open.panels(), outcome, call);
+        }
+        if (trade.price() > 0) {
+            records.claimEnded(matter.claimant(), outcome, call);
+        }
+    }
+}

@@ -1,0 +1,324 @@
+package org.kingcobra.court;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.kingcobra.court.CourtFixture.RESPONSE;
+import static org.kingcobra.court.CourtFixture.assertRefused;
+import static org.kingcobra.court.CourtFixture.key;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.kingcobra.bft.Answer.Done;
+import org.kingcobra.bft.Command;
+import org.kingcobra.bft.model.ClientId;
+import org.kingcobra.bft.model.Digest;
+import org.kingcobra.bft.service.Definition;
+import org.kingcobra.bft.service.ServiceCell;
+import org.kingcobra.bft.service.ServiceMap;
+import org.kingcobra.bft.service.Services;
+import org.kingcobra.court.CourtCase.Phase;
+import org.kingcobra.court.CourtCommands.Appeal;
+import org.kingcobra.court.CourtCommands.Concede;
+import org.kingcobra.court.CourtCommands.Contest;
+import org.kingcobra.court.CourtCommands.Dismiss;
+import org.kingcobra.court.CourtCommands.Enrol;
+import org.kingcobra.court.CourtCommands.RevealNonce;
+import org.kingcobra.court.CourtFixture.Party;
+import org.kingcobra.court.Panel.Vote;
+import org.kingcobra.court.Verdict.Outcome;
+import org.kingcobra.court.client.Judge;
+import org.kingcobra.mac.EscrowId;
+import org.kingcobra.mac.Money;
+
+/** A user's service holds a price in escrow, and lets the court decide who gets it. Neither party is a member. */
+class ServiceDisputeTest {
+    private static final long PRICE = 40;
+    private static final Duration WEEKS = Duration.ofDays(14);
+    private static final String OFFENCE = "spoiled goods";
+
+    record Complain(String shipment, ClientId carrier, String question, String evidence, boolean isSlow)
+            implements Command<Long> {}
+
+    record Freeze(boolean isFrozen) implements Command<Done> {}
+
+    record Settled(String shipment, Outcome outcome, ClientId client) {}
+
+    enum Refusal {
+        FROZEN
+    }
+
+    private static final class Shipping {
+        Shipping(Definition service) {
+            ServiceMap<String, EscrowId> prices = service.map("prices", String.class, EscrowId.class);
+            ServiceCell<Boolean> frozen = service.cell("frozen", Boolean.class, false);
+            Disputes.Handler<String> settle = (shipment, verdict, call) -> {
+                call.require(!frozen.get(), Refusal.FROZEN);
+                EscrowId price = prices.remove(shipment).orElseThrow();
+                call.call(verdict.isForClaimant() ? new Money.Refund(price) : new Money.Release(price));
+                call.publish(new Settled(shipment, verdict.outcome().orElseThrow(), call.client()));
+            };
+            Disputes<String> quick = Disputes.declare(service, OFFENCE, String.class, settle);
+            Disputes<String> slow = Disputes.declare(service, "lost goods", String.class, WEEKS, settle);
+            service.event(Settled.class);
+            service.action(Freeze.class, (freeze, call) -> frozen.set(freeze.isFrozen));
+            service.command(Complain.class, (claim, call) -> {
+                Disputes<String> claims = claim.isSlow ? slow : quick;
+                prices.put(
+                        claim.shipment,
+                        call.call(new Money.Hold(claim.carrier, PRICE, claims.maxDuration(call)))
+                                .escrow());
+                return claims.open(call, claim.shipment, claim.carrier, claim.question, claim.evidence);
+            });
+        }
+    }
+
+    /** Uses the same offence and keys. If it got the verdict of another service, that verdict would never be delivered. */
+    private static final class Bystander {
+        Bystander(Definition service) {
+            Disputes.declare(
+                    service, OFFENCE, String.class, (shipment, verdict, call) -> call.require(false, Refusal.FROZEN));
+        }
+    }
+
+    private Vote vote = Vote.UPHOLD;
+    private final CourtFixture court = new CourtFixture(
+            Collections.<Judge>nCopies(9, matter -> vote),
+            Services.mount(Shipping::new),
+            Services.mount(Bystander::new));
+    private final Party shipper = court.party("shipper", 100);
+    private final Party carrier = court.party("carrier", 0);
+    private final List<Settled> settled = new ArrayList<>();
+
+    ServiceDisputeTest() {
+        shipper.stop();
+        carrier.stop();
+        shipper.client.on(Settled.class, settled::add);
+    }
+
+    @AfterEach
+    void noCoinStaysLocked() {
+        court.assertSound();
+        assertEquals(
+                List.of(0L, 0L),
+                List.of(court.ledger().supply().escrowed(), court.ledger().balance(Money.account(Court.TAG))));
+    }
+
+    private long complain(boolean isSlow) {
+        return shipper.client.call(new Complain("truck 7", carrier.key, "Spoiled?", "9 degrees", isSlow));
+    }
+
+    private void drawPanel(long number) {
+        carrier.litigant.contest(number).join().orThrow();
+        shipper.litigant.proceed(number).join().orThrow();
+        carrier.litigant.proceed(number).join().orThrow();
+    }
+
+    private void dismissAll() {
+        IntStream.range(0, 9).forEach(i -> court.authority.call(new Dismiss(key("arbiter " + i))));
+    }
+
+    private void assertSettledOnce(Outcome outcome, long ofShipper, long ofCarrier) {
+        court.run();
+        court.pass(Duration.ofDays(1));
+        assertEquals(List.of(new Settled("truck 7", outcome, shipper.key)), settled);
+        assertEquals(List.of(ofShipper, ofCarrier), List.of(shipper.balance(), carrier.balance()));
+        assertEquals(List.of(), carrier.record().integrity().scores());
+    }
+
+    @Test
+    void concessionRefundsThePriceAndTheFee() {
+        long number = complain(false);
+        assertEquals("9 degrees", court.openCase(number).matter().evidenceText());
+        assertRefused(CourtStatus.NOT_YOUR_TURN, shipper.client, new Concede(number));
+        carrier.client.call(new Concede(number));
+        assertSettledOnce(Outcome.CONCEDED, 100, 0);
+    }
+
+    @Test
+    void accusedWithoutCoinsContestsBeforeARandomPanel() {
+        vote = Vote.REJECT;
+        long number = complain(false);
+        drawPanel(number);
+        assertEquals(5, court.openCase(number).panel().seats());
+        court.run();
+        shipper.client.call(new Concede(number));
+        assertSettledOnce(Outcome.REJECTED, 55, PRICE);
+    }
+
+    @Test
+    void appealOverturnsTheFirstPanelAndTheWinnerGetsItsFeeBack() {
+        long number = complain(false);
+        drawPanel(number);
+        court.run();
+        shipper.client.call(new Money.Pay(carrier.key, 9));
+        carrier.client.call(new Appeal(number));
+        assertEquals(List.of(9, 0L), List.of(court.openCase(number).panel().seats(), carrier.balance()));
+        vote = Vote.REJECT;
+        assertSettledOnce(Outcome.REJECTED, 55 - 9, PRICE + 9);
+    }
+
+    @Test
+    void accusedThatLosesItsAppealPaysTheArbiters() {
+        long number = complain(false);
+        drawPanel(number);
+        court.run();
+        shipper.client.call(new Money.Pay(carrier.key, 9));
+        carrier.client.call(new Appeal(number));
+        assertSettledOnce(Outcome.UPHELD, 100 - 9, 0);
+    }
+
+    /** The timer that ends the time to appeal has an arbiter as its client. */
+    @Test
+    void courtPaysNoAppealForAnAbsentAccused() {
+        long number = complain(false);
+        carrier.client.call(new Contest(number, CourtCase.commitment(Digest.ZERO), /* appealIfAbsent= */ true));
+        shipper.client.call(new RevealNonce(number, Digest.ZERO));
+        carrier.client.call(new RevealNonce(number, Digest.ZERO));
+        court.run();
+        court.pass(RESPONSE);
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
+    void allArbitersVoteIfTheAccusedIsSilent() {
+        long number = complain(false);
+        court.pass(RESPONSE);
+        assertEquals(9, court.openCase(number).panel().seats());
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
+    void allArbitersVoteIfTheClaimantIsSilent() {
+        long number = complain(false);
+        carrier.litigant.contest(number).join().orThrow();
+        court.pass(RESPONSE);
+        assertEquals(9, court.openCase(number).panel().seats());
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
+    void accusedCannotSwapItsNonceOrGetASecondDraw() {
+        long number = complain(false);
+        carrier.litigant.contest(number).join().orThrow();
+        assertTrue(carrier.litigant.proceed(number).join().is(CourtStatus.NOT_YOUR_TURN));
+        shipper.litigant.proceed(number).join().orThrow();
+        assertRefused(CourtStatus.SEAL_MISMATCH, carrier.client, new RevealNonce(number, Digest.ZERO));
+        court.pass(RESPONSE);
+        assertEquals(9, court.openCase(number).panel().seats());
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
+    void noncesOfBothPartiesSeedTheDraw() {
+        long number = complain(false);
+        carrier.litigant.contest(number).join().orThrow();
+        Set<Digest> seeds = new HashSet<>(Set.of(court.openCase(number).seed()));
+        for (Party party : List.of(shipper, carrier)) {
+            party.litigant.proceed(number).join().orThrow();
+            assertTrue(seeds.add(court.openCase(number).seed()));
+        }
+        court.run();
+        carrier.client.call(new Concede(number));
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
+    void claimantWithdrawsAfterAContest() {
+        long number = complain(false);
+        carrier.litigant.contest(number).join().orThrow();
+        shipper.client.call(new Concede(number));
+        assertSettledOnce(Outcome.ABANDONED, 55, PRICE);
+    }
+
+    @Test
+    void silentArbitersLeaveTheCaseUndecided() {
+        carrier.client.call(new Contest(complain(false)));
+        court.pass(RESPONSE);
+        assertSettledOnce(Outcome.UNDECIDED, 60, PRICE);
+    }
+
+    @Test
+    void caseIsUndecidedIfAllArbitersLeave() {
+        long number = complain(false);
+        dismissAll();
+        carrier.client.call(new Contest(number));
+        assertSettledOnce(Outcome.UNDECIDED, 60, PRICE);
+    }
+
+    @Test
+    void refusingHandlerUndoesNoVoteAndGetsItsVerdictLater() {
+        shipper.client.call(new Freeze(true));
+        long number = complain(false);
+        carrier.client.call(new Contest(number));
+        assertThrows(IllegalStateException.class, court::run, "the harness reports the failure");
+        assertEquals(List.of(Outcome.UPHELD, List.of()), List.of(court.outcome(number), settled));
+        shipper.client.call(new Freeze(false));
+        assertSettledOnce(Outcome.UPHELD, 95, 0);
+    }
+
+    @Test
+    void escrowOutlastsEightStepsOfTwoWeeks() {
+        vote = Vote.REJECT;
+        long number = complain(true);
+        shipper.start();
+        carrier.start();
+        List<Phase> phases = new ArrayList<>();
+        while (settled.isEmpty()) {
+            court.pass(WEEKS.minusSeconds(1));
+            CourtCase open = court.openCase(number);
+            phases.add(open.phase());
+            open.awaited()
+                    .forEach(key -> Objects.requireNonNull(court.programs.get(key))
+                            .get()
+                            .join());
+            court.pass(Duration.ZERO);
+        }
+        assertEquals(8, phases.size(), phases::toString);
+        assertSettledOnce(Outcome.REJECTED, 55 - 9, PRICE);
+    }
+
+    @Test
+    void badDisputesAreRefusedAndCostNothing() {
+        assertRefused(
+                CourtStatus.ACCUSES_ITSELF,
+                shipper.client,
+                new Complain("truck 7", shipper.key, "Spoiled?", "", false));
+        for (String question : List.of(" ", "?".repeat(513))) {
+            assertRefused(
+                    CourtStatus.CLAIM_MALFORMED,
+                    shipper.client,
+                    new Complain("truck 7", carrier.key, question, "", false));
+        }
+        assertRefused(
+                CourtStatus.CLAIM_MALFORMED,
+                shipper.client,
+                new Complain("truck 7", carrier.key, "Spoiled?", "9".repeat(16_385), false));
+        long number = complain(false);
+        assertRefused(
+                CourtStatus.ALREADY_DISPUTED,
+                shipper.client,
+                new Complain("truck 7", carrier.key, "Again?", "", false));
+        carrier.client.call(new Concede(number));
+        assertSettledOnce(Outcome.CONCEDED, 100, 0);
+    }
+
+    @Test
+    void disputeIsRefusedIfOnlyItsPartiesAreArbiters() {
+        dismissAll();
+        court.authority.call(new Enrol(carrier.key));
+        assertRefused(
+                CourtStatus.NOT_ENOUGH_ARBITERS,
+                shipper.client,
+                new Complain("truck 7", carrier.key, "Spoiled?", "", false));
+        assertEquals(100, shipper.balance());
+    }
+}
